@@ -18,28 +18,27 @@ import org.slf4j.LoggerFactory;
 final class DeferredDeletion {
     private static final Logger LOGGER = LoggerFactory.getLogger(DeferredDeletion.class);
     private static final long LARGE_BYTES = 8 << 20;
-    /** More than a file of the log, which is opened for each read. */
+    /** Above the size of a log segment: segments are opened for each read, so closing them must not be deferred. */
     private static final long VERY_LARGE_BYTES = 128 << 20;
-    /** Each takes a descriptor, of which a node keeps only so many for its files. Beyond, the caller does wait. */
+    /** Each waiting file uses one of the node's limited file descriptors. Beyond this count, the caller closes the file. */
     static final int WAITING_MAX = 3;
 
     private final Executor releasing;
     private final Semaphore waiting = new Semaphore(WAITING_MAX);
-    /** Places of their own: many files of the log must not take those of a snapshot. */
+    /** Very large files have their own permits, so that many log segments cannot crowd out a snapshot. */
     private final Semaphore waitingVeryLarge = new Semaphore(WAITING_MAX);
 
-    /** Makes one that lets go of large files in {@code releasing}. */
     DeferredDeletion(Executor releasing) {
         this.releasing = releasing;
     }
 
-    /** Takes a name from a file: deletes it, or puts another one in its place. */
+    /** An operation that deletes or replaces a file. */
     @FunctionalInterface
     interface Step {
         void run() throws IOException;
     }
 
-    /** Takes the step by which the file at {@code path}, if there is one, loses that name. */
+    /** Runs a step that deletes or replaces {@code path}. A large file is kept open meanwhile, and closed in the background. */
     void take(Path path, Step step) throws IOException {
         FileChannel held = hold(path);
         try {
@@ -51,7 +50,7 @@ final class DeferredDeletion {
         }
     }
 
-    /** Closes a file that was only read: it may have lost its name meanwhile, as a snapshot does while a peer is sent it. */
+    /** Closes a read-only file. This may free its space, as when a snapshot was replaced while it was being sent to a peer. */
     void closeRead(Path path, FileChannel read) throws IOException {
         if (isVeryLarge(read)) {
             letGo(path, read, waitingVeryLarge);
@@ -89,7 +88,7 @@ final class DeferredDeletion {
                 places.release();
             });
         } catch (RejectedExecutionException e) {
-            release(path, held); // The node ends.
+            release(path, held); // The node is shutting down.
         }
     }
 

@@ -13,10 +13,9 @@ import java.util.List;
  * atomic: the file has one of the two names, and the file that it replaces is intact or gone.
  */
 public interface Disk {
-    /** Makes a folder whose parent exists; does nothing if it is there already. */
+    /** Creates a directory unless it exists. Its parent must exist. */
     void createFolder(String path) throws IOException;
 
-    /** Whether there is a file or folder of that name. */
     boolean exists(String path) throws IOException;
 
     /** Whether the path is a symbolic link, whose target may be missing. */
@@ -24,17 +23,17 @@ public interface Disk {
         return false;
     }
 
-    /** Names of what is in a folder, sorted. */
+    /** Returns the sorted names in a directory. */
     List<String> list(String folder) throws IOException;
 
     /**
-     * Opens a file for reading and writing; makes an empty one if there is none.
+     * Opens a file for reading and writing, and creates it if it is missing.
      *
-     * @throws DiskFullException if there is no room to make one
+     * @throws DiskFullException if there is no space to create it
      */
     DiskFile open(String path) throws IOException;
 
-    /** Opens an empty file; one that has the name already is deleted. */
+    /** Creates and opens an empty file, after deleting any existing file of that name. */
     default DiskFile openNew(String path) throws IOException {
         if (exists(path)) {
             delete(path);
@@ -52,26 +51,25 @@ public interface Disk {
         return exists(path) ? openForReading(path) : new MissingFile();
     }
 
-    /** Renames a file within its folder; replaces one that has the name already. */
+    /** Renames a file within its directory, replacing any existing file of the new name. */
     void rename(String from, String to) throws IOException;
 
     /** Deletes a file that exists. */
     void delete(String path) throws IOException;
 
-    /** Returns when the names in the folder are durable. */
+    /** Fsyncs a directory, which makes the creation, renaming and deletion of its files durable. */
     void forceFolder(String path) throws IOException;
 
-    /** Bytes that this process may still write to the disk that {@code folder}, which exists, is on. */
+    /** Returns the free space that this process may use on the disk of an existing directory. */
     long usableBytes(String folder) throws IOException;
 
     /**
-     * Takes the folder for this process until the lock is closed or the process ends.
+     * Locks the directory until the result is closed or the process exits.
      *
-     * @throws IOException if somebody else has it; the message names the process where it can
+     * @throws IOException if it is already locked; the message names the owning process if that is known
      */
     Closeable lock(String folder) throws IOException;
 
-    /** The folder that {@code path} is in. */
     static String parent(String path) {
         int slash = path.lastIndexOf('/');
         return slash < 0 ? "." : slash == 0 ? "/" : path.substring(0, slash);

@@ -6,10 +6,9 @@ import java.nio.ByteBuffer;
 
 /** An open file of a {@link Disk}. Confined to one thread at a time. */
 public interface DiskFile extends AutoCloseable {
-    /** What a system reads at once: a bad sector takes this much with it. */
+    /** The operating system reads whole blocks, so one bad sector makes this many bytes unreadable. */
     int BLOCK_BYTES = 4096;
 
-    /** Size in bytes. */
     long size() throws IOException;
 
     /**
@@ -35,22 +34,22 @@ public interface DiskFile extends AutoCloseable {
         }
     }
 
-    /** Whether the disk failed to give back any byte from {@code from} to {@code end}: what was read there says nothing of the file. */
+    /** Whether a read has failed for any byte in this range. If so, the bytes that it returned are filler, not file contents. */
     default boolean isUnreadable(long from, long end) {
         return false;
     }
 
     /**
-     * Writes all that remains of {@code source} at {@code position}; not durable yet.
+     * Writes the remaining bytes of {@code source} at {@code position}, without an fsync.
      *
-     * @throws DiskFullException if there is no room for all of it; any part of it may have been written
+     * @throws DiskFullException if the disk is full; any part of the bytes may have been written
      */
     void write(long position, ByteBuffer source) throws IOException;
 
-    /** Cuts the file to {@code size} bytes; not durable yet. Does nothing if it is no longer than that. */
+    /** Truncates the file to {@code size} bytes, without an fsync. A shorter file is left as it is. */
     void truncate(long size) throws IOException;
 
-    /** Returns when bytes and size are durable. An error is final: what is on disk then is unknown. */
+    /** Fsyncs the contents and the size. Never retry after an error: the state on disk is then unknown. */
     void force() throws IOException;
 
     @Override

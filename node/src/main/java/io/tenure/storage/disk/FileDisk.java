@@ -33,35 +33,34 @@ public final class FileDisk implements Disk {
     private static final String LOCK_FILE = "lock";
     private static final int PID_BYTES_MAX = 32;
 
-    /** With less room than this a write may fail: a file system needs some for its own tables. */
+    /** A write may fail with less free space than this, because the file system needs some for its own metadata. */
     private static final long ROOM_BYTES_MIN = 64 << 10;
 
-    /** Tells a full disk from other errors: the system has numbers for them, but Java passes on only their text. */
+    /** What is needed to recognize a full disk. Java reports only the text of a system error, not its errno. */
     interface Room {
-        /** What an error of the system says when there is no room, in the language of this process. */
+        /** The operating system's error messages for a full disk, in the locale of this process. */
         List<String> fullWords();
 
-        /** Bytes that this process may still write to the disk that the file, which may be missing, is on. */
+        /** Returns the free space on the disk of {@code path}, which need not exist. */
         long usableBytes(Path path) throws IOException;
     }
 
     private final Room room;
     private final DeferredDeletion unnamed;
 
-    /** Files in which the disk could not read some place; each is logged once. */
+    /** The files in which a read has failed, so that each is logged only once. */
     private final Set<Path> unreadable = ConcurrentHashMap.newKeySet();
 
-    /** Of this machine. */
     public FileDisk() {
         this(Runnable::run);
     }
 
-    /** Of this machine; {@code releasing} gives back the room of large files that are deleted or replaced. */
+    /** Frees the space of large deleted or replaced files on {@code releasing}, so that the caller does not wait. */
     public FileDisk(Executor releasing) {
         this(MachineRoom.INSTANCE, releasing);
     }
 
-    /** For tests: with another idea of how much room is left. */
+    /** Lets tests fake the free space and the error messages. */
     FileDisk(Room room) {
         this(room, Runnable::run);
     }
@@ -189,13 +188,11 @@ public final class FileDisk implements Disk {
 
     @Override
     public long usableBytes(String folder) throws IOException {
-        // This asks the system at once; the way by FileStore reads the table of mounts first, but it can tell of
-        // errors.
+        // File is fast, but returns 0 on an error. FileStore reports errors, but reads the mount table first.
         long usable = new File(folder).getUsableSpace();
         return usable > 0 ? usable : Files.getFileStore(FileNames.path(folder)).getUsableSpace();
     }
 
-    /** A full disk is told by the words that the system has for it. */
     private boolean tellsFull(IOException error) {
         String message = String.valueOf(error.getMessage());
         return room.fullWords().stream().anyMatch(message::contains);
@@ -210,12 +207,12 @@ public final class FileDisk implements Disk {
     }
 
     /**
-     * Where the words are not known, a write that fails is told by what is left: less than was to be written. Should another error
-     * be taken for a full disk, nothing is lost: the write is tried again, and counts only once it was forced.
+     * Recognizes a full disk by its free space, in case the error message is unfamiliar. Mistaking another error for a full disk
+     * is safe: the write is retried, and is acknowledged only after an fsync.
      */
     private boolean isShort(Path path, long lackingBytes, IOException error) {
         if (error instanceof FileSystemException named && named.getReason() == null) {
-            return false; // It has a kind of its own: missing, denied.
+            return false; // The exception's type gives another cause, such as a missing file or denied access.
         }
         try {
             return room.usableBytes(path) < lackingBytes + ROOM_BYTES_MIN;
@@ -225,7 +222,6 @@ public final class FileDisk implements Disk {
         }
     }
 
-    /** What the system says. */
     private static final class MachineRoom implements Room {
         private static final MachineRoom INSTANCE = new MachineRoom();
 
@@ -267,7 +263,6 @@ public final class FileDisk implements Disk {
         }
     }
 
-    /** Whether a name that a user has typed is that of a directory. */
     public static boolean isDirectory(String path) {
         return !path.isEmpty() && Files.isDirectory(FileNames.path(path));
     }
@@ -290,7 +285,7 @@ public final class FileDisk implements Disk {
         return channel;
     }
 
-    /** Null if another process, or another node in this one, holds it. */
+    /** Returns null if another process, or another node in this process, holds the lock. */
     private static FileLock tryLock(FileChannel channel, boolean isShared) throws IOException {
         try {
             return channel.tryLock(0, Long.MAX_VALUE, isShared);
@@ -351,13 +346,13 @@ public final class FileDisk implements Disk {
 
         @Override
         public void force() throws IOException {
-            // Bytes and size; the time of the last change may be lost.
+            // Syncs the contents and the size. The modification time need not be durable.
             channel.force(false);
         }
 
         @Override
         public void close() throws IOException {
-            // Once only: the channel may belong to another thread from then on.
+            // Close only once, because closing may hand the channel to a background thread.
             if (!isClosed) {
                 isClosed = true;
                 closing.close();

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
  */
 final class FileWithBadBlocks extends ForwardingDisk.ForwardingFile {
     /**
-     * Stands in no text, as UTF-8 has no such byte, and gives a record a negative length, which proves nothing. Zeros would look
-     * like what a power failure has kept from the disk, and a record that is lost is let pass where one that has rotted is not.
+     * This byte never occurs in UTF-8, and gives an index record an invalid, negative length. Zeros would look like a write lost
+     * in a power failure, and recovery tolerates a lost record where it rejects a corrupt one.
      */
     static final byte FILLER = (byte) 0xff;
 
@@ -25,10 +25,10 @@ final class FileWithBadBlocks extends ForwardingDisk.ForwardingFile {
     private final NavigableSet<Long> bad = new TreeSet<>();
 
     /**
-     * Stands before a file whose reads fail where a block is bad, and leave the target as it was then.
+     * Wraps a file whose reads fail at a bad block, and then leave the target buffer unchanged.
      *
-     * @param isOfBadBlock tells such a failure from every other
-     * @param found takes the position of what could not be read, each time
+     * @param isOfBadBlock whether an error means a bad block
+     * @param found receives the position of each failed read
      */
     FileWithBadBlocks(DiskFile file, Predicate<IOException> isOfBadBlock, LongConsumer found) {
         super(file);
@@ -46,11 +46,11 @@ final class FileWithBadBlocks extends ForwardingDisk.ForwardingFile {
         }
     }
 
-    /** Reads to the end of the block only: whoever wants more asks again, and may get all the rest at once. */
+    /** Reads only to the end of the block. The caller's next read may then get all the rest at once. */
     private int readInBlock(long position, ByteBuffer target) throws IOException {
         long left = Math.min(BLOCK_BYTES - position % BLOCK_BYTES, size() - position);
         if (left <= 0) {
-            return -1; // It was cut meanwhile.
+            return -1; // The file was truncated meanwhile.
         }
         int limit = target.limit();
         int length = (int) Math.min(left, target.remaining());
@@ -72,7 +72,7 @@ final class FileWithBadBlocks extends ForwardingDisk.ForwardingFile {
 
     @Override
     public boolean isUnreadable(long from, long end) {
-        Long next = bad.isEmpty() ? null : bad.ceiling(from / BLOCK_BYTES); // Asked for each line of a log.
+        Long next = bad.isEmpty() ? null : bad.ceiling(from / BLOCK_BYTES); // Called for every log line.
         return next != null && next * BLOCK_BYTES < end;
     }
 

@@ -12,7 +12,7 @@ public final class QuotaDisk extends ForwardingDisk {
     private final File folder;
     private final long bytesMax;
 
-    /** Limits a folder, which may not be there yet; not what lies in folders below it. */
+    /** Limits the total size of the files directly in {@code folder}, which need not exist yet. */
     public QuotaDisk(Disk disk, String folder, long bytesMax) {
         super(disk);
         this.folder = new File(folder);
@@ -47,7 +47,7 @@ public final class QuotaDisk extends ForwardingDisk {
             this.path = path;
         }
 
-        /** Writes what there is room for, as a disk does that fills up in the midst of a write. */
+        /** Writes as much as fits, like a real disk that fills up during a write. */
         @Override
         public void write(long position, ByteBuffer source) throws IOException {
             long growth = position + source.remaining() - size();

@@ -17,24 +17,24 @@ import java.util.List;
  * @param unreadable the messages for an unreadable block
  */
 record SystemErrors(List<String> full, List<String> unreadable) {
-    /** ENOSPC and EDQUOT on Linux and macOS, ERROR_DISK_FULL on Windows, where the system speaks English. */
+    /** The English messages for ENOSPC and EDQUOT on Linux and macOS, and for ERROR_DISK_FULL on Windows. */
     private static final List<String> FULL =
             List.of("No space left on device", "uota exceeded", "not enough space on the disk");
 
-    /** EIO on Linux and macOS, ERROR_CRC on Windows, likewise. */
+    /** The English messages for EIO on Linux and macOS, and for ERROR_CRC on Windows. */
     private static final List<String> UNREADABLE = List.of("Input/output error", "cyclic redundancy check");
 
     private static final Path ALWAYS_FULL = Path.of("/dev/full");
 
-    /** The memory of this process: nothing is ever at address 0. */
+    /** Reading this file at offset 0 always fails, because address 0 is never mapped. */
     private static final Path NEVER_READABLE = Path.of("/proc/self/mem");
 
-    /** What this process is told. */
+    /** The English messages, and those of this process's locale. */
     static final SystemErrors OF_MACHINE = new SystemErrors(
             learn(FULL, ALWAYS_FULL, StandardOpenOption.WRITE, FileChannel::write),
             learn(UNREADABLE, NEVER_READABLE, StandardOpenOption.READ, FileChannel::read));
 
-    /** Whether that is what the system says of a place that can't be read. An interrupt or a closed file has no words. */
+    /** Whether the error means an unreadable block. Errors for an interrupt or a closed file have no message. */
     boolean tellUnreadable(IOException error) {
         String message = error.getMessage();
         return message != null && unreadable.stream().anyMatch(message::contains);
@@ -49,7 +49,7 @@ record SystemErrors(List<String> full, List<String> unreadable) {
         try (FileChannel channel = FileChannel.open(file, option)) {
             attempt.on(channel, ByteBuffer.allocate(1));
         } catch (FileSystemException e) {
-            return known; // Another system, or one that hides the file.
+            return known; // This is not Linux, or the special file is hidden.
         } catch (IOException e) {
             all.add(String.valueOf(e.getMessage()));
         }

@@ -5,7 +5,7 @@ public final class Change {
     private final Operation operation;
     private final byte[] keyValue;
 
-    /** Makes one of an operation that has a key, and a {@link KeyValue} with what that needs: key, value, deadline. */
+    /** The operation must have a key. {@code keyValue} is a {@link KeyValue} with the fields that the operation uses. */
     public Change(Operation operation, byte[] keyValue) {
         this.operation = operation;
         this.keyValue = keyValue;

@@ -8,7 +8,7 @@ final class ChronicleBytes extends GrowingBytes {
 
     ChronicleBytes(int room) {
         bytes = Bytes.allocateElasticOnHeap(room);
-        // Made by the thread that wires a node, used by the one that runs its core.
+        // The startup thread creates the buffer, and the Raft thread then uses it.
         bytes.singleThreadedCheckDisabled(true);
     }
 
@@ -22,7 +22,7 @@ final class ChronicleBytes extends GrowingBytes {
         bytes.writePosition(size);
     }
 
-    /** As {@code bytes.write}, which asks the system for the layout of arrays each time. */
+    /** Avoids {@code bytes.write}, which looks up the JVM's array layout on every call. */
     @Override
     void write(byte[] source, int start, int length) {
         long at = bytes.writePosition();

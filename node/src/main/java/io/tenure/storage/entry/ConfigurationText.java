@@ -48,7 +48,7 @@ public final class ConfigurationText {
                 && !isWildcard;
     }
 
-    /** The text without the position, which a log entry has by itself. */
+    /** Returns the text without an index and a term, because the enclosing log entry supplies those. */
     public static String of(Configuration configuration) {
         StringBuilder text = new StringBuilder("uid=")
                 .append(HexFormat.of().toHexDigits(configuration.clusterUid()))
@@ -69,7 +69,7 @@ public final class ConfigurationText {
         return text.toString();
     }
 
-    /** The index and the term of its entry, then the text. */
+    /** Returns the text, preceded by the index and the term of the configuration's log entry. */
     public static String withPosition(Configuration configuration) {
         return configuration.position().index() + " " + configuration.position().term() + " " + of(configuration);
     }

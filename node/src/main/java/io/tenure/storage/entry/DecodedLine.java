@@ -40,7 +40,7 @@ final class DecodedLine {
         return at == end && !isMalformed;
     }
 
-    /** Decodes about so many bytes of the line, and returns whether nothing is left to do. */
+    /** Decodes about {@code bytes} more bytes of the line, and returns whether decoding has finished. */
     boolean decodeSome(int bytes) {
         int pauseAt = at + Math.min(end - at, bytes);
         while (at < pauseAt && !isMalformed) {
@@ -64,7 +64,7 @@ final class DecodedLine {
         at += FieldDecoder.isEmptyField(entry.bytes(), at, end) ? 2 : 0;
     }
 
-    /** The number of the field that starts at this position of the line; negative unless there is one, and another after it. */
+    /** Returns the number of the field that starts at this position. It is negative if none starts there, or for the last field. */
     int fieldAt(int position) {
         return Arrays.binarySearch(lineStarts, 0, fields - 1, position);
     }

@@ -7,12 +7,12 @@ import java.util.Arrays;
  * of each string. Confined to one thread.
  */
 final class FieldDecoder {
-    /** Many short calls are compiled sooner than one long loop. */
+    /** Input is processed in chunks, because the JIT compiles many short calls sooner than one long loop. */
     private static final int CHUNK_BYTES = 1024;
 
     private static final int BYTE_ESCAPE_BYTES = 4;
 
-    /** By the letter after a backslash, the byte that it stands for; 0 if there is none. */
+    /** Maps the letter after a backslash to the byte that it encodes, or to 0 if it is not an escape. */
     private static final byte[] MEANINGS = new byte[256];
 
     static {
@@ -63,10 +63,10 @@ final class FieldDecoder {
     }
 
     /**
-     * Appends what a field, or the next part of it, stands for. The caller deals with {@link #isEmptyField}.
+     * Unescapes a field, or its next part, into the buffer. The caller must handle {@link #isEmptyField}.
      *
-     * @param pauseAt it stops at the first character from here on
-     * @param end of the line
+     * @param pauseAt decoding pauses at the first character boundary at or after this position
+     * @param end the end of the line
      * @return where it stopped; before {@code pauseAt} only at the space after the field, or where the field is malformed
      */
     int decode(byte[] line, int from, int pauseAt, int end) {
@@ -117,14 +117,14 @@ final class FieldDecoder {
         return at;
     }
 
-    /** The character that is written here in its one form, as hex digits or beyond ASCII; otherwise {@link LineFormat#INVALID}. */
+    /** Decodes a hex escape or a non-ASCII character. Returns {@link LineFormat#INVALID} unless it is in canonical form. */
     private static int characterAt(byte[] line, int at, int end, boolean isHex) {
         int codePoint = isHex ? LineFormat.hex(line, at + 2, 4, end) : LineFormat.codePointAt(line, at, end);
         boolean isRight = codePoint >= (isHex ? 0 : 0x80) && LineFormat.needsHex(codePoint) == isHex;
         return isRight ? codePoint : LineFormat.INVALID;
     }
 
-    /** Whether the byte escapes that start here spell a character, which would have to be written as such. */
+    /** Whether the byte escapes that start here form valid UTF-8. That is an error, because only invalid bytes are escaped. */
     private boolean beginsCharacter(int first, byte[] line, int from, int end) {
         if (from + 2 * BYTE_ESCAPE_BYTES > end) {
             return false;

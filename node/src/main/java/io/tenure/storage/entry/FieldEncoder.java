@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 
 /** Escapes keys and values as {@link LineFormat} describes. Confined to one thread. */
 final class FieldEncoder {
-    /** Many short calls are compiled sooner than one long loop. */
+    /** Input is processed in chunks, because the JIT compiles many short calls sooner than one long loop. */
     private static final int CHUNK_BYTES = 512;
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -30,7 +30,7 @@ final class FieldEncoder {
         return (escapedFlags & Escapes.NOT_ASCII) == 0;
     }
 
-    /** Appends the next part of a field that is not empty, up to the first character from {@code pauseAt} on. Returns where it stopped. */
+    /** Escapes a non-empty field up to the first character boundary at or after {@code pauseAt}, and returns that position. */
     int appendPart(byte[] source, int from, int pauseAt, int end) {
         int at = LineFormat.endOfPlain(source, from, pauseAt);
         target.write(source, from, at - from);
@@ -40,7 +40,7 @@ final class FieldEncoder {
         return at;
     }
 
-    /** Returns the position after the last byte that it has written. */
+    /** Returns the position in {@code source} after the last byte that was escaped. */
     private int appendChunk(byte[] source, int from, int chunkEnd, int end) {
         int size = 0;
         int flags = 0;

@@ -10,22 +10,22 @@ import java.util.Arrays;
  * earlier format (docs/internals/storage.md).
  */
 public final class Format {
-    /** {@code SET} and {@code NO-OP}, of UTF-8 alone. */
+    /** Format 1 has only {@code SET} and {@code NO-OP}, with keys and values in UTF-8. */
     public static final int FIRST = 1;
 
-    /** Deletions, transactions, expiry, any bytes and revisions. */
+    /** Format 2 adds deletions, transactions, expiry, binary data and revisions. */
     public static final int SECOND = 2;
 
-    /** {@code MEMBERS} and {@code USER}, larger transactions, and the index of a restore in snapshots. */
+    /** Format 3 adds {@code MEMBERS}, {@code USER}, larger transactions, and the index of a restore in snapshots. */
     public static final int THIRD = 3;
 
-    /** The changes of one {@code TXN} before format 3. */
+    /** The maximum number of changes in one {@code TXN} before format 3. */
     public static final int SECOND_CHANGES_MAX = 1000;
 
     /** The newest format that this version reads. */
     public static final int LATEST = THIRD;
 
-    /** What the first line of a snapshot has before the number of its format. */
+    /** A snapshot's first line is this prefix and the format number. */
     public static final String SNAPSHOT = "tenure-snapshot ";
 
     private Format() {}
@@ -35,7 +35,7 @@ public final class Format {
         return upgradeOf(entry) == SECOND;
     }
 
-    /** The format to which the entry upgrades; 0 if it is no upgrade. */
+    /** Returns the format to which the entry upgrades, or 0 if it is not an upgrade. */
     public static int upgradeOf(Entry entry) {
         int digitAt = Operation.FORMAT.start().length();
         boolean isUpgrade =
@@ -52,7 +52,7 @@ public final class Format {
                 && (Operation.MEMBERS.begins(entry) || Operation.USER.begins(entry) || upgradeOf(entry) == THIRD);
     }
 
-    /** The format that a program must know to take the entry.  */
+    /** Returns the lowest format that a node must support to accept the entry. */
     public static int of(Entry entry) {
         if (entry.keyHash() == Entry.NO_KEY) {
             return entry.session() == Entry.NO_SESSION ? FIRST : SECOND;

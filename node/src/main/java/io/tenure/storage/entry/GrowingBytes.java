@@ -7,25 +7,21 @@ package io.tenure.storage.entry;
  * 25 refuse by default; there it uses plain arrays. A process loads only one of the two, so the choice costs nothing.
  */
 abstract class GrowingBytes {
-    /** Makes empty ones with room for so many. */
     static GrowingBytes allocate(int bytes) {
         return Choice.CHRONICLE_WORKS ? new ChronicleBytes(bytes) : new PlainBytes(bytes);
     }
 
-    /** Bytes written. */
     abstract int size();
 
-    /** Forgets what was written after the first {@code size} bytes. */
     abstract void cutTo(int size);
 
     abstract void write(byte[] source, int start, int length);
 
     abstract GrowingBytes write(byte value);
 
-    /** Writes a number, at least 0, as text. */
+    /** Appends a non-negative number in decimal. */
     abstract GrowingBytes writeDecimal(long number);
 
-    /** Copies all that was written. */
     abstract void copyTo(byte[] target, int start);
 
     final byte[] toByteArray() {
@@ -37,7 +33,7 @@ abstract class GrowingBytes {
     private static final class Choice {
         static final boolean CHRONICLE_WORKS = chronicleWorks();
 
-        /** Tries, as no question to the JVM would tell; its classes fail as they are initialized. */
+        /** Finds out by trying, because the JVM cannot be asked. Chronicle's classes fail during their initialization. */
         private static boolean chronicleWorks() {
             try {
                 new ChronicleBytes(1).write((byte) 0);

@@ -16,13 +16,12 @@ import java.util.zip.CRC32C;
  * 16  session   8  client session, 0 if none
  * 24  number    8  request number in the session
  * 32  keyHash   8  {@link KeyHash} of the key, 0 for a NO-OP
- * 40  mark      8  last synced index of logs.txt when this was written; at most the entry's own index
+ * 40  syncedUpTo 8  last synced index of logs.txt when this was written; at most the entry's own index
  * </pre>
  *
  * <p>An instance is reusable and confined to one thread.
  */
 public final class IndexRecord {
-    /** Bytes a record takes. */
     public static final int LENGTH = 48;
 
     private static final int OFFSET = 0;
@@ -56,7 +55,7 @@ public final class IndexRecord {
         return checksum;
     }
 
-    /** Whether the checksum is right for this predecessor and this line of {@link #length} bytes. */
+    /** Whether the stored checksum matches the previous record's checksum and this line of {@link #length} bytes. */
     public boolean isSealed(int previousChecksum, byte[] line, int lineOffset) {
         int stored = checksum();
         boolean sealed = stored == checksumAfter(previousChecksum, line, lineOffset);
@@ -65,12 +64,12 @@ public final class IndexRecord {
     }
 
     /**
-     * Whether a record that is not {@link #isSealed sealed} is so because a part of it never reached the disk, not because
-     * the line was damaged. A lost sector reads as zeros; as sectors are multiples of 16 bytes, a boundary falls
-     * behind byte 16 or 32 of a record: either {@link #length} is lost, which is never 0, or hash and mark are.
+     * Whether a checksum mismatch is due to a torn write of this record, rather than to a corrupt line. A lost sector reads as
+     * zeros. Sector sizes are multiples of 16, so a record can tear only after byte 16 or 32. It then loses either
+     * {@link #length}, which is never 0, or both {@link #keyHash} and {@link #mark}.
      *
-     * @param isWrite whether the line is a write, whose hash is never 0
-     * @param index the entry's index, which no mark exceeds
+     * @param isWrite whether the line is a write, whose key hash is never 0
+     * @param index the entry's index, which is the upper bound of {@link #mark}
      */
     public boolean isTorn(
             int previousChecksum, long previousMark, byte[] line, int lineOffset, boolean isWrite, long index) {
@@ -83,7 +82,7 @@ public final class IndexRecord {
         return isWrite || previousMark > 0 || isSealedBySomeMark(previousChecksum, line, lineOffset, index);
     }
 
-    /** A NO-OP in a young log: a mark of 0 may be what was written. */
+    /** Both fields may really be 0 for a NO-OP at the start of the log. The record is torn only if another synced index fits its checksum. */
     private boolean isSealedBySomeMark(int previousChecksum, byte[] line, int lineOffset, long index) {
         boolean sealed = false;
         for (long mark = 1; mark <= index && !sealed; mark++) {
@@ -94,12 +93,12 @@ public final class IndexRecord {
         return sealed;
     }
 
-    /** Reads the record at {@code position} of {@code source}; moves nothing. */
+    /** Reads the record at {@code position}, without advancing {@code source}. */
     public void readFrom(ByteBuffer source, int position) {
         source.get(position, bytes);
     }
 
-    /** Puts the record at the position of {@code target}, which moves. */
+    /** Appends the record to {@code target}. */
     public void writeTo(ByteBuffer target) {
         target.put(bytes);
     }
@@ -133,7 +132,7 @@ public final class IndexRecord {
         return (long) LONGS.get(bytes, MARK);
     }
 
-    /** Leaves the previous checksum in the checksum's place. */
+    /** Computes the checksum. As a side effect, the checksum field is overwritten with {@code previousChecksum}. */
     private int checksumAfter(int previousChecksum, byte[] line, int lineOffset) {
         INTS.set(bytes, CHECKSUM, previousChecksum);
         crc.reset();

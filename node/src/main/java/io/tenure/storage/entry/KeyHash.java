@@ -32,12 +32,11 @@ public final class KeyHash {
         return of(bytes, 0, bytes.length);
     }
 
-    /** Hash of a key in an array of its own. */
     public static long of(byte[] key) {
         return of(key, 0, key.length);
     }
 
-    /** Hash of a key in a buffer; without a copy where the buffer lies over an array. */
+    /** Hashes a key in a buffer. The key is copied only if the buffer has no backing array. */
     public static long of(DirectBuffer buffer, int offset, int length) {
         byte[] array = buffer.byteArray();
         if (array != null) {
@@ -48,7 +47,6 @@ public final class KeyHash {
         return of(copy, 0, length);
     }
 
-    /** Hash of a key in an array. */
     public static long of(byte[] bytes, int offset, int length) {
         int at = offset;
         int end = offset + length;

@@ -5,15 +5,15 @@ import java.util.Comparator;
 
 /** Orders {@link KeyValue}s by key. */
 public enum KeyOrder implements Comparator<byte[]> {
-    /** By unsigned bytes. */
+    /** Lexicographic order of unsigned bytes. */
     BYTES,
     /**
-     * In snapshots of the first {@link Format} alone: as {@link String#compareTo}. That differs from the order of bytes in one thing: what UTF-8
-     * begins with 0xEE or 0xEF, U+E000 to U+FFFF, comes after the surrogates, and so after what it begins with 0xF0 to 0xF4.
+     * The order of {@link String#compareTo}, used only in snapshots of format 1. It differs from byte order in one way: U+E000 to
+     * U+FFFF (lead bytes 0xEE and 0xEF) sort after the supplementary characters (lead bytes 0xF0 to 0xF4).
      */
     UTF_16;
 
-    /** The order of a snapshot with the format upgrade at this index, which is 0 if there is none. */
+    /** Returns a snapshot's key order, given the index of the upgrade to format 2, or 0 before that upgrade. */
     public static KeyOrder ofSnapshot(long switchIndex) {
         return switchIndex > 0 ? BYTES : UTF_16;
     }
@@ -23,7 +23,7 @@ public enum KeyOrder implements Comparator<byte[]> {
         return compare(a, b, KeyValue.keyStart(), KeyValue.valueStart(b));
     }
 
-    /** The same, of the key of {@code a} and the bytes of {@code b} from {@code from} to {@code to}. */
+    /** Compares the key of {@code a} with the bytes of {@code b} from {@code from} to {@code to}. */
     public int compare(byte[] a, byte[] b, int from, int to) {
         int aEnd = KeyValue.valueStart(a);
         int same = Arrays.mismatch(a, KeyValue.keyStart(), aEnd, b, from, to);

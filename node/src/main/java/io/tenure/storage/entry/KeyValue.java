@@ -24,7 +24,6 @@ public final class KeyValue {
 
     private KeyValue() {}
 
-    /** Makes one of strings. */
     public static byte[] of(String key, String value) {
         byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
         byte[] valueBytes = value.getBytes(StandardCharsets.UTF_8);
@@ -34,21 +33,20 @@ public final class KeyValue {
         return made;
     }
 
-    /** Makes one of a key and the value right behind it, which lie somewhere else. */
+    /** Copies a key and a value that are adjacent in {@code bytes}. */
     public static byte[] copyOf(byte[] bytes, int from, int keyLength, int valueLength) {
         byte[] made = withRoom(keyLength, valueLength);
         System.arraycopy(bytes, from, made, KEY_START, keyLength + valueLength);
         return made;
     }
 
-    /** One with the length of the key, but neither key nor value yet. */
+    /** Allocates the array and stores the key length. The caller fills in the key and the value. */
     public static byte[] withRoom(int keyLength, int valueLength) {
         byte[] made = new byte[KEY_START + keyLength + valueLength];
         INTS.set(made, 0, keyLength);
         return made;
     }
 
-    /** Where the key starts. */
     public static int keyStart() {
         return KEY_START;
     }
@@ -67,17 +65,15 @@ public final class KeyValue {
         return new String(keyValue, start, keyValue.length - start, StandardCharsets.UTF_8);
     }
 
-    /** {@link KeyHash} of the key. */
     public static long keyHash(byte[] keyValue) {
         return KeyHash.of(keyValue, KEY_START, valueStart(keyValue) - KEY_START);
     }
 
-    /** Whether these bytes are the key. */
     public static boolean hasKey(byte[] keyValue, byte[] key, int from, int to) {
         return Arrays.equals(keyValue, KEY_START, valueStart(keyValue), key, from, to);
     }
 
-    /** Sets revision and deadline of one that was just made; returns it. */
+    /** Sets the revision and the expiry time in an array that is not shared yet, and returns that array. */
     public static byte[] stamp(byte[] made, long revision, long deadlineMillis) {
         LONGS.set(made, REVISION, revision);
         LONGS.set(made, DEADLINE, deadlineMillis);
@@ -89,27 +85,24 @@ public final class KeyValue {
         return (long) LONGS.get(keyValue, REVISION);
     }
 
-    /** In cluster time; 0 if there is none. */
+    /** Returns the expiry time on the cluster's clock, or 0 if the key does not expire. */
     public static long deadlineMillis(byte[] keyValue) {
         return (long) LONGS.get(keyValue, DEADLINE);
     }
 
-    /** A copy of the key. */
     public static byte[] keyBytes(byte[] keyValue) {
         return Arrays.copyOfRange(keyValue, KEY_START, valueStart(keyValue));
     }
 
-    /** In bytes. */
     public static int keyLength(byte[] keyValue) {
         return valueStart(keyValue) - KEY_START;
     }
 
-    /** In bytes. */
     public static int valueLength(byte[] keyValue) {
         return keyValue.length - valueStart(keyValue);
     }
 
-    /** The value as a number, if it is spelt as {@link Long#toString} does. */
+    /** Parses the value as a number. Only the form that {@link Long#toString} produces is accepted. */
     public static OptionalLong number(byte[] keyValue) {
         int start = valueStart(keyValue);
         if (start == keyValue.length || valueLength(keyValue) > NUMBER_BYTES_MAX) {
@@ -121,7 +114,7 @@ public final class KeyValue {
             number = number * 10 + (keyValue[at] - '0');
         }
         number = isNegative ? -number : number;
-        // What is no digit, or too large, has made another number of it.
+        // A non-digit or an overflow yields a different number, which this round trip detects.
         return Long.toString(number).equals(value(keyValue)) ? OptionalLong.of(number) : OptionalLong.empty();
     }
 }

@@ -42,14 +42,14 @@ public final class LineEncoder {
         fields = new FieldEncoder(text);
     }
 
-    /** A NO-OP that opens {@code term}. */
+    /** Encodes the NO-OP that a new leader appends at the start of its term. */
     public static Entry noOp(long term) {
         requireTerm(term);
         byte[] line = (Operation.NO_OP.word() + ' ' + term + '\n').getBytes(StandardCharsets.US_ASCII);
         return TaggedLines.one(term, KeyHash.NONE, Entry.NO_SESSION, 0, line, 0, line.length);
     }
 
-    /** One write on its own, for callers that have no batch. */
+    /** Encodes a single {@code SET} outside of a batch. */
     public static Entry set(String key, String value, long session, long number, long term) {
         requireTerm(term);
         byte[] line = (Operation.SET.word()
@@ -64,12 +64,10 @@ public final class LineEncoder {
         return TaggedLines.one(term, KeyHash.of(key), session, number, line, 0, line.length);
     }
 
-    /** The entry that upgrades to that {@link Format}. */
     public static Entry formatUpgrade(int format, long term) {
         return ofLeader(Operation.FORMAT, Integer.toString(format), term);
     }
 
-    /** The entry that puts a configuration in force. */
     public static Entry members(Configuration configuration, long term) {
         return ofLeader(Operation.MEMBERS, ConfigurationText.of(configuration), term);
     }
@@ -84,7 +82,7 @@ public final class LineEncoder {
         return TaggedLines.one(term, Entry.MANY_KEYS, SessionTag.LEADER, 1, line, 0, line.length);
     }
 
-    /** Starts a new batch; forgets one that was not finished. */
+    /** Starts a new batch, and discards any unfinished one. */
     public void begin() {
         text.cutTo(0);
         count = 0;
@@ -101,10 +99,10 @@ public final class LineEncoder {
     }
 
     /**
-     * Adds a write. On an error the batch is as before.
+     * Adds a write. On an error the batch is unchanged.
      *
      * @param key in UTF-8
-     * @param value of no meaning if the operation has none
+     * @param value ignored if the operation has none
      * @throws IllegalArgumentException if key or value is not well-formed UTF-8
      */
     public void append(
@@ -125,12 +123,12 @@ public final class LineEncoder {
         endLine(keyHash, session, number, term);
     }
 
-    /** Adds the entry for these changes: a NO-OP for none, a TXN for several. It needs the format upgrade. */
+    /** Adds one entry for these changes: a NO-OP for none, a TXN for several. The log must have format 2 or later. */
     public void append(List<Change> changes, long sessionTag, long number, long term) {
         beginLine(changes, sessionTag, number, term).appendSome(Integer.MAX_VALUE);
     }
 
-    /** Begins the same line, to be appended in steps. Nothing else may be done with the encoder until it is finished, but {@link #begin}. */
+    /** Starts an entry that is encoded in steps. Until it is finished, the only other call allowed is {@link #begin}. */
     public OpenLine beginLine(List<Change> changes, long sessionTag, long number, long term) {
         requireTerm(term);
         if (changes.size() != 1) {
@@ -157,7 +155,7 @@ public final class LineEncoder {
             this.term = term;
         }
 
-        /** Appends about so many bytes of keys and values. Returns true when that has finished the line, which ends its use. */
+        /** Encodes about {@code bytes} more bytes of keys and values. Returns true once the line is complete; do not call it again then. */
         public boolean appendSome(int bytes) {
             for (int left = bytes; changesDone < changes.size(); ) {
                 if (left <= 0) {
@@ -209,7 +207,7 @@ public final class LineEncoder {
         }
     }
 
-    /** Any bytes as they stand in a line; forgets a batch that was not finished. */
+    /** Returns the escaped form of these bytes. It discards any unfinished batch. */
     public byte[] escape(byte[] bytes, int from, int to) {
         begin();
         fields.append(bytes, from, to);
@@ -229,7 +227,7 @@ public final class LineEncoder {
         text.write((byte) ' ');
     }
 
-    /** The entries of the batch in order, over arrays of their own. The encoder can begin anew. */
+    /** Returns the batch's entries in order, backed by new arrays, and resets the encoder. */
     public List<Entry> finish() {
         byte[] lines = text.toByteArray();
         byte[] ownTags = Arrays.copyOf(tags, count * TaggedLines.TAG_BYTES);

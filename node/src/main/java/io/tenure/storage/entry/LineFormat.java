@@ -34,12 +34,12 @@ public final class LineFormat {
     private static final int DEL = 0x7f;
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    /** Times a byte: that byte in each place. */
+    /** Multiplying a byte by this repeats it in all eight bytes of a long. */
     private static final long EACH = 0x0101010101010101L;
 
     private static final long HIGH_BITS = 0x8080808080808080L;
 
-    /** By byte, its value as a lower-case hex digit, or {@link #INVALID}. */
+    /** Maps a byte to its value as a lower-case hex digit, or to {@link #INVALID}. */
     private static final byte[] DIGITS = new byte[256];
 
     static {
@@ -52,7 +52,7 @@ public final class LineFormat {
     private LineFormat() {}
 
     /**
-     * The escaped form of {@code text}, as it stands in a log line.
+     * The escaped form of {@code text}, as it appears in a log line.
      *
      * @throws IllegalArgumentException if {@code text} holds an unpaired surrogate
      */
@@ -80,7 +80,7 @@ public final class LineFormat {
     }
 
     /**
-     * What {@code escaped} stands for.
+     * Reverses {@link #escape}.
      *
      * @throws MalformedLineException if it is not the escaped form of any string
      */
@@ -89,7 +89,7 @@ public final class LineFormat {
         return new LineParser().unescapeField(bytes, 0, bytes.length);
     }
 
-    /** Length of the escaped form of one byte or more. */
+    /** Returns the length of the escaped form of a non-empty range of bytes. */
     public static int escapedBytes(byte[] bytes, int from, int to) {
         int escaped = to - from;
         for (int at = endOfPlain(bytes, from, to); at < to; at = endOfPlain(bytes, at, to)) {
@@ -102,12 +102,12 @@ public final class LineFormat {
         return escaped;
     }
 
-    /** Whether the byte stands for itself, whatever is around it: printable ASCII without the backslash. */
+    /** Whether the byte never needs escaping: printable ASCII other than the space and the backslash. */
     static boolean isPlain(byte unit) {
         return unit > ' ' && unit < DEL && unit != '\\';
     }
 
-    /** Where the first byte stands that is not printable ASCII, or is a backslash; {@code to} if there is none. */
+    /** Returns the position of the first byte that may need escaping, or {@code to} if there is none. */
     public static int endOfPlain(byte[] bytes, int from, int to) {
         int at = from;
         for (; at <= to - Long.BYTES; at += Long.BYTES) {
@@ -122,7 +122,7 @@ public final class LineFormat {
         return at;
     }
 
-    /** Where the first line feed stands; {@code to} if there is none. */
+    /** Returns the position of the first line feed, or {@code to} if there is none. */
     public static int endOfLine(byte[] bytes, int from, int to) {
         int at = endOfText(bytes, from, to);
         while (at < to && bytes[at] != '\n') {
@@ -131,7 +131,7 @@ public final class LineFormat {
         return at;
     }
 
-    /** Where the first line feed or NUL stands; {@code to} if there is none. */
+    /** Returns the position of the first line feed or NUL, or {@code to} if there is none. */
     public static int endOfText(byte[] bytes, int from, int to) {
         int at = from;
         for (; at <= to - Long.BYTES; at += Long.BYTES) {
@@ -147,15 +147,12 @@ public final class LineFormat {
         return at;
     }
 
-    /** Eight bytes at once: the high bit is set where one is 0; a borrow may set bits above the lowest of these, none below it. */
+    /** Sets the high bit of each of the eight bytes that is 0. Only the lowest match is reliable, because borrows propagate upwards. */
     private static long zeros(long units) {
         return (units - EACH) & ~units;
     }
 
-    /**
-     * Eight bytes at once: the high bit is set where one is not plain. A borrow may set bits above the lowest of these, none
-     * below it.
-     */
+    /** Sets the high bit of each byte that may need escaping. As in {@link #zeros}, only the lowest match is reliable. */
     private static long notPlain(long units) {
         long notBlank = units - (' ' + 1) * EACH;
         long notDel = (units ^ DEL * EACH) - EACH;
@@ -175,7 +172,7 @@ public final class LineFormat {
         };
     }
 
-    /** Whether {@code codePoint}, for which no letter stands, is written as hex digits. */
+    /** Whether the code point is written as a hex escape. Those with a one-letter escape are not. */
     static boolean needsHex(int codePoint) {
         if (codePoint < DEL) {
             return codePoint < ' ' && escapeLetter(codePoint) == 0;
@@ -212,7 +209,7 @@ public final class LineFormat {
         return overlong || surrogate || codePoint > Character.MAX_CODE_POINT ? INVALID : codePoint;
     }
 
-    /** The number that two or four lower-case hex digits spell; {@link #INVALID} if they are none, or reach beyond {@code end}. */
+    /** Parses two or four lower-case hex digits. Returns {@link #INVALID} for any other byte, or if they extend past {@code end}. */
     static int hex(byte[] bytes, int from, int digits, int end) {
         if (from + digits > end) {
             return INVALID;
@@ -225,7 +222,6 @@ public final class LineFormat {
         return Math.max(number, INVALID);
     }
 
-    /** Bytes that a valid code point takes in UTF-8. */
     static int utf8Length(int codePoint) {
         return codePoint < 0x80 ? 1 : codePoint < 0x800 ? 2 : codePoint < 0x10000 ? 3 : 4;
     }

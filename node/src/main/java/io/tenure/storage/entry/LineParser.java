@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public final class LineParser {
     private static final Operation[] OPERATIONS = Operation.values();
 
-    /** {@link #decodeSome} does so many bytes of a line at a time. A shorter line is not worth preparing. */
+    /** The number of bytes that one call of {@link #decodeSome} decodes. Shorter lines are parsed in one step. */
     public static final int STEP_BYTES = 32 << 10;
 
     private final FieldDecoder decoder = new FieldDecoder();
@@ -40,7 +40,7 @@ public final class LineParser {
     private int format;
     private Operation operation;
 
-    /** The change that key, value and deadline are of; null if the line has none. */
+    /** The operation of the current change, which the key, value and expiry time belong to; null if the line changes no key. */
     private Operation change;
 
     private long deadlineMillis;
@@ -52,7 +52,7 @@ public final class LineParser {
      * Parses one whole line.
      *
      * @param length length of the line, its line feed included
-     * @throws MalformedLineException if it is not one
+     * @throws MalformedLineException if the line is malformed
      */
     public void parse(byte[] bytes, int offset, int length) {
         prepared = null;
@@ -70,9 +70,9 @@ public final class LineParser {
     }
 
     /**
-     * Does the next part of the work of {@link #parse(Entry)}, and returns whether only a little is left. A binary value of 1 MiB takes
-     * too long for one turn of the thread that renews the lease. It ends the validity of answers about the line parsed last, and starts
-     * again if another line was parsed in between.
+     * Does the next part of the work of {@link #parse(Entry)}, and returns whether only a little is left. Decoding a binary value
+     * of 1 MiB at once would stall the thread that renews the lease. This invalidates the getters, and starts over if another
+     * line was parsed in between.
      */
     public boolean decodeSome(Entry entry) {
         if (entry.length() <= STEP_BYTES) {
@@ -84,7 +84,7 @@ public final class LineParser {
         return prepared.decodeSome(STEP_BYTES);
     }
 
-    /** Parses the line of an entry; false if it is none. For those who may see it before the applier does, which stops the node then. */
+    /** Returns false if the entry is malformed. Callers need not report that: the node stops when it tries to apply the entry. */
     public boolean tryParse(Entry entry) {
         try {
             parse(entry);
@@ -97,7 +97,7 @@ public final class LineParser {
     /**
      * Parses one whole line of a snapshot of the first format, {@code SET <key> <value>}: like {@link #parse}, but there is no term.
      *
-     * @throws MalformedLineException if it is not one
+     * @throws MalformedLineException if the line is malformed
      */
     public void parseValue(byte[] bytes, int offset, int length) {
         prepared = null;
@@ -178,7 +178,7 @@ public final class LineParser {
         return new String(line, textStart, operationEnd - textStart, StandardCharsets.UTF_8);
     }
 
-    /** Checks all changes of a TXN: each begins with its word, the term with a digit. */
+    /** Validates all changes of a TXN. A change begins with a letter, and the term that follows the last one with a digit. */
     private void parseChanges() {
         int count = 0;
         do {
@@ -231,7 +231,7 @@ public final class LineParser {
         valueLength = isDecoded ? decoder.size() - keyLength : valueEnd - valueStart;
     }
 
-    /** Returns false if the line ends too early. */
+    /** Takes the key and the value from the output of {@link #decodeSome}. Returns false if the line ends too early. */
     private boolean takePrepared(boolean hasValue) {
         int key = prepared.fieldAt(keyStart);
         int last = key >= 0 && hasValue ? prepared.fieldAt(prepared.lineEnd(key) + 1) : key;
@@ -263,19 +263,19 @@ public final class LineParser {
                 from, "neither " + Stream.of(OPERATIONS).map(Operation::form).collect(Collectors.joining(" nor ")));
     }
 
-    /** The entry that the line parsed last stands for; it keeps the array. */
+    /** Returns the last parsed line as an entry, which shares the line's array. */
     public Entry entry(long session, long number) {
         boolean isTagged = operation != Operation.NO_OP || SessionTag.isJudged(session);
         return TaggedLines.one(
                 term, keyHash(), isTagged ? session : 0, isTagged ? number : 0, line, start, lineFeedAt + 1 - start);
     }
 
-    /** Whether the line changes a key. Key, value and deadline are then those of its first change, until {@link #nextChange}. */
+    /** Whether the line changes a key. If so, the getters describe its first change until {@link #nextChange} is called. */
     public boolean hasChange() {
         return change != null;
     }
 
-    /** Goes on to the next change of a TXN; false if there is none. */
+    /** Advances to the next change of a TXN. Returns false if there is none. */
     public boolean nextChange() {
         boolean hasMore = operationEnd + 1 < termStart;
         if (hasMore) {
@@ -289,12 +289,12 @@ public final class LineParser {
         return change;
     }
 
-    /** In cluster time; 0 if there is none. */
+    /** Returns the expiry time on the cluster's clock, or 0 if the key does not expire. */
     public long deadlineMillis() {
         return deadlineMillis;
     }
 
-    /** The first {@link Format} that has such a line. */
+    /** Returns the lowest {@link Format} that allows this line. */
     public int format() {
         return format;
     }
@@ -311,7 +311,6 @@ public final class LineParser {
         return term;
     }
 
-    /** Key of a write. */
     public String key() {
         return new String(fields(), keyOffset(), keyLength, StandardCharsets.UTF_8);
     }
@@ -334,7 +333,7 @@ public final class LineParser {
         return KeyValue.stamp(made, 0, deadlineMillis);
     }
 
-    /** Hands over key and value of a write whose key has this hash, without a copy. */
+    /** Passes the key and the value of the current change to {@code sink}, without copying them. */
     public void giveKeyValue(long keyHash, KeyValueSink sink) {
         sink.set(
                 keyHash,
@@ -359,17 +358,17 @@ public final class LineParser {
         return isDecoded ? decodedStart + keyLength : valueStart;
     }
 
-    /** The hash that the tag of this line has. */
+    /** Returns the entry's key hash. A line that does not change exactly one key has a reserved value instead. */
     public long keyHash() {
         return operation.hasKey() ? changedKeyHash() : operation == Operation.NO_OP ? KeyHash.NONE : Entry.MANY_KEYS;
     }
 
-    /** {@link KeyHash} of the key. */
+    /** Returns the {@link KeyHash} of the current change's key. */
     public long changedKeyHash() {
         return KeyHash.of(fields(), keyOffset(), keyLength);
     }
 
-    /** Unescapes a field that stands alone. */
+    /** Unescapes a single field that is not part of a log line. */
     String unescapeField(byte[] bytes, int from, int to) {
         line = bytes;
         start = from;

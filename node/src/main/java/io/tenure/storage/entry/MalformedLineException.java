@@ -6,17 +6,12 @@ public final class MalformedLineException extends RuntimeException {
 
     private final int column;
 
-    /**
-     * Makes the error.
-     *
-     * @param column first byte at fault, counted from 1
-     */
     public MalformedLineException(int column, String problem) {
         super("column " + column + ": " + problem);
         this.column = column;
     }
 
-    /** First byte at fault, counted from 1. */
+    /** Returns the position of the first invalid byte, counted from 1. */
     public int column() {
         return column;
     }

@@ -4,24 +4,22 @@ import io.tenure.raft.Entry;
 
 /** The type of a log entry, which is the first word of its line. Each constant gives the syntax before the term. */
 public enum Operation {
-    /** The key has that value from now on. */
     SET("SET <key> <value>"),
-    /** Opens a leader's term, or spends the number of a request; changes nothing. */
+    /** Changes no key. It starts a leader's term, or uses up a request ID so that a delayed copy of the request cannot apply. */
     NO_OP("NO-OP"),
-    /** The key is absent from now on. */
     DEL("DEL <key>"),
-    /** The key has that deadline from now on, 0 for none. */
+    /** Sets the key's expiry time, or removes it if the time is 0. */
     EXPIRE("EXPIRE <key> <deadline>"),
-    /** Several of those that change a key, all at once. */
+    /** Several SET, DEL and EXPIRE changes that are applied atomically. */
     TXN("TXN <changes>"),
-    /** Later lines and snapshots may be of that {@link Format}. */
+    /** A format upgrade: later entries and snapshots may use that {@link Format}. */
     FORMAT("FORMAT <number>"),
-    /** These are the members from now on; see {@link ConfigurationText}. */
+    /** A membership change; see {@link ConfigurationText}. */
     MEMBERS("MEMBERS <configuration>"),
-    /** Replaces the previous line with that name. The store keeps it without interpreting the fields. */
+    /** Creates or replaces a user's record. The store keeps it without interpreting the fields. */
     USER("USER <name> <fields>");
 
-    /** After the value of a SET, before a deadline. */
+    /** The keyword between the value of a SET and its optional expiry time. */
     public static final String UNTIL = "UNTIL ";
 
     private final String form;
@@ -38,32 +36,29 @@ public enum Operation {
         this.hasValue = form.contains("<value>");
     }
 
-    /** How its lines look, for a person. */
+    /** Returns the syntax, for error messages. */
     String form() {
         return '"' + form + " <term>\"";
     }
 
-    /** The first word. */
     public String word() {
         return word;
     }
 
-    /** What its lines begin with. */
+    /** Returns the prefix of this operation's lines: its keyword and a space. */
     String start() {
         return start;
     }
 
-    /** Whether it changes one key. */
     public boolean hasKey() {
         return hasKey;
     }
 
-    /** Whether it brings a value. */
     public boolean hasValue() {
         return hasValue;
     }
 
-    /** Whether the well-formed line of the entry is of this kind; no two words begin alike. */
+    /** Whether a well-formed entry has this operation. Comparing the first letter is enough, because those are unique. */
     public boolean begins(Entry entry) {
         return entry.bytes()[entry.offset()] == word.charAt(0);
     }

@@ -9,27 +9,27 @@ public final class SessionTag {
     private static final long JUDGED = 1L << 63;
     private static final long FAILED = 1L << 62;
 
-    /** Of what a leader writes for itself: without any tag it would look like an entry that has lost it. */
+    /** The tag of entries that the leader appends without a client. A tag of 0 would look as if it had been lost in a power failure. */
     public static final long LEADER = JUDGED;
 
     private SessionTag() {}
 
-    /** The tag of a transaction of that session. */
+    /** Returns the tag for a transaction of that session, given whether its conditions succeeded. */
     public static long judged(long session, boolean held) {
         return session | JUDGED | (held ? 0 : FAILED);
     }
 
-    /** Whether it is that of a transaction, or the leader's own. */
+    /** Whether the entry came from a transaction or from the leader itself, rather than from a plain SET. */
     public static boolean isJudged(long tag) {
         return (tag & JUDGED) != 0;
     }
 
-    /** Whether the transaction held. */
+    /** Whether the transaction's conditions succeeded. */
     public static boolean hasHeld(long tag) {
         return (tag & FAILED) == 0;
     }
 
-    /** The session as it was issued; 0 if no client asked for the entry. */
+    /** Returns the session ID without the two flag bits, or 0 if no client requested the entry. */
     public static long session(long tag) {
         return isJudged(tag) ? tag & ~(JUDGED | FAILED) : tag;
     }

@@ -14,7 +14,7 @@ import java.util.stream.LongStream;
  * the whole batch. The arrays must not be modified.
  */
 public final class TaggedLines implements EntryBatch {
-    /** Of a tag: where the line ends, counted from the first line's start; key hash, session, number. */
+    /** The size of an entry's tag: the end offset of its line within the batch, its key hash, session and request number. */
     public static final int TAG_BYTES = Integer.BYTES + 3 * Long.BYTES;
 
     private static final int KEY_HASH = Integer.BYTES;
@@ -30,7 +30,6 @@ public final class TaggedLines implements EntryBatch {
     private final byte[] tags;
     private final int tagsOffset;
 
-    /** Makes one of lines that begin at {@code textOffset} and tags that begin at {@code tagsOffset}. */
     public TaggedLines(long term, byte[] text, int textOffset, byte[] tags, int tagsOffset) {
         this.term = term;
         this.text = text;
@@ -40,7 +39,7 @@ public final class TaggedLines implements EntryBatch {
     }
 
     /**
-     * Makes an entry on its own over a slice of {@code bytes}, which the caller gives up.
+     * Creates a single entry backed by a slice of {@code bytes}, which the caller must not modify afterwards.
      *
      * @param keyHash 64-bit hash of the key of a write; {@link Entry#NO_KEY} makes it a NO-OP
      * @param session client session, or {@link Entry#NO_SESSION}
@@ -52,7 +51,7 @@ public final class TaggedLines implements EntryBatch {
         return new Entry(new TaggedLines(term, bytes, offset, tag, 0), 0);
     }
 
-    /** Writes the tag of the entry at {@code place}, counted from 0, into tags that begin with the array. */
+    /** Writes the tag of the batch's entry at {@code place}, counted from 0. The first tag is at the start of the array. */
     public static void putTag(byte[] tags, int place, int lineEnd, long keyHash, long session, long number) {
         int at = place * TAG_BYTES;
         INTS.set(tags, at, lineEnd);

@@ -14,13 +14,13 @@ public final class UnescapedLength {
     private static final long EACH = 0x0101010101010101L;
     private static final long LOW_BITS = 0x7f * EACH;
 
-    /** A word is examined together with the four bytes after it. */
+    /** Each 8-byte word is examined together with the four bytes after it. */
     private static final int LOOK_BYTES = Long.BYTES + 4;
 
-    /** Many short calls are compiled sooner than one long loop. */
+    /** Input is processed in chunks, because the JIT compiles many short calls sooner than one long loop. */
     private static final int CHUNK_BYTES = 1024;
 
-    /** More than can follow a value: {@code UNTIL}, an expiry time and the term. */
+    /** An upper bound on the text after a value: {@code UNTIL}, an expiry time and the term. */
     private static final int TAIL_BYTES_MAX = 64;
 
     private final byte[] line;
@@ -60,7 +60,7 @@ public final class UnescapedLength {
     }
 
     /**
-     * Stops before a word with one of the rare escapes: a backslash, or a character beyond ASCII. The few letters that can follow a
+     * Counts escapes eight bytes at a time, and stops before a word with one of the rare escapes: a backslash, or a character beyond ASCII. The few letters that can follow a
      * backslash differ in single bits, which are shifted to the high bit of their byte.
      */
     private void skipWords() {

@@ -8,8 +8,8 @@ final class ChecksumChain {
     private ChecksumChain() {}
 
     /**
-     * The previous checksum for which {@code record}, as it stands, is right. There is always exactly one, as a CRC is
-     * linear in every 32 bits in a row of what it is taken of.
+     * Solves for the previous checksum that makes {@code record} valid. There is always exactly one solution, because a CRC is an
+     * invertible linear function of any 32 consecutive input bits.
      */
     static int checksumBefore(IndexRecord record, byte[] line) {
         ByteBuffer bytes = ByteBuffer.allocate(IndexRecord.LENGTH);
@@ -19,7 +19,7 @@ final class ChecksumChain {
         int atZero = copy.seal(0, line, 0);
         int[] images = new int[Integer.SIZE];
         int[] preimages = new int[Integer.SIZE];
-        // Gaussian elimination: afterwards images[bit] is the only one whose highest bit is that.
+        // Gaussian elimination: afterwards, the highest set bit of images[bit] is that bit.
         for (int bit = 0; bit < Integer.SIZE; bit++) {
             int preimage = 1 << bit;
             int image = copy.seal(preimage, line, 0) ^ atZero;

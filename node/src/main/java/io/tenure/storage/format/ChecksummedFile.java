@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /**
- * A few lines and their checksum in a data directory, which are replaced as a whole. It keeps the lines in memory, so that a corrupt
+ * A small text file with a checksum, which is replaced atomically. It keeps the lines in memory, so that a corrupt
  * file can be written again. One thread at a time, except for {@link #verify}.
  */
 final class ChecksummedFile {
@@ -44,7 +44,7 @@ final class ChecksummedFile {
         return folder + '/' + name;
     }
 
-    /** The lines of a file that exists; null if it is damaged. */
+    /** Returns the lines of the file, which must exist, or null if it is corrupt. */
     String read() throws IOException {
         String lines = linesOnDisk();
         expected = lines;
@@ -64,7 +64,6 @@ final class ChecksummedFile {
                 : null;
     }
 
-    /** Whether it is there, and not as it was written. */
     boolean isDamaged() throws IOException {
         return disk.exists(path()) && linesOnDisk() == null;
     }
@@ -119,7 +118,7 @@ final class ChecksummedFile {
         }
     }
 
-    /** Puts it in its place whole, and durably. */
+    /** Replaces the file atomically and durably. */
     void write(String lines) throws IOException {
         try (DiskFile file = disk.openNew(path() + TEMPORARY)) {
             file.write(0, ByteBuffer.wrap((lines + checksumLine(lines)).getBytes(StandardCharsets.UTF_8)));

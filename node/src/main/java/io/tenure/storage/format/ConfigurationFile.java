@@ -69,7 +69,7 @@ public final class ConfigurationFile {
         }
     }
 
-    /** Whether the members have changed, even if the file is corrupt. */
+    /** Whether the file exists. Even a corrupt file shows that the members have changed. */
     public boolean exists() {
         return exists;
     }

@@ -21,10 +21,10 @@ public final class CorruptionException extends StorageException {
     }
 
     /**
-     * Rot under a running node.
+     * Reports corruption that a running node has found.
      *
-     * @param line counted from 1; 0 if it is about the file as a whole
-     * @param entryIndex 0 if it is about no entry
+     * @param line counted from 1, or 0 if the whole file is affected
+     * @param entryIndex 0 if no particular entry is affected
      */
     public static CorruptionException found(String file, long line, long entryIndex, String problem) {
         String where =
@@ -36,12 +36,12 @@ public final class CorruptionException extends StorageException {
                 where);
     }
 
-    /** The same, of a snapshot that counts. */
+    /** Reports corruption in the node's own snapshot. */
     public static CorruptionException found(CorruptSnapshotException damage) {
         return found(damage.file(), damage.line(), 0, damage.problem());
     }
 
-    /** File and line where that can be told: damage at the same place has the same one. */
+    /** Returns the file and the line, if known. Repeated reports of the same corruption return the same text. */
     public String place() {
         return place;
     }

@@ -14,7 +14,7 @@ public record DirectoryIdentity(String clusterId, int nodeId) {
     private static final Pattern UPGRADED = Pattern.compile("(.*)(?:" + Pattern.quote(SECOND) + "|"
             + Pattern.quote(THIRD) + "([1-9]\\d{0,17})" + Pattern.quote(AFTER_SECOND) + ")(\\d{1,18})\\)");
 
-    /** The format upgrades in the directory, of which the last may be about to be written. */
+    /** Returns the format upgrades in this directory. They are recorded first, so the latest may not be in the log yet. */
     public FormatUpgrades upgrades() {
         Matcher name = UPGRADED.matcher(clusterId);
         return name.matches()
@@ -23,7 +23,7 @@ public record DirectoryIdentity(String clusterId, int nodeId) {
                 : FormatUpgrades.NONE;
     }
 
-    /** As the settings have it. */
+    /** Returns the identity as it appears in the settings, without the suffix for format upgrades. */
     public DirectoryIdentity plain() {
         Matcher name = UPGRADED.matcher(clusterId);
         return name.matches() ? new DirectoryIdentity(name.group(1), nodeId) : this;

@@ -28,18 +28,17 @@ public final class DirectoryScan {
     }
 
     /**
-     * Reads the snapshot, also one that is just being installed.
+     * Reads the snapshot, even if its installation is unfinished, and returns its header; null if there is no snapshot.
      *
-     * @param install what is being installed, null if nothing is
-     * @return what it says of itself; null if there is none
-     * @throws io.tenure.storage.snapshot.CorruptSnapshotException if it is not what was written
+     * @param install the snapshot that is being installed, or null
+     * @throws io.tenure.storage.snapshot.CorruptSnapshotException if it is corrupt
      */
     public SnapshotHeader readSnapshot(EntryId install, SnapshotVisitor visitor) throws IOException {
         String file = folder.snapshotOf(install);
         return disk.exists(file) ? new SnapshotReader(disk, file).read(visitor) : null;
     }
 
-    /** Of the files that a node can do without, those that are not as they were written. */
+    /** Returns the paths of the corrupt files among the small state files, which a node can start without. */
     public List<String> damagedNotes() throws IOException {
         List<String> damaged = new ArrayList<>();
         for (String name : List.of(LogDirectory.MEMBERS, LogDirectory.FORMATS, LogDirectory.TIME)) {
@@ -52,10 +51,10 @@ public final class DirectoryScan {
     }
 
     /**
-     * Reads the log; nothing if a snapshot is being put in its place.
+     * Reads the log, unless a snapshot is being installed to replace it.
      *
-     * @param forced entries up to here are known to have been forced; the records of the current pair may prove more
-     * @param visitor is shown each pair in order and says who takes what is found in it; null ends the walk
+     * @param forced the last index known to be synced; the active segment's index records may prove a higher one
+     * @param visitor is called for each segment in order, and returns the receiver of its findings, or null to stop
      */
     public void readLog(Metadata metadata, long forced, Function<SegmentFiles, SegmentScan.Findings> visitor)
             throws IOException {
@@ -132,17 +131,17 @@ public final class DirectoryScan {
         return parser.term();
     }
 
-    /** The first file of a pair that should be there and is not; null if there is none. */
+    /** Returns the first required file of the segment that is missing, or null. */
     private String missing(LogDirectory.Pair files, boolean isFirst) throws IOException {
         boolean hasText = disk.exists(files.text());
         boolean hasIndex = disk.exists(files.index());
-        // A crash in the midst of a roll may leave one of the current files, or none. If both files of a rolled pair
-        // are gone, the gap between its neighbours tells.
+        // A crash during a roll may leave one of the active files, or none. If both files of a rolled segment are gone,
+        // that shows up as a gap between its neighbours.
         boolean isDue = files.isRolled() ? hasText || hasIndex : isFirst || folder.size(files.text()) > 0;
         return !isDue || (hasText && hasIndex) ? null : hasText ? files.index() : files.text();
     }
 
-    /** Entries of the current pair up to here are proven to have been forced. */
+    /** Returns the last index of the active segment that is proven to have been synced. */
     private long mark(LogDirectory.Pair files, Segment start, long forced) throws IOException {
         try (DiskFile lines = disk.openIfThere(files.text());
                 DiskFile records = disk.openIfThere(files.index())) {
@@ -151,7 +150,7 @@ public final class DirectoryScan {
         }
     }
 
-    /** After a damaged pair, the next one's own first record tells best where that begins. */
+    /** A corrupt segment's size is unreliable, so the next segment's offset is taken from its own first index record if possible. */
     private Segment startAfterDamage(Segment damaged, LogDirectory.Pair files) throws IOException {
         Segment next = damaged.next();
         try (DiskFile records = disk.openIfThere(files.index())) {

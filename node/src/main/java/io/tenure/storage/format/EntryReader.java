@@ -8,14 +8,10 @@ import java.util.List;
 /** Reads log entries by index. */
 @FunctionalInterface
 public interface EntryReader<E extends Exception> {
-    /** Reads entries from {@code firstIndex} on, one at least if it is there. */
+    /** Reads entries from {@code firstIndex} on. If that entry exists, it is returned even if it exceeds {@code bytesMax}. */
     List<Entry> read(long firstIndex, int bytesMax) throws E;
 
-    /**
-     * Reads the same, and the term before, as a peer that repairs itself wants it.
-     *
-     * @param base last entry that the log lacks
-     */
+    /** Reads entries and the term before them, for a peer under repair. {@code base} is the last entry removed by compaction. */
     default RepairMessage.Entries readForRepair(EntryId base, long firstIndex, int bytesMax) throws E {
         long previousTerm = base.term();
         if (firstIndex - 1 != base.index()) {

@@ -27,7 +27,7 @@ public record FormatUpgrades(long secondIndex, long thirdIndex) {
         };
     }
 
-    /** These upgrades and the others, whose indexes count where both have one. */
+    /** Merges two sets of upgrades. If both have an index for a format, that of {@code others} wins. */
     public FormatUpgrades and(FormatUpgrades others) {
         return others.equals(NONE)
                 ? this
@@ -36,7 +36,7 @@ public record FormatUpgrades(long secondIndex, long thirdIndex) {
                         others.thirdIndex > 0 ? others.thirdIndex : thirdIndex);
     }
 
-    /** Those that are left once the log is truncated from that index on. */
+    /** Returns the upgrades that remain after the log is truncated from {@code index} on. */
     public FormatUpgrades before(long index) {
         return new FormatUpgrades(secondIndex < index ? secondIndex : 0, thirdIndex < index ? thirdIndex : 0);
     }

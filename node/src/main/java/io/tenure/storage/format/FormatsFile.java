@@ -20,13 +20,12 @@ public final class FormatsFile {
     private final ChecksummedFile file;
     private Map<Integer, Integer> noted = Map.of();
 
-    /** Of that folder; nothing is read yet. */
     public FormatsFile(Disk disk, String folder) {
         file = new ChecksummedFile(disk, folder, LogDirectory.FORMATS);
     }
 
     /**
-     * Reads it, if it is there.
+     * Returns the allowed format by node ID, from the file if it exists and is intact.
      *
      * @throws StorageException if the disk fails
      */
@@ -51,7 +50,7 @@ public final class FormatsFile {
         return noted;
     }
 
-    /** What was read or written last, by node. */
+    /** Returns the formats that were last read or written, by node ID. */
     public Map<Integer, Integer> noted() {
         return noted;
     }
@@ -60,7 +59,7 @@ public final class FormatsFile {
         return file;
     }
 
-    /** Replaces it, durably. */
+    /** Replaces the file durably. */
     public void write(Map<Integer, Integer> allowed) throws IOException {
         StringBuilder lines = new StringBuilder();
         allowed.forEach((node, format) -> lines.append("node " + node + " allows " + format + '\n'));

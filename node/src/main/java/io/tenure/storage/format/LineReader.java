@@ -10,13 +10,13 @@ import java.nio.ByteBuffer;
  * keep references to them.
  */
 final class LineReader {
-    /** What {@link #next} came upon. */
+    /** The result of {@link #next}. */
     enum Found {
         /** A line that ends in a line feed and holds no NUL. */
         LINE,
-        /** Bytes that are none; {@link #problem} says why. There is no next line. */
+        /** Bytes that do not form a line; {@link #problem} says why. Reading cannot continue past them. */
         BROKEN,
-        /** The end of the file, after a line or nothing. */
+        /** The end of the file, with no partial line before it. */
         END
     }
 
@@ -59,7 +59,7 @@ final class LineReader {
         }
     }
 
-    /** Goes on at {@code position}, where a line begins. */
+    /** Continues at {@code position}, which must be the start of a line. */
     void seek(long position) {
         bytes = new byte[0];
         limit = 0;
@@ -80,7 +80,7 @@ final class LineReader {
         return end - start;
     }
 
-    /** Where in the file the line starts, or the broken bytes, or the end. */
+    /** Returns the file offset of whatever {@link #next} found last. */
     long position() {
         return limitPosition - (limit - start);
     }
@@ -94,7 +94,7 @@ final class LineReader {
         return Found.BROKEN;
     }
 
-    /** Moves the started line into a new array and reads on; returns the new place of {@code at}. */
+    /** Moves the partial line into a new array and reads more. Returns the position of {@code at} in the new array. */
     private int refill(int at) throws IOException {
         int kept = limit - start;
         byte[] next = new byte[(int) Math.min(Math.max(CHUNK_BYTES, 2L * kept), kept + size - limitPosition)];

@@ -37,7 +37,7 @@ public final class LogDirectory {
     static final String FORMATS = "formats.txt";
     static final String TIME = "time.txt";
 
-    /** What a repair puts aside. */
+    /** The temporary files in which a repair collects the entries that it has fetched. */
     public static final String REPAIR_LINES = "repair-lines.tmp";
 
     public static final String REPAIR_RECORDS = "repair-records.tmp";
@@ -51,7 +51,7 @@ public final class LogDirectory {
     private static final String INDEX_END = ".idx";
     private static final String TEMPORARY = ".tmp";
 
-    /** Temporary files that a killed process may leave. Others may be copies that people made, and stay. */
+    /** Temporary files that a killed process may leave. Only these are deleted, because others may be an operator's copies. */
     private static final Set<String> LEFTOVERS = Set.of(
             TEXT + TEMPORARY,
             INDEX + TEMPORARY,
@@ -67,10 +67,10 @@ public final class LogDirectory {
             SnapshotWriter.TEMPORARY,
             INCOMING_SNAPSHOT);
 
-    /** End of the name of a file that is to take the place of the one without this end. */
+    /** The suffix of a repaired file that will replace the file without the suffix. */
     private static final String REWRITTEN = ".rewritten";
 
-    /** While it is there, all rewritten files are whole, and take their places whatever happens. */
+    /** The commit marker of a rewrite. Once it exists, all rewritten files are complete, and replace the originals even after a crash. */
     private static final String REWRITE_IS_WHOLE = "/rewrite-is-whole";
 
     /** While it exists, the directory has only a part of a restored cluster, and no node may start from it. */
@@ -105,9 +105,8 @@ public final class LogDirectory {
     }
 
     /**
-     * Makes the folder and the parents that are missing, and forces the names in it: a process that was killed between
-     * a step and its force leaves a name that only the system's cache knows, and no later step may become durable
-     * before that one.
+     * Creates the directory and any missing parents, and fsyncs it. A killed process may have left a rename only in the page
+     * cache, and no later step may become durable before that one.
      */
     public void create() throws IOException {
         for (int at = path.indexOf('/', 1); at >= 0; at = path.indexOf('/', at + 1)) {
@@ -117,23 +116,22 @@ public final class LogDirectory {
         disk.forceFolder(path);
     }
 
-    /** Room on its disk, in bytes. */
     public long usableBytes() throws IOException {
         return disk.usableBytes(path);
     }
 
-    /** Forces the names in the folder, and the folder's own name in the data directory. */
+    /** Fsyncs this directory and its parent, {@code dataDir}. */
     public void forceNames() throws IOException {
         disk.forceFolder(path);
         disk.forceFolder(Disk.parent(path));
     }
 
-    /** Forces the name of the data directory. */
+    /** Fsyncs the parent of {@code dataDir}, which makes the creation of {@code dataDir} durable. */
     public void forceDataName() throws IOException {
         disk.forceFolder(Disk.parent(Disk.parent(path)));
     }
 
-    /** First indexes of the rolled pairs, in order; of each pair at least one file is there. */
+    /** Returns the first index of each rolled segment that has at least one of its two files, in ascending order. */
     public List<Long> rolled() throws IOException {
         SortedSet<Long> firstIndexes = new TreeSet<>();
         for (String name : disk.list(path)) {
@@ -145,7 +143,7 @@ public final class LogDirectory {
         return new ArrayList<>(firstIndexes);
     }
 
-    /** Whether the pair is in state 1: its text is rolled, its index not yet. */
+    /** Whether a roll stopped in state 1 (see the class comment): the text file is renamed, but the index file is not. */
     public boolean isHalfRolled(long firstIndex) throws IOException {
         return disk.exists(rolledText(firstIndex))
                 && !disk.exists(rolledIndex(firstIndex))
@@ -153,10 +151,7 @@ public final class LogDirectory {
                 && !disk.exists(text());
     }
 
-    /**
-     * Finishes what a killed process left half done: gives the snapshot that was being installed its name, or takes a
-     * roll from state 1 to 2.
-     */
+    /** Completes a rename that a crash interrupted: of a snapshot that is being installed, or of a half-rolled segment's index file. */
     public void finishSteps(Metadata metadata) throws IOException {
         if (metadata.install() != null) {
             if (snapshotOf(metadata.install()).equals(incomingSnapshot())) {
@@ -180,8 +175,8 @@ public final class LogDirectory {
     public record Pair(String text, String index, boolean isRolled, long last) {}
 
     /**
-     * The pairs that hold the log from {@code firstIndex} on, in its order: the rolled ones, then the current one, which is not
-     * there yet in state 1. Files may be missing.
+     * Lists the segments from {@code firstIndex} on: the rolled ones, then the active one, unless a roll is half done. Their
+     * files may be missing.
      */
     public List<Pair> pairsFrom(long firstIndex) throws IOException {
         List<Long> firsts = new ArrayList<>(rolled());
@@ -202,17 +197,17 @@ public final class LogDirectory {
         return pairs;
     }
 
-    /** Makes the files of the next pair under other names, so that rolling needs no more room. Can be done again. */
+    /** Creates the next segment's files under temporary names, so that the roll itself needs no disk space. It can be repeated. */
     public void prepareRoll() throws IOException {
         for (String file : List.of(text() + TEMPORARY, index() + TEMPORARY)) {
             if (disk.exists(file)) {
-                disk.delete(file); // Somebody may have made a copy of that name, which is no empty log.
+                disk.delete(file); // It may be an operator's copy, and the new segment must be empty.
             }
             createFile(file);
         }
     }
 
-    /** From state 0 to 4, after {@link #prepareRoll}; both files are forced, and closed. */
+    /** Rolls the active segment (state 0 to 4). Call {@link #prepareRoll} first, and sync and close both files. */
     public void roll(long firstIndex) throws IOException {
         rename(text(), rolledText(firstIndex));
         rename(index(), rolledIndex(firstIndex));
@@ -220,7 +215,7 @@ public final class LogDirectory {
         rename(index() + TEMPORARY, index());
     }
 
-    /** From state 4, where both files are empty, forced and closed, to 0. */
+    /** Makes the last rolled segment active again (state 4 to 0). The active files must be empty, synced and closed. */
     public void unroll(long firstIndex) throws IOException {
         delete(index());
         delete(text());
@@ -228,13 +223,13 @@ public final class LogDirectory {
         rename(rolledText(firstIndex), text());
     }
 
-    /** Makes what is missing of the current pair, from states 2 and 3 to 4. */
+    /** Creates any missing file of the active segment (state 2 or 3 to 4). */
     public void createFiles() throws IOException {
         createFile(text());
         createFile(index());
     }
 
-    /** Deletes rolled pairs, and halves of them, whose first index is at most {@code index}. */
+    /** Deletes the files of all rolled segments whose first index is at most {@code index}. */
     public void deleteRolled(long index) throws IOException {
         boolean changed = false;
         for (String name : disk.list(path)) {
@@ -264,7 +259,7 @@ public final class LogDirectory {
         return rolledFirstIndex(name) > 0 || name.equals(TEXT) || name.equals(INDEX);
     }
 
-    /** Deletes temporary files, which a process that broke off left. */
+    /** Deletes the temporary files that a killed process has left. */
     public void deleteLeftovers() throws IOException {
         for (String name : disk.list(path)) {
             if (LEFTOVERS.contains(name)) {
@@ -273,19 +268,19 @@ public final class LogDirectory {
         }
     }
 
-    /** An empty file that is to take the place of the one at {@code file}, to be filled and forced. */
+    /** Creates an empty replacement for {@code file}. The caller fills and syncs it before {@link #commitRewrite}. */
     public DiskFile newRewritten(String file) throws IOException {
         return disk.openNew(file + REWRITTEN);
     }
 
-    /** Puts all rewritten files, which are forced and closed, in their places: all of them or, after a crash before that, none. */
+    /** Replaces the originals with the rewritten files, which must be synced and closed. After a crash, all or none take effect. */
     public void commitRewrite() throws IOException {
         disk.forceFolder(path);
         createFile(path + REWRITE_IS_WHOLE);
         finishRewrite();
     }
 
-    /** Goes on with a {@link #commitRewrite} that broke off, or drops what was written for one that never began. */
+    /** Completes an interrupted {@link #commitRewrite}, or deletes the rewritten files if they were never committed. */
     public void finishRewrite() throws IOException {
         boolean isWhole = disk.exists(path + REWRITE_IS_WHOLE);
         for (String name : disk.list(path)) {
@@ -326,7 +321,7 @@ public final class LogDirectory {
         return disk.exists(path + RESTORE_UNFINISHED);
     }
 
-    /** A node that started from such a directory would lack keys, and would issue old fencing tokens again. */
+    /** A node that started from an unfinished restore would lack keys, and would issue old fencing tokens again. */
     public void requireNoUnfinishedRestore() throws IOException {
         if (hasUnfinishedRestore()) {
             throw new StorageException(path + " is incomplete, because \"tenure restore\" or \"tenure recover\" has not"
@@ -343,10 +338,10 @@ public final class LogDirectory {
     }
 
     /**
-     * The file of the snapshot that counts: while one is being installed, perhaps still the received file. A received
-     * file of another snapshot came later, and does not count.
+     * Returns the path of the snapshot to load. During an installation, that may still be the received file. A received file that
+     * holds another snapshot arrived later, and is ignored.
      *
-     * @param install what is being installed, null if nothing is
+     * @param install the snapshot that is being installed, or null
      */
     public String snapshotOf(EntryId install) throws IOException {
         if (install == null || !disk.exists(incomingSnapshot())) {
@@ -373,17 +368,16 @@ public final class LogDirectory {
         }
     }
 
-    /** A file to be filled, forced and then given to {@link #replaceIndex}. */
+    /** Creates a temporary index file. The caller fills and syncs it before {@link #replaceIndex}. */
     public DiskFile newIndex() throws IOException {
         return disk.openNew(index() + TEMPORARY);
     }
 
-    /** Puts the new index file in the place of the old one. */
     public void replaceIndex() throws IOException {
         rename(index() + TEMPORARY, index());
     }
 
-    /** Gives a file another name in this folder, durably. */
+    /** Renames a file in this directory durably. */
     public void rename(String from, String to) throws IOException {
         disk.rename(from, to);
         disk.forceFolder(path);
@@ -416,7 +410,7 @@ public final class LogDirectory {
         return FIRST_INDEX.matcher(digits).matches() ? Long.parseLong(digits) : 0;
     }
 
-    /** Whether the path is that of {@code logs.txt}, or of the file that is about to be. */
+    /** Whether the path is that of {@code logs.txt}, or of the temporary file that replaces it in a roll. */
     public static boolean isActiveText(String path) {
         return path.endsWith("/" + TEXT) || path.endsWith("/" + TEXT + TEMPORARY);
     }

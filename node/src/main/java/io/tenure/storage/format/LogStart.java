@@ -10,15 +10,15 @@ import io.tenure.raft.EntryId;
  * @param checksum the checksum of the last removed record, which the first remaining record's checksum covers
  */
 public record LogStart(EntryId base, long offset, int checksum) {
-    /** Nothing is gone. */
+    /** The start of a log that has never been compacted. */
     public static final LogStart FIRST = new LogStart(EntryId.NONE, 0, 0);
 
-    /** A log that begins anew after a snapshot. */
+    /** The start of the empty log that follows an installed snapshot. */
     public static LogStart after(EntryId snapshot) {
         return new LogStart(snapshot, 0, 0);
     }
 
-    /** The empty pair that begins here. */
+    /** Returns an empty segment that begins here. */
     public Segment segment() {
         return new Segment(base.index() + 1, offset, checksum, 0, 0, checksum);
     }

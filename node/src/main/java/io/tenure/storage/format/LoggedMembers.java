@@ -20,7 +20,7 @@ import java.util.Optional;
 public final class LoggedMembers {
     private static final int PIECE_BYTES = 1 << 20;
 
-    /** Pieces overlap by more than the longest {@code MEMBERS} line. */
+    /** Consecutive reads overlap by more than the longest {@code MEMBERS} line, so that none is missed at a boundary. */
     private static final int OVERLAP_BYTES = 64 << 10;
 
     private static final String START = "\n" + Operation.MEMBERS.word() + ' ';
@@ -28,7 +28,7 @@ public final class LoggedMembers {
     private LoggedMembers() {}
 
     /**
-     * The last configuration that is readable. Its position is only a lower bound, so it is good for no more than whom to ask.
+     * The last configuration that is readable. Its position is only a lower bound, so use it only to choose which peers to contact.
      *
      * @throws StorageException if the disk fails
      */

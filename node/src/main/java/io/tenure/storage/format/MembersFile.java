@@ -40,7 +40,6 @@ public final class MembersFile {
     /** The file's contents. {@code empty} lists the members that the operator has declared to have no data. */
     private record Noted(SortedSet<Integer> members, SortedSet<Integer> empty) {}
 
-    /** The file of the node {@code self}, in its folder. */
     public MembersFile(Disk disk, String folder, int self) {
         this.disk = disk;
         this.folder = folder;
@@ -49,12 +48,12 @@ public final class MembersFile {
     }
 
     /**
-     * Holds the members of the settings against those that the folder knows, and notes them if it knows none.
+     * Validates the members in the settings against the stored list, and stores them if there is no list yet.
      *
-     * @param members of the settings, this node among them
-     * @param settingsFile for the message
-     * @return members that never held anything, by the operator's word
-     * @throws StorageException if they are others; the message names both lists, where they stand, and the way out
+     * @param members the IDs in the settings, including this node's
+     * @param settingsFile the file to name in the error message
+     * @return the members that the operator has declared to have no data
+     * @throws StorageException if the lists differ; the message gives both, their files, and how to recover
      */
     public SortedSet<Integer> hold(Collection<Integer> members, String settingsFile) {
         SortedSet<Integer> listed = new TreeSet<>(members);
@@ -66,7 +65,7 @@ public final class MembersFile {
         }
     }
 
-    /** Notes the list, unless a process that uses the folder relies on another one. */
+    /** Stores the list under the directory's lock, because a running node may rely on the old list. */
     private Noted note(SortedSet<Integer> listed, String settingsFile) throws IOException {
         new LogDirectory(disk, folder).create();
         Closeable lock = disk.lock(folder);
@@ -102,7 +101,7 @@ public final class MembersFile {
         }
     }
 
-    /** Like {@link #hold}, for a look that changes nothing. */
+    /** Validates like {@link #hold}, but never writes. */
     public void check(Collection<Integer> members, String settingsFile) {
         try {
             check(new TreeSet<>(members), settingsFile);
@@ -126,7 +125,7 @@ public final class MembersFile {
     }
 
     /**
-     * Notes that these members never held anything: a new cluster may elect its first leader without having heard them.
+     * Records that the {@code empty} members have no data, so a new cluster may elect its first leader without them.
      *
      * @throws StorageException if this node is running
      */
@@ -145,7 +144,7 @@ public final class MembersFile {
         }
     }
 
-    /** Whether the node has no entry, has met no other and knows of no term: so nobody can rely on its list, a wrong one perhaps. */
+    /** Whether the node has no entries, known peers or term. Nothing can depend on its list then, so a wrong one may be corrected. */
     private boolean hasTakenNoPart() throws IOException {
         LogDirectory files = new LogDirectory(disk, folder);
         for (String name : disk.list(folder)) {
@@ -171,7 +170,7 @@ public final class MembersFile {
         }
     }
 
-    /** A folder that is older than this file tells whom its node has met, and one with commits that met nobody was alone. */
+    /** Without this file, the list must include every peer in the metadata. Commits without any peer imply a cluster of one. */
     private void holdAgainstMetadata(SortedSet<Integer> listed, String settingsFile) throws IOException {
         if (!disk.exists(folder)) {
             return;
@@ -181,7 +180,7 @@ public final class MembersFile {
             metadata = new MetadataFiles(disk, folder).read();
         } catch (CorruptionException e) {
             LOGGER.debug("can't read the members from the metadata: {}", e.getMessage());
-            return; // The damage is told where it is mended.
+            return; // The repair reports the corruption.
         }
         if (metadata == null || metadata.hardState().rejoining()) {
             return;
@@ -207,12 +206,11 @@ public final class MembersFile {
                         + " \"tenure join\" and \"kv members\" (docs/members.md)");
     }
 
-    /** Ids as the file has them. */
     private static String words(Collection<Integer> ids) {
         return ids.stream().map(String::valueOf).collect(Collectors.joining(" "));
     }
 
-    /** Null if there is none, or it is damaged. */
+    /** Returns null if the file is missing or corrupt. */
     private Noted read() throws IOException {
         String path = folder + '/' + LogDirectory.MEMBERS;
         if (!disk.exists(path)) {

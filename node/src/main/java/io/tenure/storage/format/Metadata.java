@@ -37,7 +37,7 @@ public record Metadata(
         long write) {
     private static final int FORMAT = 2;
 
-    /** Has no lines of {@link #logStart}, {@link #install}, of rejoining and of peers. */
+    /** The older layout, without {@link #logStart}, {@link #install}, the rejoining flag and the peers. */
     private static final int FORMAT_WITHOUT_SNAPSHOTS = 1;
 
     private static final String NONE = "none";
@@ -45,7 +45,7 @@ public record Metadata(
     private static final HexFormat HEX = HexFormat.of();
     private static final String CHECKSUM = "checksum ";
 
-    /** What a new folder begins with. */
+    /** Returns the metadata of a new data directory. */
     public static Metadata first(DirectoryIdentity identity, long incarnation) {
         return new Metadata(identity, incarnation, 0, HardState.INITIAL, 0, 0, LogStart.FIRST, null, List.of(), 0);
     }
@@ -55,7 +55,7 @@ public record Metadata(
                 identity, incarnation, bootCount, state, committed, tagsLostUpTo, logStart, install, peers, write);
     }
 
-    /** Of a folder that lacks what it may have acknowledged: for its peers it is another one, whose node rejoins. */
+    /** Marks a node that may have lost acknowledged entries as rejoining. Peers see the new incarnation as a different directory. */
     public Metadata rejoiningAs(long newIncarnation) {
         HardState state = hardState.asRejoining();
         return new Metadata(
@@ -98,13 +98,13 @@ public record Metadata(
                 identity, incarnation, bootCount, hardState, committed, last, logStart, install, peers, write);
     }
 
-    /** From now on, and after a crash, {@code snapshot} is being put in the place of the log. */
+    /** Records the intent to replace the log with {@code snapshot}, so that recovery completes the installation after a crash. */
     public Metadata withInstall(EntryId snapshot) {
         return new Metadata(
                 identity, incarnation, bootCount, hardState, committed, tagsLostUpTo, logStart, snapshot, peers, write);
     }
 
-    /** The snapshot to be installed is; the log is empty. */
+    /** Records that the snapshot installation is complete, and that the log is empty. */
     public Metadata withInstalled() {
         LogStart start = LogStart.after(install);
         return new Metadata(identity, incarnation, bootCount, hardState, install.index(), 0, start, null, peers, write);
@@ -116,7 +116,7 @@ public record Metadata(
                 identity, incarnation, bootCount, hardState, committed, tagsLostUpTo, logStart, install, copy, write);
     }
 
-    /** Last entry that the log files lack, or soon will; the snapshot must include it. 0 if they go back to the first one. */
+    /** Returns the index that the snapshot must reach, because the log lacks the entries up to it, or soon will; 0 if it lacks none. */
     public long snapshotNeeded() {
         return install != null ? install.index() : logStart.base().index();
     }
@@ -199,7 +199,7 @@ public record Metadata(
                     install,
                     peers,
                     fields.number("write"));
-            // Numbers can be spelt in other ways, or be too large for their field.
+            // The round trip rejects numbers that are not in canonical form, or that overflow their field.
             if (!Arrays.equals(metadata.toBytes(format), bytes)) {
                 throw new IllegalArgumentException("the contents are not in the form that a node writes");
             }
@@ -246,7 +246,7 @@ public record Metadata(
         return HEX.toHexDigits((int) crc.getValue());
     }
 
-    /** The lines, which come in one order. */
+    /** Reads the {@code key value} lines, whose order is fixed. */
     private static final class Fields {
         private final String[] lines;
         private int at;

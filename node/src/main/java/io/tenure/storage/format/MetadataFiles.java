@@ -73,7 +73,7 @@ public final class MetadataFiles {
         return problems.toString();
     }
 
-    /** Problems with the copies of a node that has started, so that both must be there; empty if both are valid. */
+    /** Like {@link #problems}, but also reports a missing copy. A node that has started once must have both. */
     public String problemsOfBoth() throws IOException {
         StringBuilder problems = new StringBuilder(problems());
         for (String name : NAMES) {
@@ -85,9 +85,8 @@ public final class MetadataFiles {
     }
 
     /**
-     * To be called after {@link #read} has found no good copy, before a node concludes that its votes are forgotten: if
-     * neither place can be read, it is rather the whole disk that is away, perhaps that of other members, too, and it
-     * may come back with everything.
+     * Call this after {@link #read} has found no valid copy, before treating the vote as lost. If both copies are unreadable, the
+     * whole disk is probably unavailable, perhaps on other members too, and it may come back intact.
      *
      * @throws StorageException if the disk could read neither copy
      */
@@ -117,7 +116,7 @@ public final class MetadataFiles {
         return metadata.identity().upgrades().equals(upgrades) ? metadata : write(metadata.withUpgrades(upgrades));
     }
 
-    /** Writes the older copy only, for news whose loss harms nobody. Returns what it wrote. */
+    /** Writes only the older copy, for updates that are safe to lose. Returns what it wrote. */
     public Metadata note(Metadata metadata) throws IOException {
         Metadata next = metadata.next();
         String name = copyIsNewer ? NAME : COPY_NAME;
@@ -156,7 +155,7 @@ public final class MetadataFiles {
         }
     }
 
-    /** Puts what was prepared in its place. All of it is whole and forced: a crash in between leaves whole copies, old or new. */
+    /** Renames the prepared files into place. They are already synced, so a crash leaves each copy intact, either old or new. */
     private void adopt(List<String> names) throws IOException {
         for (String name : names) {
             disk.rename(temporary(name), path(name));
@@ -172,14 +171,14 @@ public final class MetadataFiles {
         return path(name) + TEMPORARY;
     }
 
-    /** Writes and forces the next version beside the copy that it will replace. */
+    /** Writes and syncs the next version of a copy under a temporary name. */
     private void prepare(String name, Metadata metadata) throws IOException {
         String temporary = temporary(name);
         try (DiskFile file = disk.openNew(temporary)) {
             file.write(0, ByteBuffer.wrap(metadata.toBytes()));
             file.force();
         } catch (DiskFullException e) {
-            // There may have been no room even for the name.
+            // The disk may have been too full even to create the file.
             if (disk.exists(temporary)) {
                 disk.delete(temporary);
             }

@@ -21,7 +21,7 @@ public final class RecordReader {
         this.slots = file.size() / IndexRecord.LENGTH;
     }
 
-    /** Number of whole slots. */
+    /** Returns the number of complete records in the file. */
     long slots() {
         return slots;
     }
@@ -40,7 +40,7 @@ public final class RecordReader {
         return true;
     }
 
-    /** Reads one record and no more; false if there is none. */
+    /** Reads one record without reading ahead. Returns false if the file has no such record. */
     public static boolean readOne(DiskFile file, long slot, IndexRecord record) throws IOException {
         if (slot < 0 || (slot + 1) * IndexRecord.LENGTH > file.size()) {
             return false;
@@ -51,10 +51,7 @@ public final class RecordReader {
         return true;
     }
 
-    /**
-     * Reads the line that a record describes from a text that begins at {@code baseOffset}; null if it can't be where
-     * the record says.
-     */
+    /** Reads the record's line from a segment that begins at {@code baseOffset}. Returns null if its offset or length is impossible. */
     public static byte[] readLine(DiskFile text, long baseOffset, IndexRecord record) throws IOException {
         long position = record.offset() - baseOffset;
         int length = record.length();
@@ -66,7 +63,7 @@ public final class RecordReader {
         return line;
     }
 
-    /** Whether the disk did not give back what {@link #read} read last of this slot, or a part of it. */
+    /** Whether any part of this record was in a bad block when {@link #read} read it. */
     boolean isUnreadable(long slot) {
         return file.isUnreadable(slot * IndexRecord.LENGTH, (slot + 1) * IndexRecord.LENGTH);
     }

@@ -10,7 +10,6 @@ package io.tenure.storage.format;
  * @param checksum the checksum of the last record up to the end of this segment
  */
 public record Segment(long firstIndex, long baseOffset, int baseChecksum, long count, long textBytes, int checksum) {
-    /** Where the first pair starts. */
     static final Segment FIRST = new Segment(1, 0, 0, 0, 0, 0);
 
     public long lastIndex() {
@@ -21,17 +20,15 @@ public record Segment(long firstIndex, long baseOffset, int baseChecksum, long c
         return baseOffset + textBytes;
     }
 
-    /** This pair grown by some entries. */
     public Segment grownBy(long entries, long bytes, int lastChecksum) {
         return new Segment(firstIndex, baseOffset, baseChecksum, count + entries, textBytes + bytes, lastChecksum);
     }
 
-    /** This pair cut to {@code entries} entries. */
     public Segment cutTo(long entries, long bytes, int lastChecksum) {
         return new Segment(firstIndex, baseOffset, baseChecksum, entries, bytes, lastChecksum);
     }
 
-    /** The empty pair that follows. */
+    /** Returns the empty segment that follows this one. */
     public Segment next() {
         return new Segment(lastIndex() + 1, endOffset(), checksum, 0, 0, checksum);
     }

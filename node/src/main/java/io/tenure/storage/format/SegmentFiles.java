@@ -24,7 +24,7 @@ public record SegmentFiles(
         boolean afterDamage,
         long last,
         long recordsForced) {
-    /** Reads all of it; a file that is missing counts as an empty one. */
+    /** Scans the whole segment. A missing file is treated as empty. */
     public SegmentScan.Result read(long termBefore, SegmentScan.Findings findings) throws IOException {
         try (DiskFile lines = disk.openIfThere(text);
                 DiskFile records = disk.openIfThere(index)) {

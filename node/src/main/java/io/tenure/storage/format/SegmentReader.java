@@ -34,12 +34,12 @@ public final class SegmentReader {
     }
 
     /**
-     * Adds entries from {@code firstIndex} on, as many as stay within {@code bytesMax}, but at least one if none was there.
-     * Not all that fit: whoever wants more asks again.
+     * Appends entries from {@code firstIndex} on while the total stays within {@code bytesMax}, and at least one to an empty
+     * list. It may stop before the limit, so call it again for more.
      *
-     * @param bytesBefore bytes of the entries that are there
-     * @return bytes of the entries that are there now
-     * @throws CorruptionException if they are not what was written
+     * @param bytesBefore the size of the entries that are already in the list
+     * @return the size of all entries in the list
+     * @throws CorruptionException if an entry is corrupt
      */
     public long read(long firstIndex, int bytesMax, long bytesBefore, List<Entry> entries) throws IOException {
         try {
@@ -50,11 +50,10 @@ public final class SegmentReader {
     }
 
     /**
-     * Checks entries from {@code firstIndex} on against their records, as many as stay within {@code bytesMax}, but at least one.
-     * Makes nothing of them, and goes on with the same buffers each time.
+     * Verifies up to {@code bytesMax} of entries from {@code firstIndex} on, and at least one. It reuses its buffers.
      *
-     * @return how many
-     * @throws CorruptionException if one is not what was written
+     * @return the number of entries verified
+     * @throws CorruptionException if an entry is corrupt
      */
     public int verify(long firstIndex, int bytesMax) throws IOException {
         try {
@@ -71,7 +70,7 @@ public final class SegmentReader {
         }
     }
 
-    /** Of the lines of the last {@link #verify}. */
+    /** Returns the size of the lines that the last {@link #verify} checked. */
     public long verifiedBytes() {
         return lineBytes;
     }
@@ -82,7 +81,7 @@ public final class SegmentReader {
         if (count > 0) {
             parse(firstIndex, count, entries);
         }
-        lines = NO_LINES; // What was read belongs to the entries.
+        lines = NO_LINES; // The entries now own the array, so it must not be reused.
         return bytesBefore + lineBytes;
     }
 
@@ -136,7 +135,7 @@ public final class SegmentReader {
         }
     }
 
-    /** Checks one of the lines that are loaded, leaves its {@link #record} and what it parses as; returns its checksum. */
+    /** Verifies the i-th loaded line and returns its checksum. {@link #record} and {@link #parser} then describe that line. */
     private int parsedAfter(int previous, long firstIndex, int i, int start) throws CorruptionException {
         record.readFrom(records, i * IndexRecord.LENGTH);
         if (!record.isSealed(previous, lines, start)) {

@@ -20,19 +20,19 @@ import java.nio.ByteBuffer;
  * and its successor, and later records still count as evidence about it.
  *
  * <p>Only the text is synced before an acknowledgement, so an acknowledged line may have a missing or torn record. Such
- * a line is kept, without its tags. A complete record that does not match its line means that the line is corrupt. An
+ * a line is kept, without its request ID. A complete record that does not match its line means that the line is corrupt. An
  * unreadable record counts as lost.
  */
 public final class SegmentScan {
-    /** The problem of an entry that is {@link Findings#missing}. */
+    /** The message for an entry that is {@link Findings#missing}. */
     public static final String MISSING = "the file ends before this line";
 
     /** Receives what a scan finds. */
     public interface Findings {
-        /** A good entry. */
+        /** Reports a valid entry. If its index record was lost, the entry has no request ID. */
         void entry(long index, Entry entry, boolean recordLost) throws IOException;
 
-        /** Rot of one entry; unless this throws, the scan goes on with the next one that is proven good. */
+        /** Reports a corrupt entry. Unless this throws, the scan continues at the next entry that it can verify. */
         void damage(long line, long index, String problem) throws IOException;
 
         /**
@@ -45,12 +45,12 @@ public final class SegmentScan {
             }
         }
 
-        /** Entries that neither file has, though the next pair begins only after them; {@code line} is that of the first. */
+        /** Reports entries that are missing between this segment and the next; {@code line} is where the first would be. */
         default void gap(long line, long first, long last) throws IOException {
             missing(line, first, last);
         }
 
-        /** All of the pair was read. */
+        /** Called after the whole segment has been read. */
         default void end(Result result) {}
     }
 
@@ -76,7 +76,7 @@ public final class SegmentScan {
             Segment readable,
             boolean isCutShort,
             long lastDamaged) {
-        /** Whether the log had more entries than can be told, perhaps. */
+        /** Whether an unknown number of entries may be missing at the end. */
         public boolean isEndLost() {
             return readable != null;
         }
@@ -85,7 +85,7 @@ public final class SegmentScan {
             return lastDamaged > 0;
         }
 
-        /** Whether the last entry is damaged, so that what the next pair chains over is not known. */
+        /** Whether the last entry is corrupt. If so, the checksum that the next segment's chain starts from is unknown. */
         public boolean endsDamaged() {
             return isDamaged() && lastDamaged == good.lastIndex();
         }
@@ -105,11 +105,7 @@ public final class SegmentScan {
     private long recordsForcedUpTo;
     private long lastDamaged;
 
-    /**
-     * Prepares a scan.
-     *
-     * @param start where the pair starts; its counts are not looked at
-     */
+    /** Only the starting position of {@code start} is used, not its counts. */
     public SegmentScan(Segment start, DiskFile text, DiskFile index) throws IOException {
         this.start = start;
         this.text = text;
@@ -117,22 +113,22 @@ public final class SegmentScan {
         this.records = new RecordReader(index);
     }
 
-    /** The entry before the pair is damaged, so nothing tells what the first record must chain over. */
+    /** Declares that the entry before this segment is corrupt, so the first record's checksum cannot be verified. */
     SegmentScan afterDamage() {
         chainKnown = false;
         return this;
     }
 
-    /** Slots of the index file: the number of entries, if it is whole. */
+    /** Returns the number of index records, which equals the number of entries if the index file is complete. */
     long slots() {
         return records.slots();
     }
 
     /**
-     * The largest mark that is proven, 0 if none is: a good record proves its own; of two in a row whose lines are gone or
-     * changed, but that go on from one another, each vouches for the other's, and the smaller one counts. What a record says of
-     * earlier lines was true when it was written, whether or not its own line ever reached the disk; a part of it that did not
-     * reads as zeros, which claim nothing. So no crash makes up a mark, and no single rotten record does.
+     * Returns the highest index that the records prove to have been synced, or 0. A record with a valid checksum proves its own
+     * {@link IndexRecord#mark}. Two adjacent records with contiguous offsets prove the lower of their two values, even if their
+     * lines are lost or corrupt: the value was true when it was written, and a torn part reads as zeros, which claim nothing. So
+     * neither a crash nor a single corrupt record can make the result too high.
      */
     long provenMark() throws IOException {
         long textSize = text.size();
@@ -143,7 +139,7 @@ public final class SegmentScan {
         long endBefore = 0;
         for (long slot = 0; records.read(slot, record); slot++) {
             if (slot == 0 && record.length() > 0) {
-                // Were an older pair lost, the records here would still prove it.
+                // Use the first record's own offset, so that the proof works even if an older segment is lost.
                 base = record.offset();
             }
             boolean goesOn = slot > 0 && record.offset() == endBefore;
@@ -160,7 +156,7 @@ public final class SegmentScan {
         return proven;
     }
 
-    /** Mark of {@link #record}, 0 if it can't be the record of this entry. */
+    /** Returns the last synced index that {@link #record} claims, or 0 if the record is implausible for this entry. */
     private long claimedMark(long entryIndex) {
         boolean canBe = record.length() > 0
                 && record.length() <= LineFormat.LINE_BYTES_MAX
@@ -169,21 +165,18 @@ public final class SegmentScan {
         return canBe ? record.mark() : 0;
     }
 
-    /**
-     * Reads a rolled pair, which must hold at least the entries up to {@code last}. Both files were forced, so whatever is not as
-     * it should be is damage.
-     */
+    /** Reads a rolled segment, which must reach {@code last}. Both files were synced, so any defect is corruption, not a torn write. */
     Result readRolled(long last, long termBefore, Findings findings) throws IOException {
         recordsForcedUpTo = Long.MAX_VALUE;
         return read(last, true, termBefore, findings);
     }
 
     /**
-     * Reads the current pair.
+     * Reads the active segment.
      *
-     * @param mark index up to which the text was forced
-     * @param indexForced index up to which the records were forced, too
-     * @param termBefore term of the entry before the first
+     * @param mark the index up to which the text was synced
+     * @param indexForced the index up to which the index records were synced too
+     * @param termBefore the term of the entry before the first
      */
     public Result readCurrent(long mark, long indexForced, long termBefore, Findings findings) throws IOException {
         recordsForcedUpTo = indexForced;
@@ -261,13 +254,13 @@ public final class SegmentScan {
                 good, term, Math.min(firstLost, good.count()), provenBytes, problem, readable, isCutShort, lastDamaged);
     }
 
-    /** Whether the disk did not give back all of what {@link #lines} came upon. */
+    /** Whether the current line overlaps a bad block. For a broken line, the whole rest of the file is checked. */
     private boolean isUnreadable(LineReader.Found found) throws IOException {
         long end = found == LineReader.Found.LINE ? lines.position() + lines.length() : text.size();
         return text.isUnreadable(lines.position(), end);
     }
 
-    /** First slot from {@code slot} on whose line and record prove each other, 0 if there is none. */
+    /** Returns the first slot from {@code slot} on whose record's checksum matches its line, or 0 if there is none. */
     private long nextProven(long slot) throws IOException {
         long textSize = text.size();
         for (long at = slot; !nothingProven && records.read(at - 1, record); at++) {
@@ -280,7 +273,7 @@ public final class SegmentScan {
         return 0;
     }
 
-    /** Whether {@link #record}, that of a damaged line, may be believed on where the line ends. */
+    /** Whether the index record of a corrupt line is plausible enough to give that line's length. */
     private boolean hasRecordThatTellsEnd(long slot) throws IOException {
         return records.read(slot, record)
                 && !records.isUnreadable(slot)
@@ -290,8 +283,8 @@ public final class SegmentScan {
     }
 
     /**
-     * Where a damaged entry ends though no record proves what follows: the last lines may be there without records, and had been
-     * acknowledged. A line that can be parsed ends where it ends; else its record tells, if that one can be believed.
+     * Finds the end of a corrupt entry when no later record is valid. Acknowledged lines without records may follow, and must be
+     * kept. A line that parses ends at its line feed; otherwise a plausible record gives the length.
      */
     private long endOfDamaged(boolean isToldByRecord, LineReader.Found found) throws IOException {
         boolean isLine = found == LineReader.Found.LINE;
@@ -305,7 +298,7 @@ public final class SegmentScan {
         return records.read(slot, record) ? record.checksum() : 0;
     }
 
-    /** Goes on at a proven slot; what lies between is damaged. Leaves the record before it in {@link #record}. */
+    /** Skips to a valid slot, and reports the entries in between as corrupt. {@link #record} then holds the record before that slot. */
     private Segment skipTo(long slot, Segment good, Findings findings) throws IOException {
         for (long between = good.count() + 1; between < slot; between++) {
             damage(between, "it is in the same corrupt range as the previous line", findings);
@@ -317,7 +310,7 @@ public final class SegmentScan {
         return start.cutTo(slot, position, record.checksum());
     }
 
-    /** The text is over; what should have been there up to {@code last} is missing. */
+    /** At the end of the text file, reports the remaining entries up to {@code last} as missing. */
     private Segment damageRest(long last, Segment good, Findings findings) throws IOException {
         if (good.lastIndex() >= last) {
             return good;
@@ -328,7 +321,7 @@ public final class SegmentScan {
         return good.cutTo(count, good.textBytes(), checksumOf(count - 1));
     }
 
-    /** Both files are over, and the next pair begins only after {@code last}. */
+    /** At the end of both files, reports any gap before the next segment, which begins after {@code last}. */
     private Segment tellGap(long last, Segment good, Findings findings) throws IOException {
         if (good.lastIndex() >= last) {
             return good;
@@ -351,15 +344,15 @@ public final class SegmentScan {
         };
     }
 
-    /** Whether a line and its record fit. */
+    /** Whether a line matches its index record. */
     private enum Fit {
         GOOD,
-        /** There is no record, or only a part of one, or none that could be checked. */
+        /** The record is missing or torn, or cannot be verified. */
         LOST,
         CONTRADICTS
     }
 
-    /** Null if the line is good; leaves its {@link #keyHash} and, in {@link #parser}, the rest. */
+    /** Parses the current line into {@link #parser} and {@link #keyHash}. Returns the problem, or null if the line is valid. */
     private String parse(long termBefore) {
         try {
             parser.parse(lines.bytes(), lines.start(), lines.length());
@@ -372,7 +365,7 @@ public final class SegmentScan {
                 : null;
     }
 
-    /** The entry of the line parsed last, with the tags of {@link #record} if that is good, else without. */
+    /** Returns the last parsed line as an entry. It gets the request ID of {@link #record} only if that record is valid. */
     private Entry entry(Fit fit) {
         long session = fit == Fit.GOOD ? record.session() : Entry.NO_SESSION;
         long number = fit == Fit.GOOD ? record.number() : 0;
@@ -400,7 +393,7 @@ public final class SegmentScan {
         return torn ? Fit.LOST : Fit.CONTRADICTS;
     }
 
-    /** Whether {@link #record} is right for the line at {@code position}. */
+    /** Whether the checksum of {@link #record} matches the line at {@code position}. */
     private boolean isSealed(int previous, long position, long textSize) throws IOException {
         int length = record.length();
         if (length <= 0 || length > LineFormat.LINE_BYTES_MAX || position < 0 || position > textSize - length) {

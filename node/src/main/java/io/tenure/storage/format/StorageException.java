@@ -7,7 +7,7 @@ import java.io.IOException;
  * The message is for the operator and gives the file, the line and how to recover.
  */
 public class StorageException extends RuntimeException {
-    /** Advice for damage that the node can't mend itself. Messages about damage that it may mend go without. */
+    /** Advice for corruption that the node cannot repair by itself. Leave it out while an automatic repair may still succeed. */
     public static final String WAY_OUT =
             "To recover: restore an intact copy of the corrupt file. If there is none and all"
                     + " other members are healthy, run \"tenure rejoin --conf FILE\" and start the"
@@ -26,24 +26,23 @@ public class StorageException extends RuntimeException {
         super(message, cause);
     }
 
-    /** The folder is another node's. */
+    /** Reports that the directory belongs to another node or cluster. */
     public static StorageException foreign(String folder, DirectoryIdentity owner, DirectoryIdentity identity) {
         return new StorageException(folder + " belongs to " + owner.plain() + ", not to " + identity
                 + ". Correct nodeId and clusterId in the settings, or set dataDir to another directory");
     }
 
-    /** The disk refused. */
     public static StorageException unusable(String folder, IOException cause) {
         return new StorageException("Can't use " + folder + ": " + describe(cause), cause);
     }
 
-    /** What an error says, for people. Errors of files say only the file's name, so their kind is put before it. */
+    /** Formats an error for the operator. File system exceptions often give only the path, so their type is added. */
     public static String describe(IOException error) {
         boolean plain = error.getClass() == IOException.class;
         return plain ? error.getMessage() : error.getClass().getSimpleName() + ": " + error.getMessage();
     }
 
-    /** Closes what is not null because of {@code cause}. */
+    /** Closes the non-null resources after a failure, and adds any errors to {@code cause} as suppressed. */
     public static void closeAfter(Exception cause, AutoCloseable... resources) {
         for (AutoCloseable resource : resources) {
             try {

@@ -18,19 +18,18 @@ public final class TimeFile {
     private static final Logger LOGGER = LoggerFactory.getLogger(TimeFile.class);
     private static final Pattern LINE = Pattern.compile("time (\\d{1,16}) term (-1|\\d{1,18})\n");
 
-    /** More than a change of leader or a restart costs. */
+    /** A step back in time of this size is logged. A leader change or a restart loses less. */
     private static final long LOST_MILLIS_MIN = 10_000;
 
     private final ChecksummedFile file;
     private TimeReading noted = TimeReading.ZERO;
 
-    /** Of that folder; nothing is read yet. */
     public TimeFile(Disk disk, String folder) {
         file = new ChecksummedFile(disk, folder, LogDirectory.TIME);
     }
 
     /**
-     * What it says; {@code otherwise} if it is missing, or damaged: then it is deleted.
+     * Returns the stored time, or {@code otherwise} if the file is missing or corrupt. A corrupt file is deleted.
      *
      * @throws StorageException if the disk fails
      */
@@ -55,12 +54,12 @@ public final class TimeFile {
         return noted;
     }
 
-    /** The file says no more than this. */
+    /** Returns the time last read or written. The stored time may be lower, but never higher. */
     public TimeReading noted() {
         return noted;
     }
 
-    /** Replaces it, durably. On a full disk a lower time stays, and a higher one goes. */
+    /** Replaces the file durably. On a full disk, the old file is deleted if its time is higher, and otherwise kept. */
     public void write(TimeReading time) throws IOException {
         if (noted.millis() - time.millis() >= LOST_MILLIS_MIN) {
             LOGGER.warn(
@@ -77,7 +76,6 @@ public final class TimeFile {
         noted = time;
     }
 
-    /** Durably, if it is there. */
     public void delete() throws IOException {
         file.delete();
     }

@@ -26,26 +26,26 @@ final class CorruptDirectory {
     private final DirectoryScan walk;
     private final long lastKnown;
 
-    /** The newer good copy; null if both are bad, or nothing was ever written. */
+    /** The newer valid copy of the metadata; null if both are corrupt or were never written. */
     Metadata metadata;
 
-    /** Whether both copies are bad or missing although the folder was used; {@link #metadata} then stands nowhere yet. */
+    /** Whether a used directory has lost both copies. {@link #metadata} is then a substitute that exists only in memory. */
     final boolean metadataLost;
 
-    /** What the snapshot says of itself; null if there is none, or it is damaged. */
+    /** The snapshot's header; null if the snapshot is missing or corrupt. */
     SnapshotHeader snapshot;
 
     String snapshotProblem;
 
-    /** In the order of the log; the last is the current one. Empty if the log counts for nothing. */
+    /** The segments in log order, ending with the active one. Empty if the log was not examined. */
     final List<CorruptSegment> pairs = new ArrayList<>();
 
     /**
-     * Reads the folder, in which nothing is left half done.
+     * Scans the directory. Interrupted renames must have been completed first.
      *
-     * @param metadata null if no copy is good; then only the snapshot is read
-     * @param metadataLost whether there were any
-     * @param lastKnown last entry that the log is known to have had; 0 if only the files tell
+     * @param metadata null if no copy is valid; then only the snapshot is read
+     * @param metadataLost whether the directory once had metadata, but has no valid copy left
+     * @param lastKnown the last index that the log is known to have had, or 0 if unknown
      */
     CorruptDirectory(Disk disk, LogDirectory folder, Metadata metadata, boolean metadataLost, long lastKnown)
             throws IOException {
@@ -64,7 +64,7 @@ final class CorruptDirectory {
         }
     }
 
-    /** Reads the log, too, by these metadata; they may stand nowhere yet, in the place of what is lost. */
+    /** Scans the log using this metadata, which may be an unwritten substitute for lost metadata. */
     void readLog(Metadata found) throws IOException {
         metadata = found;
         walk.readLog(metadata, Math.max(committed(), lastKnown), pair -> {
@@ -82,7 +82,7 @@ final class CorruptDirectory {
         }
     }
 
-    /** What is wrong, for people; a line each. */
+    /** Returns one line for the operator about each problem. */
     List<String> problems() {
         List<String> problems = new ArrayList<>();
         if (metadataLost) {
@@ -95,7 +95,7 @@ final class CorruptDirectory {
         return problems;
     }
 
-    /** The pair in which this entry is damaged, null if there is none. */
+    /** Returns the segment of this entry if the entry is corrupt, and otherwise null. */
     CorruptSegment damagedPair(long index) {
         for (CorruptSegment pair : pairs) {
             if (pair.damage.contains(index)) {
@@ -105,7 +105,7 @@ final class CorruptDirectory {
         return null;
     }
 
-    /** The pair that follows, null after the last. */
+    /** Returns the next segment, or null after the last. */
     CorruptSegment after(CorruptSegment pair) {
         int next = pairs.indexOf(pair) + 1;
         return next < pairs.size() ? pairs.get(next) : null;
@@ -121,7 +121,7 @@ final class CorruptDirectory {
         return isThere ? 0 : snapshotProblem != null ? Math.max(1, needed) : needed;
     }
 
-    /** What is lacking, as {@link Repair#needs} says, if these entries are replaced. */
+    /** Returns the data that is still missing, leaving out the entries that already have a replacement. */
     List<MissingData> needs(EntryRanges replaced) {
         List<MissingData> found = new ArrayList<>();
         if (snapshotNeeded() > 0) {
@@ -156,27 +156,27 @@ final class CorruptDirectory {
         return next;
     }
 
-    /** Entries up to here are known to be committed. */
+    /** Returns the highest index that is known to be committed. */
     long committed() {
         long noted = metadata == null ? 0 : metadata.committed();
         return Math.max(noted, snapshot == null ? 0 : snapshot.last().index());
     }
 
-    /** The current pair, if nobody knows how many entries it had; null otherwise. */
+    /** Returns the active segment if it has lost an unknown number of entries at its end, and otherwise null. */
     CorruptSegment pairWithLostEnd() {
         CorruptSegment current = pairs.isEmpty() ? null : pairs.get(pairs.size() - 1);
         boolean isKnown = lastKnown > 0 && current != null && current.result.isCutShort();
         return current != null && current.result.isEndLost() && !isKnown ? current : null;
     }
 
-    /** Last entry of the log, as far as it can be told; damaged ones count. 0 if the log counts for nothing. */
+    /** Returns the last known index of the log, including corrupt entries, or 0 if the log was not examined. */
     long lastIndex() {
         return pairs.isEmpty() ? 0 : pairs.get(pairs.size() - 1).end();
     }
 
     /**
-     * Where the log would begin without its older files, up to the last damaged one of which the snapshot holds everything; null if there
-     * is none, or if that can't be told.
+     * Returns where the log would begin after dropping all segments up to the last corrupt one that the snapshot covers. Returns
+     * null if there is no such segment, or if its last entry is corrupt, which leaves the position unknown.
      */
     LogStart startAfterCoveredDamage() throws IOException {
         CorruptSegment covered = null;
@@ -198,7 +198,7 @@ final class CorruptDirectory {
         return pairs.stream().anyMatch(pair -> !pair.damage.isEmpty());
     }
 
-    /** Term of an entry; {@link EntryId#NONE}'s if it is damaged or not there. */
+    /** Returns the entry's term, or that of {@link EntryId#NONE} if the entry is corrupt or missing. */
     long termAt(long index) throws IOException {
         for (CorruptSegment pair : pairs) {
             if (pair.holds(index)) {

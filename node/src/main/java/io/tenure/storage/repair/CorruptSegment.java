@@ -24,19 +24,15 @@ final class CorruptSegment implements SegmentScan.Findings {
     final boolean rolled;
     final Segment start;
 
-    /** Damaged entries. */
     final EntryRanges damage = new EntryRanges();
 
-    /** What is wrong with the first {@value #PROBLEMS_MAX} of them. */
+    /** Descriptions of the first {@value #PROBLEMS_MAX} corrupt entries. */
     final List<String> problems = new ArrayList<>();
 
-    /** How many are damaged. */
     long damaged;
 
-    /** The format upgrades in this segment. */
     FormatUpgrades upgrades = FormatUpgrades.NONE;
 
-    /** How the reading of it has ended. */
     SegmentScan.Result result;
 
     private final Disk disk;
@@ -52,22 +48,22 @@ final class CorruptSegment implements SegmentScan.Findings {
         this.start = pair.start();
     }
 
-    /** Reads the pair again and tells what it finds; the same as the first time, if nothing was changed. */
+    /** Scans the segment again. The findings are the same unless the files have changed. */
     SegmentScan.Result readAgain(SegmentScan.Findings findings, long termBefore) throws IOException {
         return pair.read(termBefore, findings);
     }
 
-    /** What is there, damaged entries included. */
+    /** Returns the extent of the segment, including its corrupt entries. */
     Segment whole() {
         return result.good();
     }
 
-    /** Last entry that is there or must be. */
+    /** Returns the last index that the segment has, or should have. */
     long end() {
         return Math.max(pair.last(), whole().lastIndex());
     }
 
-    /** Last entry whose tag is lost, 0 if none is. */
+    /** Returns the last index whose request ID is lost, or 0. */
     long tagsLostUpTo() {
         return tagsLostUpTo;
     }
@@ -76,21 +72,21 @@ final class CorruptSegment implements SegmentScan.Findings {
         return entryIndex >= start.firstIndex() && entryIndex <= whole().lastIndex();
     }
 
-    /** Reads a record; false if there is none. */
+    /** Reads an entry's index record. Returns false if there is none. */
     boolean readRecord(long entryIndex, IndexRecord record) throws IOException {
         try (DiskFile records = disk.openIfThere(index)) {
             return RecordReader.readOne(records, entryIndex - start.firstIndex(), record);
         }
     }
 
-    /** Reads the line of a record of this pair; null if it can't be of one that is there. */
+    /** Reads the line that the record points to. Returns null if its offset or length is impossible. */
     byte[] readLine(IndexRecord record) throws IOException {
         try (DiskFile lines = disk.openIfThere(text)) {
             return RecordReader.readLine(lines, start.baseOffset(), record);
         }
     }
 
-    /** Term of an entry, even of one whose record is lost; {@link EntryId#NONE}'s if it is damaged. */
+    /** Returns the entry's term, even if its index record is lost, or that of {@link EntryId#NONE} if the entry is corrupt. */
     long termAt(long entryIndex) throws IOException {
         long[] term = {EntryId.NONE.term()};
         SegmentScan.Findings finder = new SegmentScan.Findings() {
@@ -138,7 +134,7 @@ final class CorruptSegment implements SegmentScan.Findings {
         }
     }
 
-    /** A rolled pair must tell which entries it holds. */
+    /** A rolled segment can be repaired only if its range of indexes is certain. */
     @Override
     public void end(SegmentScan.Result found) {
         result = found;

@@ -6,32 +6,30 @@ import java.io.IOException;
 
 /** Remembers a step that failed on a full disk, to retry it when there is space. Confined to one thread. */
 final class DiskFullRetry {
-    /** Something that can be done again from its beginning. */
+    /** An operation that is safe to repeat from the start. */
     interface Step {
-        /** Whether anything came of it. */
+        /** Returns whether it made progress. */
         boolean run() throws IOException;
     }
 
     private final String folder;
 
-    /** What is to be done again; null if nothing waits. */
+    /** The step to retry, or null. */
     private Step waiting;
 
     DiskFullRetry(String folder) {
         this.folder = folder;
     }
 
-    /** Whether something waits for room. */
     boolean isWaiting() {
         return waiting != null;
     }
 
-    /** Puts a step off until there is room. */
     void waitToDo(Step step) {
         waiting = step;
     }
 
-    /** Runs a step. If the disk is full it is put off, which counts as progress. */
+    /** Runs a step and returns whether it made progress. On a full disk, it saves the step for a retry and returns true. */
     boolean attempt(String what, Step step) {
         try {
             return step.run();
@@ -43,7 +41,7 @@ final class DiskFullRetry {
         }
     }
 
-    /** Runs the step that was put off; whether there was room. */
+    /** Retries the saved step. Returns false if the disk is still full. */
     boolean goOn() {
         Step step = waiting;
         waiting = null;

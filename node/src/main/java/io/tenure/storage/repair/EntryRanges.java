@@ -5,7 +5,7 @@ import java.util.TreeMap;
 
 /** A set of log indexes stored as ranges, so its memory depends only on the gaps. Confined to one thread. */
 final class EntryRanges {
-    /** Last index by first index; ranges neither overlap nor touch. */
+    /** Maps each range's first index to its last. Ranges neither overlap nor touch. */
     private final TreeMap<Long, Long> ranges = new TreeMap<>();
 
     void add(long index) {

@@ -10,18 +10,18 @@ import java.io.IOException;
  * logs with the same term at an index are identical up to there, so the neighbours of the corrupt entry can decide.
  */
 enum LogAgreement {
-    /** The committed entry stood here, or this log keeps being damaged if it is put here and did not. */
+    /** The peer's entry is safe to use: either it is the original, or the next scan will still find the log corrupt. */
     AGREES,
-    /** Nothing tells. */
+    /** The neighbouring entries do not show whether the logs match. */
     UNKNOWN,
-    /** Nothing from here on was ever committed. */
+    /** The logs differ, so no local entry from this index on was ever committed. */
     CONTRADICTS;
 
     /**
-     * Compares.
+     * Compares the local log with the peer's around the corrupt entry at {@code index}.
      *
-     * @param replaced what stands in the place of other damaged entries
-     * @param peer holds the entry at {@code index}, which is damaged here
+     * @param replaced the replacements already accepted for other corrupt entries
+     * @param peer the peer's entries, which must include {@code index}
      */
     static LogAgreement at(long index, CorruptDirectory scan, Replacements replaced, RepairMessage.Entries peer)
             throws IOException {
@@ -36,19 +36,15 @@ enum LogAgreement {
         long term = peer.at(index).term();
         Entry peerNext = peer.at(index + 1);
         if (nextTerm < term) {
-            // The entry after it was written before the committed one was. Put beside it, it is found damaged next.
+            // The next local entry is older than the committed one. If it is kept, the next scan reports it as corrupt.
             return canCut ? CONTRADICTS : before(index, false, scan, replaced, peer);
         }
-        // The leader of that term has written both, or both logs have the next one from the same leader.
+        // The logs match if one leader wrote both this entry and the next, or if they agree on the next entry's term.
         boolean sameNext = nextTerm == term || (peerNext != null && peerNext.term() == nextTerm);
         return sameNext ? AGREES : UNKNOWN;
     }
 
-    /**
-     * Whether an entry that is good here was never committed, nor anything after it: the peer has another one there, which is.
-     *
-     * @param peer holds the entry at {@code index}, if the peer has one
-     */
+    /** Whether the peer has committed a different entry at an intact local index. No local entry from there on is committed then. */
     static boolean isNeverCommitted(long index, CorruptDirectory scan, RepairMessage.Entries peer, long peerCommitIndex)
             throws IOException {
         Entry committed = index <= peerCommitIndex ? peer.at(index) : null;

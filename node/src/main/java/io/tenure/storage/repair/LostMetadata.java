@@ -35,18 +35,15 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
                     + " was changed. " + StorageException.RESTORE + ". The log and"
                     + " snapshot files that are still readable, on any member, are plain text";
 
-    /** Once something was cut, as it had never been committed, or a snapshot took its place. */
+    /** Clears the last index, which is stale once uncommitted entries were truncated or a snapshot has replaced the log. */
     LostMetadata withoutLastIndex() {
         return new LostMetadata(incarnation, hardState, othersLead, 0);
     }
 
-    /**
-     * Reads a folder. If both copies of its metadata are lost, new ones stand in for them; they are written at once
-     * only if this node need not rejoin.
-     */
+    /** Scans a directory, with substitute metadata if both copies are lost. The substitute is written now only if no rejoin is needed. */
     CorruptDirectory scan(Disk disk, LogDirectory folder, DirectoryIdentity identity) throws IOException {
-        // Of two members, the other one may lack an entry that was never committed, and can't commit another one
-        // without this node.
+        // With two members, do not insist on the last index: the peer may lack an uncommitted entry, and cannot commit
+        // a replacement without this node.
         long lastKnown = othersLead ? lastIndex : 0;
         MetadataFiles copies = new MetadataFiles(disk, folder.path());
         Metadata metadata = null;
@@ -78,7 +75,7 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
         return scan(disk, folder, identity);
     }
 
-    /** A corrupt entry may be the one that added members, to which this node has given votes. */
+    /** A node that seems to be the only member needs an intact log: a corrupt entry may have added members that it has voted for. */
     private static void requireIntactLog(CorruptDirectory scan, Metadata made) throws IOException {
         if (made.install() != null) {
             return;
@@ -93,11 +90,11 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
     }
 
     /**
-     * Metadata in the place of that of which both copies were lost; nothing is written. Tags of any entry may be lost, as what told
-     * that is gone. If it can't be told where the log begins, only the snapshot is to be kept: this node has forgotten what it
-     * acknowledged anyway.
+     * Builds substitute metadata without writing it. Any entry may have lost its request ID, because the record of such losses is
+     * gone. If the start of the log is unknown, only the snapshot is kept: a rejoining node's earlier acknowledgements no longer
+     * count anyway.
      *
-     * @throws StorageException if it would have to rejoin, and the others could not go on without it
+     * @throws StorageException if the node must rejoin, but the others cannot elect a leader without it
      */
     private Metadata newMetadata(DirectoryIdentity identity, CorruptDirectory scan) throws IOException {
         if (hardState.rejoining() && !othersLead) {
@@ -112,7 +109,7 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
         return start == null ? metadata.withInstall(scan.snapshot.last()) : metadata.withLogStart(start);
     }
 
-    /** No entry of the log has a larger index: a line has a byte at least. */
+    /** Returns an upper bound on the last index, based on each line having at least one byte. */
     private static long lastIndexAtMost(CorruptDirectory scan) throws IOException {
         LogDirectory folder = scan.folder;
         List<Long> rolled = folder.rolled();
@@ -150,13 +147,13 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
     }
 
     /**
-     * Whether something is lost that this node has to {@link #forget}, once others have shown that they go on without it: all metadata,
-     * or the end of the log, as the disk can't read it, or the file ends too early. What stood there may have been acknowledged.
+     * Whether the node must {@link #forget} and rejoin, once the others have shown that they can continue without it. That is so
+     * if all metadata is lost, or if the end of the log, which may have been acknowledged, is unreadable or truncated.
      *
-     * <p>Of two members the other one has all that was ever acknowledged, and neither leads without the other's vote: what a file
-     * lacks that was cut short can be had from there, and nothing is forgotten.
+     * <p>With two members, a truncated log needs no rejoin and is restored from the peer. The peer has every acknowledged write,
+     * and neither node can lead without the other's vote.
      *
-     * @throws StorageException if the others could not go on without it
+     * @throws StorageException if the node must rejoin, but the others cannot elect a leader without it
      */
     boolean hasLost(CorruptDirectory scan) throws IOException {
         CorruptSegment pair = scan.pairWithLostEnd();
@@ -164,7 +161,7 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
             return scan.metadataLost;
         }
         Segment kept = pair.result.readable();
-        // What is still missing then is known to be committed, so others have it.
+        // If the lost end was already discarded, whatever is still missing is committed, so the peers have it.
         boolean isDone =
                 scan.metadata.hardState().rejoining() && !pair.readRecord(kept.lastIndex() + 1, new IndexRecord());
         if (pair.result.isCutShort() && (!othersLead || isDone)) {
@@ -177,7 +174,7 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
         return true;
     }
 
-    /** Whether that was so for a moment only, as the disk was away: a second look, now that it has taken a write. */
+    /** Whether the end of the log was only temporarily unreadable. It is read again after a write has shown that the disk responds. */
     boolean isBack(CorruptDirectory scan) throws IOException {
         CorruptSegment pair = scan.pairWithLostEnd();
         if (scan.metadataLost || pair.result.isCutShort()) {
@@ -188,8 +185,8 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
     }
 
     /**
-     * Writes metadata anew, or cuts the log before the end that is lost. Before that it is noted that this node has forgotten, and
-     * rejoins. The records go first: they would have the node wait for entries that maybe nobody else ever got.
+     * Persists that the node is rejoining, and only then truncates the lost end of the log, if any. The index file is truncated
+     * first: leftover records would make the node wait for entries that perhaps no peer ever received.
      */
     void forget(CorruptDirectory scan) throws IOException {
         if (scan.metadataLost) {
@@ -208,7 +205,7 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
         new MetadataFiles(scan.disk, scan.folder.path()).write(metadata);
     }
 
-    /** Looks once more, through a file opened anew, now that the disk has taken a write. */
+    /** Reopens the text file, and checks whether its end is still unreadable. */
     private static boolean isStillLost(Disk disk, CorruptSegment pair) throws IOException {
         try (DiskFile text = disk.openForReading(pair.text)) {
             ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
@@ -223,7 +220,7 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
         }
     }
 
-    /** Cuts a file, before the block if that can't be read: a file system may refuse to keep a part of it. */
+    /** Truncates a file. An unreadable block is removed entirely, because a file system may refuse to keep a part of it. */
     private static void cut(Disk disk, String path, long bytes) throws IOException {
         try (DiskFile file = disk.open(path)) {
             if (file.size() > bytes) {

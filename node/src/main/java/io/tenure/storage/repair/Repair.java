@@ -35,10 +35,10 @@ import org.slf4j.LoggerFactory;
 public final class Repair implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Repair.class);
 
-    /** Read at once off a copy of the log. */
+    /** The size of each read from a stray copy of {@code logs.txt}. */
     private static final int COPY_BYTES = 1 << 20;
 
-    /** The latest ones. */
+    /** How many of the latest terms are tried when a lost NO-OP is reconstructed. */
     private static final int GUESSED_TERMS = 1000;
 
     private final Disk disk;
@@ -49,10 +49,10 @@ public final class Repair implements AutoCloseable {
     private final Replacements replacements;
 
     private CorruptDirectory scan;
-    /** What is lacking; null after a change. */
+    /** The cached result of {@link #needs()}, or null if it is stale. */
     private List<MissingData> needs;
 
-    /** Whether this node has to forget something before the rest can be repaired. */
+    /** Whether the node must discard its lost state and rejoin before anything else can be repaired. */
     private boolean mustForget;
 
     private SnapshotFiles snapshots;
@@ -72,9 +72,9 @@ public final class Repair implements AutoCloseable {
     }
 
     /**
-     * Takes the folder for this process and reads everything in it.
+     * Locks the directory and scans all of it.
      *
-     * @throws StorageException if the folder can't be used, or peers can't help; the message is for people
+     * @throws StorageException with a message for the operator, if the directory is unusable or peers cannot repair it
      */
     public static Repair open(Disk disk, String folder, DirectoryIdentity identity, LostMetadata lost) {
         Closeable lock = null;
@@ -96,7 +96,7 @@ public final class Repair implements AutoCloseable {
         }
     }
 
-    /** What is still lacking, in the order of the log; empty if the journal can be opened. */
+    /** Returns the data that is still missing, in log order. */
     public List<MissingData> needs() {
         if (needs == null) {
             needs = mustForget
@@ -106,12 +106,12 @@ public final class Repair implements AutoCloseable {
         return needs;
     }
 
-    /** What is wrong, for people; a line each, of every log file the first few. */
+    /** Returns one line for the operator about each problem, limited to the first few of each segment. */
     public List<String> problems() {
         return scan.problems();
     }
 
-    /** How much is wrong, more than {@link #problems} lists. */
+    /** Returns the number of problems, including those that {@link #problems} leaves out. */
     public long problemCount() {
         return (scan.snapshotProblem != null ? 1 : 0)
                 + (scan.metadataLost ? 1 : 0)
@@ -123,51 +123,49 @@ public final class Repair implements AutoCloseable {
         return needs().isEmpty() && !scan.isLogDamaged() && !room.isWaiting();
     }
 
-    /** Whether the disk had no room for what is to be written; nothing is to be offered until {@link #goOn} has helped. */
+    /** Whether a write has failed on a full disk. Offer nothing more until {@link #goOn} returns true. */
     public boolean isWaitingForRoom() {
         return room.isWaiting();
     }
 
-    /** Does again what a full disk has stopped; whether it has had room this time. */
+    /** Retries the step that failed on a full disk. Returns false if the disk is still full. */
     public boolean goOn() {
         return room.goOn();
     }
 
-    /** What peers can be given, as of now. */
+    /** Returns the intact data that can be served to peers, valid until the files next change. */
     public RepairSource source() {
         return source;
     }
 
-    /** Of the folder; 0 if nothing tells it, or nothing is in it yet. */
+    /** Returns the data directory's random ID, or 0 if the metadata is lost or was never written. */
     public long incarnation() {
         return scan.metadata == null || scan.metadataLost ? 0 : scan.metadata.incarnation();
     }
 
-    /** How often the folder was opened. */
     public long bootCount() {
         return scan.metadata == null ? 0 : scan.metadata.bootCount();
     }
 
-    /** Whether this node has forgotten what it voted for, promised and acknowledged. */
+    /** Whether this node has lost its state: its vote, its lease promises and its acknowledgements. */
     public boolean isRejoining() {
         return scan.metadata != null && scan.metadata.hardState().rejoining();
     }
 
     /**
-     * Takes entries of a peer. One is accepted if a checksum here proves that it is what stood here; if nothing here
-     * proves anything of it, if it is committed and the log around it is the one in which it is. If a committed one is certainly
-     * not what stood here, all from there on was never committed, and is cut.
+     * Offers a peer's entries as replacements. An entry is accepted if a local checksum proves that it is the original. Without
+     * such proof, it must be committed, and the two logs must match around it. If a committed entry certainly differs from the
+     * original, the local log was never committed from there on, and is truncated.
      *
-     * @param peerCommitIndex entries up to here are committed, as the peer knows
-     * @return whether anything came of it
+     * @return whether the repair made progress
      */
     public boolean offer(RepairMessage.Entries log, long peerCommitIndex) {
         return room.attempt("repair", () -> take(log, peerCommitIndex));
     }
 
     /**
-     * Copies of {@code logs.txt} that lie beside it, as a rotation leaves one when it empties the file by mistake. What the log lacks is
-     * taken from there before any peer is asked: it counts, as what comes from peers, only if a checksum that is still here proves it.
+     * Before any peer is asked, restores entries from copies of {@code logs.txt}, such as a misconfigured logrotate leaves when
+     * it empties the file. An entry is accepted only if a local checksum confirms it.
      */
     private void takeFromCopies() throws IOException {
         for (String name : source.copies()) {
@@ -188,8 +186,8 @@ public final class Repair implements AutoCloseable {
     }
 
     /**
-     * NO-OPs that are lost with the end of the file can be made anew, as there are few terms, and the record of the line proves the right
-     * one. Who puts an older copy of a log in its place, loses those that leaders have written since.
+     * Reconstructs NO-OPs lost from the end of the log, by trying recent terms against their index records. Such a loss happens
+     * when an operator puts back an older copy of {@code logs.txt} after further elections.
      */
     private void takeNoOps() throws IOException {
         if (isWaitingForRoom()
@@ -217,7 +215,7 @@ public final class Repair implements AutoCloseable {
         }
     }
 
-    /** A file of somebody else's that can't be read is no reason not to ask the peers. */
+    /** An unreadable copy is skipped, because the peers may still have the entries. */
     private List<Entry> readCopy(String name, MissingData.Entries wanted) {
         try {
             return source.readCopy(name, wanted.firstIndex(), wanted.lastIndex(), COPY_BYTES);
@@ -264,10 +262,7 @@ public final class Repair implements AutoCloseable {
         return accepted;
     }
 
-    /**
-     * Gives up what can't be known any more, and has this node rejoin. Only after the majority has answered that a
-     * {@link MissingData.Majority} asks for.
-     */
+    /** Discards the lost state and marks the node as rejoining. Call it only once {@link MissingData.Majority} is satisfied. */
     public void forget() {
         room.attempt("repair", () -> {
             lost.forget(scan);
@@ -275,7 +270,7 @@ public final class Repair implements AutoCloseable {
         });
     }
 
-    /** For want of a peer that can help, drops damaged log files of which the snapshot holds everything; whether there were any. */
+    /** Drops corrupt segments that the snapshot covers, for when no peer has their entries. Returns whether there were any. */
     public boolean dropCovered() {
         return room.attempt("repair", () -> {
             LogStart start = mustForget ? null : scan.startAfterCoveredDamage();
@@ -288,18 +283,18 @@ public final class Repair implements AutoCloseable {
     }
 
     /**
-     * Lowest index that a snapshot must reach to be of help: the one that a {@link MissingData.Snapshot} names, or, in the place of
-     * entries that no peer has any more, the end of the log. Nothing that was acknowledged from here is beyond that.
+     * Returns the index that a peer's snapshot must reach. To replace the local snapshot, that is the index in
+     * {@link MissingData.Snapshot}. To replace entries, it is the end of the log, which covers all that this node acknowledged.
      */
     public long lowestSnapshotIndex() {
         return scan.snapshotNeeded() > 0 ? scan.snapshotNeeded() : Math.max(1, scan.lastIndex());
     }
 
     /**
-     * Takes a piece of a peer's snapshot, as {@link Journal#receive} does. Once it is complete and good it is put in the
-     * place of the damaged one; if the log does not reach beyond it, of the log, too.
+     * Stores a chunk of a peer's snapshot, like {@link Journal#receive}. Once complete and verified, the snapshot replaces the
+     * local one. It also replaces the log, unless the log continues after it.
      *
-     * @return offset of the piece that is wanted next; 0 also if the snapshot is no help
+     * @return the offset of the next chunk to request, or 0 if the snapshot is of no use
      */
     public long offerSnapshot(SnapshotChunk chunk) {
         try {
@@ -311,7 +306,7 @@ public final class Repair implements AutoCloseable {
             }
             long wanted = snapshots.receive(chunk.last(), chunk.totalBytes(), chunk.offset(), chunk.bytes());
             if (wanted == chunk.offset() && wanted < chunk.totalBytes()) {
-                room.waitToDo(() -> true); // There was no room for the piece: it is asked for again.
+                room.waitToDo(() -> true); // The disk is full, so the chunk is requested again later.
             }
             if (wanted < chunk.totalBytes()) {
                 return wanted;
@@ -324,7 +319,7 @@ public final class Repair implements AutoCloseable {
         }
     }
 
-    /** Gives the folder back. */
+    /** Closes the files and unlocks the directory. */
     @Override
     public void close() {
         try (lock;
@@ -357,7 +352,7 @@ public final class Repair implements AutoCloseable {
                 && metadata.install() == null
                 && metadata.logStart().base().equals(EntryId.NONE);
         if (scan.snapshotProblem != null && wholeLog) {
-            // All that it held is in the log, too, once that is repaired.
+            // The log was never compacted, so once it is repaired it has everything that the snapshot had.
             if (!scan.isLogDamaged()) {
                 disk.delete(folder.snapshot());
                 disk.forceFolder(folder.path());
@@ -374,12 +369,12 @@ public final class Repair implements AutoCloseable {
         return true;
     }
 
-    /** The pair in which this entry is damaged and not replaced yet, null if there is none. */
+    /** Returns the segment of this entry if the entry is corrupt and has no replacement yet, and otherwise null. */
     private CorruptSegment damagedPair(long index) {
         return replacements.indexes().contains(index) ? null : scan.damagedPair(index);
     }
 
-    /** Entries that seemed damaged only because the record before them was. */
+    /** Keeps the following entries that failed verification only because the previous record in the checksum chain was corrupt. */
     private void keepWhatFollows(long firstIndex) throws IOException {
         long index = firstIndex;
         Replacement own = null;
@@ -395,8 +390,8 @@ public final class Repair implements AutoCloseable {
     }
 
     /**
-     * Writes anew each pair that has a replacement for all that is damaged. If one of those is not proven, all checksums
-     * after it change; then that waits until nothing else is damaged. All pairs take their places together.
+     * Rewrites each segment whose corrupt entries all have replacements, and commits the rewrites atomically. A replacement that
+     * no checksum confirms changes all later checksums, so it waits until every segment can be rewritten.
      */
     private boolean rewrite() throws IOException {
         boolean complete =
@@ -415,7 +410,7 @@ public final class Repair implements AutoCloseable {
                     start = rewrite.run(term).next();
                     changed = true;
                     if (proven && !moved && pair.result.endsDamaged()) {
-                        // Only now it is known what the next pair chains over: that is to be judged anew.
+                        // The next segment's starting checksum is known only now, so it must be scanned again.
                         break;
                     }
                 } else {
@@ -427,7 +422,7 @@ public final class Repair implements AutoCloseable {
                 folder.commitRewrite();
             }
         } catch (DiskFullException e) {
-            folder.finishRewrite(); // Others need the room, too.
+            folder.finishRewrite(); // Deletes the partial files, because other writers need the space.
             throw e;
         }
         if (changed) {
@@ -437,7 +432,7 @@ public final class Repair implements AutoCloseable {
         return changed;
     }
 
-    /** Before something of a later format is put in the folder. */
+    /** Records format upgrades in the metadata. This must precede storing any data of the newer format. */
     private void noteUpgrades(FormatUpgrades more) throws IOException {
         if (!more.equals(FormatUpgrades.NONE) && !scan.metadataLost) {
             scan.metadata = new MetadataFiles(disk, folder.path())
@@ -453,7 +448,7 @@ public final class Repair implements AutoCloseable {
         }
     }
 
-    /** Cuts the log from a damaged entry on; false, and nothing is cut, if what is before it is not whole. */
+    /** Truncates the log from {@code from} on. Returns false without truncating if the entry before it is corrupt. */
     private boolean cut(long from) throws IOException {
         lost = lost.withoutLastIndex();
         try {
@@ -464,7 +459,7 @@ public final class Repair implements AutoCloseable {
                 return false;
             }
         } catch (DiskFullException e) {
-            // Files are no longer as they were scanned, and there is no room to go on.
+            // The files may have changed already, so scan them again once there is space.
             replacements.clear();
             room.waitToDo(this::rescan);
             return true;
@@ -473,7 +468,7 @@ public final class Repair implements AutoCloseable {
         return rescan();
     }
 
-    /** Puts the verified snapshot in its place; false if it can't be told yet whether the log goes on after it. */
+    /** Installs the verified snapshot. Returns false if it is not known yet whether the local log continues it. */
     private boolean place(SnapshotHeader header) throws IOException {
         EntryId last = header.last();
         noteUpgrades(FormatUpgrades.of(header));

@@ -14,7 +14,6 @@ import java.util.Set;
  * @param peers all other members
  */
 record RepairFeasibility(MissingData need, long lowestSnapshotIndex, List<RepairPeer> peers, RepairMembers members) {
-    /** Whether waiting is in vain. */
     boolean isHopeless() {
         Set<Integer> fit = new HashSet<>();
         for (RepairPeer peer : peers) {
@@ -29,13 +28,13 @@ record RepairFeasibility(MissingData need, long lowestSnapshotIndex, List<Repair
         return !members.areQuorumWithoutSelf(fit::contains);
     }
 
-    /** It has one that would do, or makes one, as it knows what is to be in it. */
+    /** Whether the peer has a recent enough snapshot, or has committed enough entries to take one. */
     private boolean canSendSnapshot(RepairMessage.Reply reply) {
         boolean canMake = !reply.copy().repairing() && reply.commitIndex() >= lowestSnapshotIndex;
         return canMake || reply.copy().snapshotIndex() >= lowestSnapshotIndex;
     }
 
-    /** What every peer has said, for people. */
+    /** Describes each peer's response, for the operator. */
     String answers() {
         StringBuilder text = new StringBuilder();
         for (RepairPeer peer : peers) {
@@ -70,7 +69,7 @@ record RepairFeasibility(MissingData need, long lowestSnapshotIndex, List<Repair
         }
     }
 
-    /** Why waiting is in vain, for people. */
+    /** Explains to the operator why the repair cannot succeed. */
     String reason() {
         return need instanceof MissingData.Majority
                 ? "The lost data may include acknowledged writes, and too few intact members are left to restore them: "
@@ -78,7 +77,7 @@ record RepairFeasibility(MissingData need, long lowestSnapshotIndex, List<Repair
                 : "No member can provide " + wanted() + ": " + answers();
     }
 
-    /** What is wanted, for people. */
+    /** Describes the missing data, for the operator. */
     String wanted() {
         if (need instanceof MissingData.Majority) {
             return "a majority of other members with intact files, because this"

@@ -10,7 +10,7 @@ import java.util.function.IntPredicate;
 
 /**
  * The members as a node knows them while its own log cannot be trusted. It asks those that its data directory lists and any that
- * connect, and counts by the newest configuration that one of them has reported. Confined to the repair stage's thread, except for
+ * connect, and computes quorums from the newest configuration that one of them has reported. Confined to the repair stage's thread, except for
  * {@link #onRemoved}.
  */
 public final class RepairMembers {
@@ -20,14 +20,14 @@ public final class RepairMembers {
     private Configuration reported;
     private volatile boolean isRemoved;
 
-    /** {@code stored} is what the data directory says. */
+    /** {@code stored} is the membership that the data directory records. */
     public RepairMembers(int self, MemberView stored) {
         this.self = self;
         this.stored = stored;
         stored.current().ids().forEach(this::onHeard);
     }
 
-    /** The nodes to ask. */
+    /** Returns the peers to ask for data. */
     public List<Integer> others() {
         return List.copyOf(others);
     }
@@ -37,7 +37,7 @@ public final class RepairMembers {
         return areQuorumWithoutSelf(id -> true);
     }
 
-    /** A peer has said that this node was removed. Any thread. */
+    /** Records a peer's report that this node was removed from the cluster. Any thread may call it. */
     public void onRemoved() {
         isRemoved = true;
     }
@@ -70,7 +70,7 @@ public final class RepairMembers {
         return true;
     }
 
-    /** Whom to connect to. */
+    /** Returns the members to keep connections to. */
     public MemberView view() {
         if (reported == null) {
             return stored;

@@ -8,20 +8,20 @@ import java.util.concurrent.TimeUnit;
  * the repair stage's thread.
  */
 final class RepairPeer {
-    /** Patience with a peer whose answers are fast, or that has never answered. */
+    /** The timeout for a fast peer, and for the first request. */
     private static final long PATIENCE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** Patience with a peer that does not answer. */
+    /** The limit to which the timeout grows while a peer does not respond. */
     private static final long PATIENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    /** An answer may take so many times as long as the last one. */
+    /** The timeout is this multiple of the last round-trip time. */
     private static final int ROUND_TRIPS = 4;
 
     final int id;
     private long patienceNanos = PATIENCE_NANOS_MIN;
     private boolean waiting;
     private int unanswered;
-    /** Requests since its last answer that were sent to it. */
+    /** The requests sent since the last response. Unlike {@link #unanswered}, this excludes attempts that could not be sent. */
     private int sent;
 
     private long askedNanos;
@@ -29,7 +29,7 @@ final class RepairPeer {
     private boolean lacksEntries;
     private long refusedNanos;
 
-    /** Its commit index, as it told last; -1 if it has not. */
+    /** The commit index that the peer last reported, or -1. */
     private long committed = -1;
 
     private boolean goesOn;
@@ -38,7 +38,6 @@ final class RepairPeer {
         this.id = id;
     }
 
-    /** It has been asked just now. */
     void onAsked(long now) {
         unanswered++;
         sent++;
@@ -46,23 +45,20 @@ final class RepairPeer {
         waiting = true;
     }
 
-    /** It could not even be asked. */
+    /** Records that a request could not be sent. */
     void onUnreachable(long now) {
         unanswered++;
         askedNanos = now;
         waiting = false;
     }
 
-    /** Patience is over; the next time it is longer. An answer that comes late is as good as another one. */
+    /** Doubles the timeout after it has expired. A late response is still accepted. */
     void onOverdue() {
         waiting = false;
         patienceNanos = Math.min(2 * patienceNanos, PATIENCE_NANOS_MAX);
     }
 
-    /**
-     * It has answered something. How long that took can be told only if it was asked once: otherwise patience stays as it
-     * grew (Karn's algorithm).
-     */
+    /** Adapts the timeout to the round-trip time, unless retries make it unclear which request was answered (Karn's algorithm). */
     void onReply(long now) {
         if (sent == 1) {
             long tookNanos = Math.min(now - askedNanos, PATIENCE_NANOS_MAX);
@@ -73,17 +69,15 @@ final class RepairPeer {
         waiting = false;
     }
 
-    /** Another one is asked. */
     void stopWaiting() {
         waiting = false;
     }
 
-    /** Whether an answer is waited for. */
     boolean isWaiting() {
         return waiting;
     }
 
-    /** Until when an answer is waited for. */
+    /** Returns when the current request times out. */
     long dueNanos() {
         return askedNanos + patienceNanos;
     }
@@ -92,40 +86,34 @@ final class RepairPeer {
         return patienceNanos;
     }
 
-    /** Requests since its last answer. */
+    /** Returns the number of requests attempted since the last response. */
     int unanswered() {
         return unanswered;
     }
 
-    /**
-     * It can't give what is wanted.
-     *
-     * @param firstIndex of the entries that are wanted, or 0
-     */
+    /** Records that the peer cannot provide the entries from {@code firstIndex} on, or a snapshot if that is 0. */
     void onRefusal(RepairMessage.Reply reply, long firstIndex, long now) {
         refusal = reply;
         lacksEntries = reply.log().at(firstIndex) == null;
         refusedNanos = now;
     }
 
-    /** Whether it has said so after that time. */
     boolean hasRefusedAfter(long nanos) {
         return refusal != null && refusedNanos - nanos > 0;
     }
 
-    /** Something else is wanted now. */
     void forgetRefusal() {
         refusal = null;
     }
 
-    /** Whether it has said that it has no entries where they are wanted. */
+    /** Whether the peer has reported that it does not have the requested entries. */
     boolean lacksEntries() {
         return refusal != null && lacksEntries;
     }
 
     /**
-     * From where on to ask it for entries. If the log of one that serves ended before, from its last committed one: whether that stands
-     * here, too, tells whether what is damaged here was ever committed.
+     * Returns the first index to request. If a healthy peer's log ends before the corrupt entry, that is its commit index: a
+     * conflict there proves that the corrupt entry was never committed.
      */
     long firstIndexToAsk(long firstWanted) {
         boolean endsBefore = refusal != null
@@ -136,14 +124,14 @@ final class RepairPeer {
         return endsBefore ? refusal.commitIndex() : firstWanted;
     }
 
-    /** Which entry it is to show, to prove that its files are whole: its last committed one, once that is known. */
+    /** Returns the index that the peer must read to show that its files are intact: its commit index, once that is known. */
     long indexToShow(long lastHere) {
         return committed > 0 ? committed : lastHere;
     }
 
     /**
-     * It has answered how it stands. It goes on with whole files if it takes part, has forgotten nothing, and has just read the entry
-     * from its disk that it had told to be its last committed one.
+     * Evaluates a response to the health check. The peer counts as intact if it is neither repairing nor rejoining, and has just
+     * read its last committed entry from disk.
      */
     void onWord(RepairMessage.Reply reply) {
         long shown = reply.log().firstIndex();
@@ -154,17 +142,16 @@ final class RepairPeer {
         goesOn = takesPart && (committed == 0 || (isShown && isLast));
     }
 
-    /** Whether it has shown in this round that it goes on with whole files. */
+    /** Whether the peer has shown, in this round of requests, that its files are intact. */
     boolean goesOn() {
         return goesOn;
     }
 
-    /** It is to show that again. */
     void forgetThatItGoesOn() {
         goesOn = false;
     }
 
-    /** Its last word on what is wanted, null if it has not said that it can't give it. */
+    /** Returns the response in which the peer could not provide the missing data, or null. */
     RepairMessage.Reply refusal() {
         return refusal;
     }

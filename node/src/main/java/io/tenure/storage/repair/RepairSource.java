@@ -31,7 +31,7 @@ public final class RepairSource {
     private final LogDirectory folder;
     private final CorruptDirectory scan;
 
-    /** Null until a peer asks. */
+    /** Opened when a peer first requests the snapshot. */
     private SnapshotFiles snapshots;
 
     private boolean hasRotted;
@@ -42,24 +42,23 @@ public final class RepairSource {
         this.scan = scan;
     }
 
-    /** The term of this node. */
     public long term() {
         return scan.metadata == null
                 ? HardState.INITIAL.term()
                 : scan.metadata.hardState().term();
     }
 
-    /** Entries up to here are known here to be committed. */
+    /** Returns the highest index that this node knows to be committed. */
     public long committed() {
         return scan.committed();
     }
 
-    /** Whether the entry is damaged here; or was in a snapshot that is. */
+    /** Whether the entry is corrupt, or was compacted into a snapshot that is now corrupt or missing. */
     public boolean isDamaged(long index) {
         return scan.snapshotNeeded() >= index || scan.damagedPair(index) != null;
     }
 
-    /** Whether this node's own snapshot is damaged or missing. */
+    /** Whether this node's own snapshot is corrupt or missing. */
     public boolean isSnapshotDamaged() {
         return hasRotted || scan.snapshotNeeded() > 0;
     }
@@ -69,7 +68,7 @@ public final class RepairSource {
         return scan.snapshot == null || hasRotted ? 0 : scan.snapshot.last().index();
     }
 
-    /** Reads intact entries, as {@link Journal#read} does; none if the first is damaged. */
+    /** Reads intact entries, like {@link Journal#read}. Returns none if the first is corrupt. */
     public RepairMessage.Entries read(long firstIndex, int bytesMax) {
         try {
             EntryId base = scan.metadata == null
@@ -82,7 +81,6 @@ public final class RepairSource {
         }
     }
 
-    /** Reads intact entries, as {@link #read} says. */
     private List<Entry> readIntact(long firstIndex, int bytesMax) throws IOException {
         List<Entry> entries = new ArrayList<>();
         for (CorruptSegment pair : scan.pairs) {
@@ -92,7 +90,7 @@ public final class RepairSource {
             long end = Math.min(pair.whole().lastIndex(), pair.damage.next(firstIndex) - 1);
             try (DiskFile lines = disk.openIfThere(pair.text);
                     DiskFile records = disk.openIfThere(pair.index)) {
-                // The last lines may be without records.
+                // The last lines may have no index records.
                 long count = Math.min(end - pair.start.firstIndex() + 1, records.size() / IndexRecord.LENGTH);
                 if (firstIndex - pair.start.firstIndex() < count) {
                     SegmentReader reader = new SegmentReader(pair.start.cutTo(count, 0, 0), pair.text, lines, records);
@@ -103,19 +101,19 @@ public final class RepairSource {
         return entries;
     }
 
-    /** A line whose record is torn is good for this node, but proves nothing to a peer; what is before it does. */
+    /** Reads only entries with a valid checksum. A line with a torn index record is kept locally, but is never sent to a peer. */
     private static void readProven(SegmentReader reader, long firstIndex, int bytesMax, List<Entry> entries)
             throws IOException {
         for (int bytes = bytesMax; entries.isEmpty() && bytes > 0; bytes = bytes > 1 ? 1 : 0) {
             try {
                 reader.read(firstIndex, bytes, 0, entries);
             } catch (CorruptionException e) {
-                // Then the first one alone, if there is none yet; a peer asks again for those after it.
+                // If nothing was read, retry with the first entry alone. The peer requests the rest later.
             }
         }
     }
 
-    /** Reads entries that are damaged here off a copy of the current file; as many as are whole there by the records that are left. */
+    /** Reads candidates for corrupt entries from a copy of {@code logs.txt}, at the offsets that the remaining index records give. */
     List<Entry> readCopy(String name, long firstIndex, long lastIndex, int bytesMax) throws IOException {
         CorruptSegment pair = scan.damagedPair(firstIndex);
         List<Entry> entries = new ArrayList<>();
@@ -135,19 +133,19 @@ public final class RepairSource {
                 bytes += line.length;
             }
         } catch (MalformedLineException e) {
-            return entries; // Those before it may be good.
+            return entries; // The entries before the malformed line may still be valid.
         }
         return entries;
     }
 
-    /** Names of files in the folder that may be copies of the log. */
+    /** Names of files in the directory that may be copies of the log. */
     public List<String> copies() throws IOException {
         return disk.list(folder.path()).stream()
                 .filter(name -> name.startsWith("logs") && !LogDirectory.isOfLog(name))
                 .toList();
     }
 
-    /** Reads a piece of the snapshot, as {@link Journal#readSnapshot} does; null if there is no good one. */
+    /** Reads a chunk of the snapshot, like {@link Journal#readSnapshot}. Returns null if the snapshot is missing or corrupt. */
     public SnapshotChunk readSnapshot(int peer, EntryId wanted, long offset, int bytesMax) {
         if (snapshotIndex() == 0) {
             return null;
@@ -158,7 +156,7 @@ public final class RepairSource {
             }
             return snapshots.read(peer, wanted, offset, bytesMax);
         } catch (CorruptionException e) {
-            hasRotted = true; // The next look at the files finds it, too.
+            hasRotted = true; // The next scan of the directory finds it too.
             return null;
         } catch (IOException e) {
             throw JournalFailure.of("read the snapshot", folder.path(), e);

@@ -28,23 +28,23 @@ import org.slf4j.LoggerFactory;
 public final class RepairStage implements Stage {
     private static final Logger LOGGER = LoggerFactory.getLogger(RepairStage.class);
 
-    /** Pause before all peers are asked again, and before the disk is looked at again. */
+    /** The pause between two rounds of requests to the peers. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final long ROOM_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long TELL_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** So long all answers must have been without hope, and were given again: what is repaired elsewhere may help. */
+    /** All peers must keep refusing for this long before the repair fails, because their own repairs may recover the data. */
     private static final long HOPELESS_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final int READ_BYTES = 256 << 10;
     private static final int MESSAGES_A_TURN = 256;
     private static final int ROUNDS_BEFORE_SNAPSHOT = 5;
 
-    /** The same if peers have the entries, but nothing tells whether they are the ones that stood here. */
+    /** The rounds before falling back to a snapshot if peers have the entries, but these cannot be verified as the originals. */
     private static final int REFUSED_ROUNDS_BEFORE_SNAPSHOT = 25;
 
-    /** Requests for one piece of a snapshot before another peer is asked for the whole. */
+    /** After this many unanswered requests for one chunk, the snapshot transfer restarts with another peer. */
     private static final int PIECE_REQUESTS_MAX = 6;
 
     private static final int PROBLEMS_TOLD = 3;
@@ -57,24 +57,24 @@ public final class RepairStage implements Stage {
     private final PeerSender sender;
     private final Runnable done;
 
-    /** Place of the peer that is asked now. */
+    /** The position in {@link #peers} of the peer that is being asked. */
     private int at;
 
-    /** Times that all peers were asked without any help. */
+    /** The number of rounds through all peers since the last progress. */
     private int rounds;
 
     private long askAtNanos;
     private long tellAgainNanos;
     private long hopelessSinceNanos = NEVER;
 
-    /** The snapshot that comes from the peer that is asked now; {@link EntryId#NONE} if none does. */
+    /** The snapshot that the current peer is sending, or {@link EntryId#NONE}. */
     private EntryId snapshot = EntryId.NONE;
 
     private long snapshotOffset;
     private boolean toldFull;
     private boolean finished;
 
-    /** Makes the stage; {@code done} runs in its turn once nothing is lacking, after the folder was given back. */
+    /** {@code done} runs on the stage's thread once the repair is complete and the directory is unlocked. */
     public RepairStage(
             Repair repair, RepairMembers members, Clock clock, PeerInbox inbox, PeerSender sender, Runnable done) {
         this.repair = repair;
@@ -101,7 +101,7 @@ public final class RepairStage implements Stage {
         return repair.isWaitingForRoom() ? askAtNanos : Math.min(nextNanos(), tellAgainNanos);
     }
 
-    /** When it goes on though nothing comes. */
+    /** Returns when the current request times out, or when the next one is due. */
     private long nextNanos() {
         return isAsking() ? peers.get(at).dueNanos() : askAtNanos;
     }
@@ -163,7 +163,7 @@ public final class RepairStage implements Stage {
         }
     }
 
-    /** Others may make room; nothing is lost meanwhile. */
+    /** Retries periodically, because another process may free disk space. Waiting loses no data. */
     private void awaitRoom(long now) {
         if (!toldFull) {
             toldFull = true;
@@ -197,7 +197,7 @@ public final class RepairStage implements Stage {
         }
     }
 
-    /** A piece of a snapshot is asked for again, as all before it is here; for anything else there are other peers. */
+    /** Retries a snapshot chunk with the same peer, to keep the earlier chunks. Any other request goes to the next peer. */
     private void onUnanswered(long now, long againNanos) {
         boolean again = !snapshot.equals(EntryId.NONE) && peers.get(at).unanswered() < PIECE_REQUESTS_MAX;
         if (again) {
@@ -219,7 +219,7 @@ public final class RepairStage implements Stage {
         }
     }
 
-    /** Whether maybe no peer has the entries any more. Peers that can't be reached are given some time before that. */
+    /** Whether probably no peer can provide the entries. Unreachable peers get several rounds to respond first. */
     private boolean areGone() {
         long lacking = peers.stream().filter(RepairPeer::lacksEntries).count();
         boolean areRefused = peers.stream().allMatch(peer -> peer.refusal() != null);
@@ -228,9 +228,7 @@ public final class RepairStage implements Stage {
                 || (areRefused && rounds >= REFUSED_ROUNDS_BEFORE_SNAPSHOT);
     }
 
-    /**
-     * If the entries are gone, all are asked for a snapshot, which costs this node its older log, and for the entries, in turn.
-     */
+    /** If no peer has the entries, rounds alternate between requesting them and a snapshot, which would replace the local log. */
     private RepairMessage.Request request(MissingData need) {
         if (need instanceof MissingData.Majority majority) {
             return RepairMessage.Request.entries(peers.get(at).indexToShow(majority.lastIndex()));
@@ -241,7 +239,7 @@ public final class RepairStage implements Stage {
                 : new RepairMessage.Request(0, snapshot, snapshotOffset, repair.lowestSnapshotIndex());
     }
 
-    /** What is wanted now: for want of a snapshot that helps, now and then the entries that are lacking as well. */
+    /** Returns what to request. While no peer provides a needed snapshot, every other round requests the missing entries instead. */
     private MissingData need() {
         List<MissingData> needs = repair.needs();
         boolean entriesAreDue = snapshot.equals(EntryId.NONE) && rounds % 2 == 1;
@@ -268,7 +266,7 @@ public final class RepairStage implements Stage {
         }
     }
 
-    /** Who lacks what nobody can tell needs its own copy; what is known to be lacking one copy brings to all. */
+    /** Says where to restore a copy. If the extent of the loss is unknown, each node needs its own; otherwise one copy repairs all. */
     private String whereTo() {
         return need() instanceof MissingData.Majority
                 ? " on the members whose copy is corrupt, until a majority is intact, and restart those nodes."
@@ -276,7 +274,7 @@ public final class RepairStage implements Stage {
                         + " and restart that node. The others repair themselves from it.";
     }
 
-    /** A rotation by mistake leaves the log under another name. */
+    /** Points out stray copies of the log, because a misconfigured logrotate may have renamed it. */
     private String copiesHere() {
         try {
             List<String> copies = repair.source().copies();
@@ -297,7 +295,7 @@ public final class RepairStage implements Stage {
         return String.join("; ", problems.subList(0, told)) + (more > 0 ? "; and " + more + " more" : "");
     }
 
-    /** The peer that is being asked keeps its turn, unless it was removed. */
+    /** Updates the peers after a membership change. The current peer stays current, unless it was removed. */
     private void followMembers() {
         List<Integer> ids = members.others();
         RepairPeer asked = peers.isEmpty() ? null : peers.get(at);
@@ -329,7 +327,7 @@ public final class RepairStage implements Stage {
         RepairSource source = repair.source();
         boolean ofLog = request.firstIndex() > 0;
         boolean isDamaged = ofLog ? source.isDamaged(request.firstIndex()) : source.isSnapshotDamaged();
-        // Who waits for a majority has whatever it sends, but is none of those who could go on.
+        // A node that waits for an intact majority sends valid data, but must not count towards such a majority.
         boolean waits = repair.needs().stream().anyMatch(MissingData.Majority.class::isInstance);
         RepairMessage.Copy copy = new RepairMessage.Copy(true, isDamaged || waits, source.snapshotIndex());
         sender.send(
@@ -366,7 +364,7 @@ public final class RepairStage implements Stage {
         }
     }
 
-    /** A peer has said how it stands, as this node must not forget anything before a majority has shown that it goes on. */
+    /** Handles a response to the health check. The node discards its lost state only once a majority has shown that it is intact. */
     private void onWord(RepairPeer peer, RepairMessage.Reply reply) {
         long now = clock.nanoTime();
         peer.onReply(now);
@@ -388,7 +386,7 @@ public final class RepairStage implements Stage {
         boolean isUnderWay = !snapshot.equals(EntryId.NONE);
         SnapshotChunk chunk = reply.chunk();
         if (isUnderWay && (peer != peers.get(at) || (chunk != null && !isNext(chunk)))) {
-            return; // It came twice, or too late.
+            return; // The response is a duplicate, or late.
         }
         peer.onReply(now);
         if (chunk != null && chunk.last().index() >= repair.lowestSnapshotIndex() && take(chunk)) {
@@ -402,12 +400,12 @@ public final class RepairStage implements Stage {
         }
     }
 
-    /** Whether it goes on with the snapshot that comes; or begins another, as the peer no longer has that one. */
+    /** Whether the chunk continues the current transfer, or starts a new one because the peer has replaced its snapshot. */
     private boolean isNext(SnapshotChunk chunk) {
         return chunk.last().equals(snapshot) ? chunk.offset() == snapshotOffset : chunk.offset() == 0;
     }
 
-    /** Whether the piece is of any use. */
+    /** Stores the chunk, and returns whether it was useful. */
     private boolean take(SnapshotChunk chunk) {
         long wanted = repair.offerSnapshot(chunk);
         boolean goesOn = wanted > 0 && wanted < chunk.totalBytes();
@@ -421,7 +419,7 @@ public final class RepairStage implements Stage {
         snapshotOffset = 0;
     }
 
-    /** The same peer is asked on. */
+    /** Sends the next request to the peer that has just helped. */
     private void onProgress(RepairPeer helpful, long now) {
         rounds = 0;
         hopelessSinceNanos = NEVER;

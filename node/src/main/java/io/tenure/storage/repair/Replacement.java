@@ -13,17 +13,17 @@ import java.util.List;
 /**
  * An entry from a peer that replaces a corrupt one.
  *
- * @param entry the entry, with the tags of its original index record if they could be recovered
+ * @param entry the entry, with the request ID of its original index record if they could be recovered
  * @param mark the last synced index in its record
  * @param checksum the checksum of its record
  * @param endOffset the log-wide offset at which its line ends
  * @param proven whether a local checksum confirms that it equals the original entry
  */
 record Replacement(Entry entry, long mark, int checksum, long endOffset, boolean proven) {
-    /** Marks tried for a record whose own is lost. */
+    /** The maximum number of values tried for the last synced index when a corrupt index record is reconstructed. */
     private static final int MARKS_MAX = 4096;
 
-    /** What is known of the place of a damaged entry. */
+    /** The local evidence about a corrupt entry: its own index record and those of its neighbours. */
     static final class Place {
         private final CorruptSegment pair;
         private final long index;
@@ -37,10 +37,10 @@ record Replacement(Entry entry, long mark, int checksum, long endOffset, boolean
         private final long previousMark;
 
         /**
-         * Looks at a place.
+         * Reads the records around {@code index}.
          *
-         * @param nextPair the pair that follows, or null
-         * @param before what stands in the place of the entry before, if that one was damaged, too; or null
+         * @param nextPair the following segment, or null
+         * @param before the replacement of the previous entry, or null if it has none
          */
         Place(CorruptSegment pair, CorruptSegment nextPair, long index, Replacement before) throws IOException {
             this.pair = pair;
@@ -65,7 +65,7 @@ record Replacement(Entry entry, long mark, int checksum, long endOffset, boolean
             }
         }
 
-        /** The replacement that a checksum proves; null if none does. */
+        /** Returns a replacement if a local checksum confirms that {@code offered} is the original, and otherwise null. */
         Replacement prove(Entry offered) {
             if (hasOwn
                     && own.length() == offered.length()
@@ -74,7 +74,7 @@ record Replacement(Entry entry, long mark, int checksum, long endOffset, boolean
                 return replacement(entry, own.mark(), own.checksum(), true);
             }
             if (!hasOwn && nextLine == null) {
-                return null; // Nothing is left that could prove anything.
+                return null; // No checksum is left to compare with.
             }
             long markMax = markMax();
             for (Entry entry : List.of(
@@ -92,7 +92,7 @@ record Replacement(Entry entry, long mark, int checksum, long endOffset, boolean
             return null;
         }
 
-        /** The NO-OP of one of these terms that the record of its line proves to have stood here; null if there is none. */
+        /** Returns the NO-OP, of a term in this range, that matches the entry's index record; null if none does. */
         Replacement proveNoOp(long firstTerm, long lastTerm) {
             boolean isNoOp = hasOwn && own.keyHash() == Entry.NO_KEY && own.session() == Entry.NO_SESSION;
             for (long term = lastTerm; isNoOp && term >= firstTerm; term--) {
@@ -104,7 +104,7 @@ record Replacement(Entry entry, long mark, int checksum, long endOffset, boolean
             return null;
         }
 
-        /** What stands here already, if it is good after the replacement before it; null if it is not. */
+        /** Returns the local entry if its checksum is valid now that its predecessor is replaced, and otherwise null. */
         Replacement proveOwn() throws IOException {
             byte[] line = hasOwn ? pair.readLine(own) : null;
             if (line == null || !own.isSealed(previousChecksum, line, 0)) {
@@ -119,15 +119,15 @@ record Replacement(Entry entry, long mark, int checksum, long endOffset, boolean
             return replacement(parser.entry(own.session(), own.number()), own.mark(), own.checksum(), true);
         }
 
-        /** What is taken on a peer's word that it is committed. */
+        /** Accepts an entry that no checksum confirms, because the peer reports it as committed. */
         Replacement trust(Entry offered) {
             long mark = Math.min(previousMark, index);
             return replacement(offered, mark, seal(offered, mark), false);
         }
 
         /**
-         * Whether a committed entry, which nothing proves, is certainly not the one that stood here: the record here is whole, by
-         * all that surrounds it, and was written for another one. Only if the entry before is good.
+         * Whether a committed entry that no checksum confirms certainly differs from the original. That is so if the local record
+         * is consistent with its neighbours, but describes another entry. The previous entry must be intact.
          */
         boolean isOther(Entry committed, Entry committedNext) {
             boolean whole = hasOwn

@@ -17,14 +17,14 @@ import java.util.zip.CRC32C;
  * all but a few thousand go to temporary files, which the next start deletes after a crash. Confined to one thread.
  */
 final class Replacements implements AutoCloseable {
-    /** Position, length, checksum, session, number, mark, end, CRC32C of the line. */
+    /** A stored replacement has: position, length, checksum, session, request number, last synced index, end offset, CRC32C of the line. */
     private static final int RECORD_BYTES = 52;
 
     private final Disk disk;
     private final String folder;
     private final EntryRanges indexes = new EntryRanges();
     private final EntryRanges unproven = new EntryRanges();
-    /** Slot by index, of the first entries of those that came one after the other. */
+    /** Maps the first index of each run of consecutive entries to its slot in {@link #records}. */
     private final TreeMap<Long, Long> slots = new TreeMap<>();
 
     private final CRC32C crc = new CRC32C();
@@ -38,7 +38,7 @@ final class Replacements implements AutoCloseable {
         this(disk, folder, 1 << 20);
     }
 
-    /** Keeps about so many bytes in memory. */
+    /** Buffers about {@code bytes} in memory for each temporary file. */
     Replacements(Disk disk, String folder, int bytes) {
         this.disk = disk;
         this.folder = folder;
@@ -46,12 +46,11 @@ final class Replacements implements AutoCloseable {
         this.records = new Part(folder + '/' + LogDirectory.REPAIR_RECORDS, bytes);
     }
 
-    /** Which entries are replaced. */
     EntryRanges indexes() {
         return indexes;
     }
 
-    /** Whether all of these are replaced, by what is proven. */
+    /** Whether each of these entries has a replacement that a checksum confirms. */
     boolean areProven(EntryRanges damaged) {
         return indexes.containsAll(damaged) && !unproven.intersects(damaged);
     }
@@ -83,7 +82,7 @@ final class Replacements implements AutoCloseable {
         last = replacement;
     }
 
-    /** Null if there is none. */
+    /** Returns the entry's replacement, or null. */
     Replacement get(long index) throws IOException {
         if (!indexes.contains(index)) {
             return null;
@@ -141,7 +140,7 @@ final class Replacements implements AutoCloseable {
         return (int) crc.getValue();
     }
 
-    /** Bytes that are appended: the last of them in memory, those before in a file. */
+    /** An append-only buffer that spills to a file when it is full. */
     private final class Part {
         private final String path;
         private ByteBuffer buffer;
@@ -167,7 +166,7 @@ final class Replacements implements AutoCloseable {
             buffer.put(bytes);
         }
 
-        /** Reads what was one append. */
+        /** Reads the bytes of one earlier append. They are never split between the file and memory. */
         byte[] read(long position, int length) throws IOException {
             byte[] bytes = new byte[length];
             if (position >= inFile) {

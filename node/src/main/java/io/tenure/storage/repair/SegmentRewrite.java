@@ -36,7 +36,7 @@ final class SegmentRewrite implements SegmentScan.Findings {
     private long indexAt;
     private long mark;
 
-    /** Prepares to write {@code pair} as it follows {@code start}. */
+    /** {@code start} gives the offset and the checksum at which the rewritten segment begins. */
     SegmentRewrite(Disk disk, LogDirectory folder, CorruptSegment pair, Segment start, Replacements replacements) {
         this.disk = disk;
         this.folder = folder;
@@ -46,7 +46,7 @@ final class SegmentRewrite implements SegmentScan.Findings {
         this.mark = start.firstIndex() - 1;
     }
 
-    /** Returns what will be there. */
+    /** Writes and syncs the new files, and returns the extent of the rewritten segment. */
     Segment run(long termBefore) throws IOException {
         try (DiskFile source = disk.openIfThere(pair.index);
                 DiskFile newText = folder.newRewritten(pair.text);

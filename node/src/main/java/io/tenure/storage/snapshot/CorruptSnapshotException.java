@@ -8,7 +8,6 @@ public final class CorruptSnapshotException extends RuntimeException {
     private final long line;
     private final String problem;
 
-    /** Makes the error; {@code line} is counted from 1, 0 if it is about the file as a whole. */
     public CorruptSnapshotException(String file, long line, String problem) {
         super(file + (line > 0 ? ", line " + line : "") + ": " + problem);
         this.file = file;
@@ -20,7 +19,7 @@ public final class CorruptSnapshotException extends RuntimeException {
         return file;
     }
 
-    /** Counted from 1; 0 if it is about the file as a whole. */
+    /** Returns the line number, counted from 1, or 0 if the whole file is affected. */
     public long line() {
         return line;
     }

@@ -2,7 +2,10 @@ package io.tenure.storage.snapshot;
 
 import io.tenure.model.Receipt;
 
-/** Formats and parses a snapshot's receipts, such as {@code 17:n5}, {@code 18:l120}, {@code 19:u}, {@code 20:f}. */
+/**
+ * Formats and parses receipts, the results that a snapshot keeps for retried writes: {@code 17:n5}, {@code 18:l120},
+ * {@code 19:u}, {@code 20:f}.
+ */
 final class ReceiptText {
     static final char START = ':';
 
@@ -18,7 +21,7 @@ final class ReceiptText {
         };
     }
 
-    /** The receipt that is written so; null if none is. */
+    /** Returns null if the text is not a valid receipt. */
     static Receipt parse(String text) {
         long amount;
         try {

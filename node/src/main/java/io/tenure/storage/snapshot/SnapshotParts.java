@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
 public final class SnapshotParts {
     private static final int READ_BYTES = 64 << 10;
 
-    /** Longer than the line that closes a part, and than the last one. */
+    /** How much of each line is kept. It is enough for a whole {@code part} or {@code end} line. */
     private static final int LINE_START_BYTES = 64;
 
     private static final byte[] SET = SnapshotWriter.SET.getBytes(StandardCharsets.US_ASCII);
@@ -36,7 +36,7 @@ public final class SnapshotParts {
     private long lines;
     private long values;
 
-    /** Checksums of the part and the whole up to the line that is read. */
+    /** The checksums of the current part and of the whole file, up to the start of the current line. */
     private long partBefore;
 
     private long wholeBefore;
@@ -44,11 +44,7 @@ public final class SnapshotParts {
     private boolean isSynchronous;
     private boolean isEnded;
 
-    /**
-     * Prepares to verify what comes from {@code from} on.
-     *
-     * @param file stays open, and is not closed here
-     */
+    /** Verifies the file from offset {@code from} on. The caller keeps the file open, and closes it. */
     public SnapshotParts(DiskFile file, String path, long totalBytes, long from) {
         this.file = file;
         this.path = path;
@@ -59,15 +55,15 @@ public final class SnapshotParts {
         this.isSynchronous = isWhole;
     }
 
-    /** Up to here it is verified, or was skipped. */
+    /** Returns the offset up to which the file was verified or skipped. */
     public long verifiedBytes() {
         return verifiedBytes;
     }
 
     /**
-     * Reads on until all before {@code end} is verified; at most a part further than that.
+     * Verifies everything before offset {@code end}, reading at most one part further.
      *
-     * @throws CorruptSnapshotException if it is not what was written
+     * @throws CorruptSnapshotException if the file is corrupt
      */
     public void verifyTo(long end) throws IOException {
         while (verifiedBytes < end) {
@@ -107,7 +103,7 @@ public final class SnapshotParts {
         whole.update(bytes, from, to - from);
     }
 
-    /** A line ends before {@code end}. */
+    /** Processes a complete line; {@code end} is the file offset after it. */
     private void endLine(long end) {
         lines++;
         boolean isValue = lineBytes > SET.length && Arrays.equals(lineStart, 0, SET.length, SET, 0, SET.length);
@@ -117,7 +113,7 @@ public final class SnapshotParts {
             throw damaged("there is data after the end line");
         }
         if (!isWhole && lines == 1) {
-            return; // Only the rest of a line, perhaps: whatever it looks like, it says nothing.
+            return; // Reading may have started inside this line, so its prefix means nothing.
         }
         if (text.startsWith(SnapshotWriter.PART)) {
             if (isSynchronous && !text.equals(SnapshotWriter.PART + hex(partBefore) + '\n')) {

@@ -34,7 +34,7 @@ import org.agrona.collections.IntArrayList;
 public final class SnapshotReader implements AutoCloseable {
     private static final int READ_BYTES = 32 << 10;
 
-    /** A part ends at the first line past 64 KiB; a line is no longer than in a log. */
+    /** A part ends at the first line boundary after 64 KiB, and its lines have the same limit as log lines. */
     private static final int PART_BYTES_MAX = (128 << 10) + LineFormat.LINE_BYTES_MAX;
 
     private static final int END_LINE_BYTES_MAX = 64;
@@ -72,16 +72,16 @@ public final class SnapshotReader implements AutoCloseable {
     private long fileAt;
     private long fileSize;
 
-    /** Where in the array the lines of the part end, as far as they were found. */
+    /** The end positions in {@link #bytes} of the current part's lines that were found so far. */
     private final IntArrayList lineEnds = new IntArrayList();
-    /** Up to here the array was searched for the ends of lines. */
+    /** The position up to which {@link #bytes} has been searched for line feeds. */
     private int searched;
-    /** Where the line ends that closes the part; 0 while that was not found. */
+    /** The end of the checksum line that closes the current part, or 0 until it is found. */
     private int partLineEnd;
     /** Whether more may yet be written to the file. */
     private boolean isGrowing;
 
-    /** Number of the line that is looked at. */
+    /** The current line number, for error messages. */
     private long line;
 
     private int headerLines;
@@ -97,19 +97,17 @@ public final class SnapshotReader implements AutoCloseable {
     private long claimedValues;
     private byte[] lastValue;
 
-    /** Makes a reader for one pass. */
+    /** A reader can read the file only once. */
     public SnapshotReader(Disk disk, String path) {
         this.disk = disk;
         this.path = path;
     }
 
     /**
-     * Reads and checks everything: parts, whole, counts, order, and that every line is as a writer writes it.
+     * Reads the whole file, validates its checksums, counts, key order and syntax, and returns the header.
      *
-     * @param visitor sees the content while the pass goes on; on an error, what it saw before stood in good parts
-     * @return what the file says of itself
-     * @throws CorruptSnapshotException if the file is not a whole, good snapshot
-     * @throws IOException if it can't be read
+     * @param visitor receives the contents during the read, but only from parts whose checksum is valid
+     * @throws CorruptSnapshotException if the file is incomplete or corrupt
      */
     public SnapshotHeader read(SnapshotVisitor visitor) throws IOException {
         try (this) {
@@ -125,11 +123,7 @@ public final class SnapshotReader implements AutoCloseable {
         }
     }
 
-    /**
-     * Reads on, until about {@code bytesMax} were read.
-     *
-     * @return whether that was all, and all of it good
-     */
+    /** Reads about {@code bytesMax} more bytes. Returns true once the whole file has been read and verified. */
     public boolean step(SnapshotVisitor visitor, int bytesMax) throws IOException {
         if (file == null || isGrowing) {
             open();
@@ -146,9 +140,9 @@ public final class SnapshotReader implements AutoCloseable {
     }
 
     /**
-     * Reads the parts that are whole by now of a file that is still being appended to; {@link #read} does the rest.
+     * Reads the complete parts of a file that is still being received. Call {@link #read} for the rest.
      *
-     * @throws CorruptSnapshotException if one of them is not good, or the snapshot ends already
+     * @throws CorruptSnapshotException if a part is corrupt, or the end line comes too early
      */
     public void readArrived(SnapshotVisitor visitor) throws IOException {
         open();
@@ -168,7 +162,7 @@ public final class SnapshotReader implements AutoCloseable {
         fileSize = file.size();
     }
 
-    /** Whether the file by that name is still the one that is being read; a snapshot never changes, but is replaced. */
+    /** Whether the path still names the file that is being read. A snapshot is never modified, but it can be replaced. */
     public boolean isCurrent() throws IOException {
         if (file == null || !disk.exists(path)) {
             return true;
@@ -199,9 +193,9 @@ public final class SnapshotReader implements AutoCloseable {
     }
 
     /**
-     * Reads the first part only, and looks whether there is an end.
+     * Reads only the first part, and checks that the end line exists.
      *
-     * @throws CorruptSnapshotException if they are not good
+     * @throws CorruptSnapshotException if either is missing, or the part is corrupt
      */
     public SnapshotHeader readHeader() throws IOException {
         try (DiskFile opened = disk.openForReading(path)) {
@@ -227,14 +221,14 @@ public final class SnapshotReader implements AutoCloseable {
         return text.substring(text.lastIndexOf('\n', text.length() - 2) + 1);
     }
 
-    /** What the last line says of their number; 0 if that can't be true. */
+    /** Returns the number of values according to the end line, or 0 if the file is too small for that many. */
     private long claimedValues() throws IOException {
         Matcher end = END_LINE.matcher(lastLine());
         long claimed = end.lookingAt() ? Long.parseLong(end.group(1)) : 0;
         return claimed <= fileSize / VALUE_LINE_BYTES_MIN ? claimed : 0;
     }
 
-    /** Has the next part at the beginning of the array, verified; or the end line. */
+    /** Loads and verifies the next part at the start of {@link #bytes}, or loads the end line. */
     private Next readPart() throws IOException {
         if (partLineEnd > 0) {
             consumePart();
@@ -279,7 +273,7 @@ public final class SnapshotReader implements AutoCloseable {
         }
     }
 
-    /** Searches on until behind the next line feed; false if that is yet to be written. */
+    /** Advances past the next line feed. Returns false if it has not been received yet. */
     private boolean findLineEnd() throws IOException {
         while (true) {
             searched = LineFormat.endOfLine(bytes, searched, limit);
@@ -299,7 +293,7 @@ public final class SnapshotReader implements AutoCloseable {
                 long more = Math.min(Math.max(READ_BYTES, bytes.length), left);
                 bytes = Arrays.copyOf(bytes, Math.toIntExact(bytes.length + more));
             }
-            // Little beyond the part: what is left over is moved.
+            // Keep reads small, because bytes beyond the end of the part must be moved later.
             int count = (int) Math.min(Math.min(bytes.length - limit, READ_BYTES), fileSize - fileAt);
             file.readFully(fileAt, ByteBuffer.wrap(bytes, limit, count));
             fileAt += count;
@@ -363,7 +357,7 @@ public final class SnapshotReader implements AutoCloseable {
         } catch (MalformedLineException e) {
             throw damaged(e.getMessage());
         }
-        // It stands where a line of the log has its term.
+        // A snapshot line has the revision where a log line has the term.
         long revision = parser.term();
         if (revision < switchIndex || revision > last.index()) {
             throw damaged("a revision outside of " + switchIndex + ".." + last.index());
@@ -466,7 +460,7 @@ public final class SnapshotReader implements AutoCloseable {
         return new SessionRecord(numbers[0], numbers[1], numbers[2], numbers[3], indexes, receipts);
     }
 
-    /** Takes them off the indexes among the fields of a session. */
+    /** Parses the receipts in a session's fields, and strips them so that only the log indexes remain. */
     private List<Receipt> takeReceipts(String[] fields) {
         int count = Math.max(0, fields.length - 4);
         Receipts receipts = new Receipts(count);

@@ -25,7 +25,7 @@ import java.util.zip.CRC32C;
  * is fatal only for this file: close the writer and start a new snapshot later.
  */
 public final class SnapshotWriter implements AutoCloseable {
-    /** Name of the file until it is adopted. */
+    /** The file's name until the journal makes it the current snapshot. */
     public static final String TEMPORARY = "snapshot.tmp";
 
     static final String SWITCH = "switchIndex ";
@@ -58,12 +58,7 @@ public final class SnapshotWriter implements AutoCloseable {
     private long values;
     private byte[] lastValue;
 
-    /**
-     * Begins a snapshot; drops one that was begun before.
-     *
-     * @param folder the node's own
-     * @throws IOException if the disk did not let us
-     */
+    /** Starts a snapshot in the node's data directory, and discards any unfinished one. */
     public SnapshotWriter(Disk disk, String folder, SnapshotHeader header) throws IOException {
         this.disk = disk;
         this.path = folder + '/' + TEMPORARY;
@@ -113,11 +108,7 @@ public final class SnapshotWriter implements AutoCloseable {
         endPiece();
     }
 
-    /**
-     * Adds a value.
-     *
-     * @param keyValue a {@link KeyValue}, its key larger than the one before, as {@link KeyOrder#ofSnapshot} has it
-     */
+    /** Adds a {@link KeyValue}. Keys must ascend in the order of {@link KeyOrder#ofSnapshot}. */
     public void value(byte[] keyValue) throws IOException {
         if (lastValue != null && KeyOrder.ofSnapshot(switchIndex).compare(lastValue, keyValue) >= 0) {
             throw new IllegalArgumentException(
@@ -138,7 +129,7 @@ public final class SnapshotWriter implements AutoCloseable {
         endPiece();
     }
 
-    /** Writes the end, forces, closes. The name in the folder is forced when the snapshot is adopted. */
+    /** Writes the trailer, fsyncs the file and closes it. The directory is synced later, when the journal renames the file. */
     public void finish() throws IOException {
         if (size > partStart) {
             endPart();
@@ -156,13 +147,13 @@ public final class SnapshotWriter implements AutoCloseable {
         return written + size;
     }
 
-    /** Closes the file; if it was not finished, nobody will ever use it. */
+    /** Closes the file. An unfinished snapshot is never used. */
     @Override
     public void close() throws IOException {
         file.close();
     }
 
-    /** Closes and deletes the file, to give back the room that it takes. */
+    /** Closes and deletes the file, to free its disk space. */
     public void abandon() throws IOException {
         file.close();
         disk.delete(path);

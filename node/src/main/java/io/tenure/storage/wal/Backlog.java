@@ -18,7 +18,7 @@ import java.util.List;
  * Every step either changes nothing until it completes, or can be repeated.
  */
 final class Backlog {
-    /** With less room than this, the log does not roll. */
+    /** The log does not roll with less free disk space than this. */
     private static final long ROLL_BYTES_MIN = 64 << 10;
 
     private static final long EARLY_ROLL_BYTES_MIN = 16 << 10;
@@ -34,7 +34,7 @@ final class Backlog {
     private final long segmentBytes;
     private final WriteBatch batch = new WriteBatch();
     private final Deque<Persist> waiting = new ArrayDeque<>();
-    /** Entries of the first that waits which are in the batch or in the files. */
+    /** How many entries of the first waiting write are already in the batch or in the files. */
     private int entriesTaken;
 
     private HardState hardState;
@@ -45,7 +45,7 @@ final class Backlog {
         this.segmentBytes = segmentBytes;
     }
 
-    /** Adds writes; all earlier ones are done. */
+    /** Queues writes. All earlier writes must have completed. */
     void add(List<Persist> persists) {
         if (!waiting.isEmpty() || hardState != null) {
             throw new IllegalStateException("the writes before have not come to their end");
@@ -54,9 +54,9 @@ final class Backlog {
     }
 
     /**
-     * Does all but the hard state; the entries are durable afterwards.
+     * Durably performs the queued writes, except for their hard state.
      *
-     * @throws DiskFullException if there is no room; the same call goes on from there
+     * @throws DiskFullException if the disk is full; calling it again resumes where it stopped
      */
     void writeEntries(Step<EntryId> install, Step<Long> truncate, Step<FormatUpgrades> noteUpgrade) throws IOException {
         while (!waiting.isEmpty()) {
@@ -82,7 +82,7 @@ final class Backlog {
         return hardState;
     }
 
-    /** Goes on with a new pair before its time, if that is worth it and nothing waits. */
+    /** Rolls the active segment before it is full, unless it is very small or writes are pending. */
     void rollEarly() throws IOException {
         if (waiting.isEmpty()
                 && batch.count() == 0
@@ -92,7 +92,7 @@ final class Backlog {
         }
     }
 
-    /** All is done. */
+    /** Marks the queued writes as complete, including their hard state. */
     void end() {
         hardState = null;
     }
@@ -108,7 +108,7 @@ final class Backlog {
                     "entries from " + persist.firstIndex() + " on; the journal goes on at " + next);
         }
         boolean allForced = batch.count() == 0 && log.lastIndex() == log.forcedIndex();
-        // A new pair needs room for its names; without it the old one grows beyond its size.
+        // A new segment needs disk space for its files. Without that, the active one grows past its limit.
         if (allForced && log.active().textBytes() >= segmentBytes && folder.usableBytes() >= ROLL_BYTES_MIN) {
             log.roll();
         }
@@ -122,7 +122,7 @@ final class Backlog {
         }
     }
 
-    /** Afterwards everything gathered is durable. */
+    /** Writes the batch and fsyncs the text file. */
     private void flush() throws IOException {
         if (batch.count() > 0) {
             log.write(batch);

@@ -17,10 +17,10 @@ import java.util.function.LongSupplier;
  * {@value #FULL_LOOK_MILLIS} ms while the disk is full. Confined to the log stage's thread.
  */
 public final class DiskWatch {
-    /** Longest time between two looks at a disk that has room: seldom, as each wakes an idle node. */
+    /** The interval between checks while there is enough space. It is long, because each check wakes an idle node. */
     public static final long LOOK_MILLIS = 1_000;
 
-    /** Longest time between two looks at a full disk: often, as writes wait for room. */
+    /** The interval between checks while the disk is full. It is short, because writes are waiting. */
     public static final long FULL_LOOK_MILLIS = 100;
 
     private final Disk disk;
@@ -37,10 +37,10 @@ public final class DiskWatch {
     private Consumer<DiskSpace> observer = space -> {};
 
     /**
-     * Makes it for the disk that {@code folder} is on, which exists by the first look.
+     * Watches the disk of {@code folder}, which must exist by the first check.
      *
-     * @param wayOutBytes see {@link DiskSpace}
-     * @param listener told when the disk becomes full or scarce, at each look while it is, and when its room changes
+     * @param wayOutBytes the further space reserved for deletions, and for the snapshot that frees the log
+     * @param listener called at each check while the disk is full or nearly full, and when its {@link DiskRoom} changes
      */
     public DiskWatch(
             Disk disk,
@@ -57,7 +57,7 @@ public final class DiskWatch {
         this.wayOutBytes = wayOutBytes;
     }
 
-    /** Also reports every measurement to {@code observer}, which must not block. Call it before the first look. */
+    /** Also reports every measurement to {@code observer}, which must not block. Call it before the first check. */
     public DiskWatch observedBy(Consumer<DiskSpace> observer) {
         this.observer = observer;
         return this;
@@ -71,11 +71,11 @@ public final class DiskWatch {
     }
 
     /**
-     * Looks, if there is cause to.
+     * Measures the free space if a check is due.
      *
-     * @param wrote whether something has been written since the last time
-     * @param refused whether the disk has no room for what is to be written, whatever it says
-     * @param isFreeing whether a snapshot is finished, and what it replaces is about to go: no moment to become scarce
+     * @param wrote whether anything was written since the last call
+     * @param refused whether a write has failed for lack of space, which overrides the measurement
+     * @param isFreeing whether compaction is about to free space, so that the disk should not be reported as nearly full
      */
     void look(boolean wrote, boolean refused, boolean isFreeing) {
         long now = clock.nanoTime();
@@ -99,7 +99,7 @@ public final class DiskWatch {
         lookAtNanos = now + TimeUnit.MILLISECONDS.toNanos(isShort() ? FULL_LOOK_MILLIS : LOOK_MILLIS);
     }
 
-    /** Whether it was full or scarce at the last look. */
+    /** Whether the disk was full or nearly full at the last check. */
     boolean isShort() {
         return full || isScarce();
     }
@@ -108,7 +108,7 @@ public final class DiskWatch {
         return room == DiskRoom.SCARCE;
     }
 
-    /** When the next look is due though nothing happens. */
+    /** Returns when the next periodic check is due. */
     long wakeAtNanos() {
         return lookAtNanos;
     }

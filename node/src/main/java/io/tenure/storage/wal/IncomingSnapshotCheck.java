@@ -14,7 +14,7 @@ import java.util.List;
  * seconds. An error means that the received bytes were bad, not that this disk is corrupt. Confined to one thread.
  */
 final class IncomingSnapshotCheck extends SnapshotReader.Ignoring implements AutoCloseable {
-    /** Less hardly holds a whole part. */
+    /** Verification waits for this many new bytes, because fewer rarely contain a complete checksummed part. */
     private static final int STEP_BYTES = 64 << 10;
 
     private final SnapshotReader reader;
@@ -26,7 +26,7 @@ final class IncomingSnapshotCheck extends SnapshotReader.Ignoring implements Aut
         reader = new SnapshotReader(disk, path);
     }
 
-    /** The file has so many bytes, and more are to come. */
+    /** Verifies the new data of an incomplete file that has grown to {@code bytes}. */
     void onGrown(long bytes) throws IOException {
         if (isDamaged || bytes - readBytes < STEP_BYTES) {
             return;
@@ -39,7 +39,7 @@ final class IncomingSnapshotCheck extends SnapshotReader.Ignoring implements Aut
         }
     }
 
-    /** Reads the rest of the complete file; returns what it holds besides values, null if it is not good. */
+    /** Verifies the rest of the complete file. Returns its header and sessions, or null if it is corrupt. */
     ReceivedSnapshot finish() throws IOException {
         try {
             return isDamaged ? null : new ReceivedSnapshot(reader.read(this), sessions, reader.bytes());

@@ -45,7 +45,7 @@ public final class Journal implements AutoCloseable {
     private Metadata metadata;
     private boolean failed;
 
-    /** Of the snapshot that takes the place of the log. */
+    /** The format upgrades in the snapshot that is being installed. */
     private FormatUpgrades installedUpgrades = FormatUpgrades.NONE;
 
     private Journal(LogDirectory folder, JournalLimits limits, Closeable lock, JournalRecovery.Opened opened) {
@@ -60,13 +60,12 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Opens the journal in {@code folder}, which it makes if need be, and takes it for this process. All that it found and
-     * kept is durable when this returns, and so is the new boot count.
+     * Locks the node's data directory, creating it if necessary, and recovers the journal. The recovered state and the new boot
+     * count are durable when this returns.
      *
-     * @param folder the node's own, in the data directory
-     * @param random draws the incarnation of a new folder
-     * @param visitor sees the snapshot and every entry after it, before this returns
-     * @throws StorageException if the folder can't be used; the message is for people
+     * @param random generates the incarnation, which is the ID of a new directory
+     * @param visitor receives the snapshot and every entry after it, before this returns
+     * @throws StorageException with a message for the operator, if the directory is unusable
      */
     public static Journal open(
             Disk disk,
@@ -91,18 +90,18 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /** What was there when it was opened. The log in it is the core's from then on. */
+    /** Returns the state found at startup. The Raft core takes ownership of its log. */
     public RecoveredState recovery() {
         return recovery;
     }
 
     /**
-     * Does all of this in order and returns when it is durable: what waited for the disk is one group, with one write and
-     * one force of {@code logs.txt} if nothing is to be cut away. Of several hard states only the last is written, after
-     * everything else; so after a crash the log may be ahead of the term, which recovery makes up for.
+     * Performs the writes in order as one group commit: one write and one fsync of {@code logs.txt}, unless entries are
+     * truncated. Only the last hard state is written, after everything else. A crash may therefore leave the log ahead of the
+     * stored term, which recovery corrects.
      *
-     * @return whether it is done; if not, the disk is full, no record is torn, and {@link #finishWrite} is to be called until
-     *     it is, before anything else is written
+     * @return true if everything is durable; false if the disk is full. No record is torn then, and {@link #finishWrite} must
+     *     succeed before anything else is written
      * @throws JournalFailure if the disk failed
      * @throws IllegalStateException if a write does not fit this log
      */
@@ -111,7 +110,7 @@ public final class Journal implements AutoCloseable {
         return finishWrite();
     }
 
-    /** Goes on with a {@link #write} that a full disk has stopped; whether it is done. */
+    /** Resumes a {@link #write} that stopped on a full disk. Returns whether it is complete. */
     public boolean finishWrite() {
         return run("write", () -> {
             try {
@@ -122,43 +121,41 @@ public final class Journal implements AutoCloseable {
                 backlog.end();
                 return true;
             } catch (DiskFullException e) {
-                return false; // The caller tells.
+                return false; // The caller reports the full disk.
             }
         });
     }
 
     /**
-     * Reads entries from disk, for a peer that is far behind: at least one if there is one, then as many as stay within
-     * {@code bytesMax}, until there are as many as a message carries. None if {@code firstIndex} is beyond the log or not
-     * above its {@link #base}.
+     * Reads entries from disk for a lagging peer: at least one, and then up to {@code bytesMax} or the entry limit of a message.
+     * Returns none if {@code firstIndex} is past the end of the log, or has been compacted.
      *
-     * @throws JournalFailure if they can't be read
-     * @throws CorruptionException if they are not what was written
+     * @throws JournalFailure if the disk failed
+     * @throws CorruptionException if an entry is corrupt
      */
     public List<Entry> read(long firstIndex, int bytesMax) {
         return run("read", () -> log.read(firstIndex, bytesMax));
     }
 
-    /** Index of the last entry, which is durable. */
+    /** Returns the index of the last durable entry. */
     public long lastIndex() {
         return log.forcedIndex();
     }
 
-    /** What {@code metadata.txt} says. */
     Metadata metadata() {
         return metadata;
     }
 
-    /** Commit length that {@code metadata.txt} has, at most {@link #lastIndex}. */
+    /** Returns the commit index in {@code metadata.txt}, which is at most {@link #lastIndex}. */
     public long notedCommit() {
         return metadata.committed();
     }
 
     /**
-     * Notes in {@code metadata.txt} that entries up to here are committed, as far as they are in this journal. Their index
-     * records are forced before, so that recovery need not write those again.
+     * Records the commit index in {@code metadata.txt}, capped at the last durable entry. The index file is synced first, so that
+     * recovery need not rewrite the records of these entries.
      *
-     * @param commitIndex about this log: no write that the commit index takes for done may still wait
+     * @param commitIndex must not cover an entry that a pending write will replace
      */
     public void noteCommit(long commitIndex) {
         long committed = Math.min(commitIndex, log.forcedIndex());
@@ -168,7 +165,7 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /** Writes both copies of the metadata anew: somebody found one of them rotten. */
+    /** Rewrites both copies of the metadata from memory, after one was found corrupt. */
     public void repairMetadata() {
         noteIfRoom("write metadata", () -> metadataFiles.write(metadata));
     }
@@ -181,12 +178,11 @@ public final class Journal implements AutoCloseable {
         });
     }
 
-    /** Whether {@code logs.idx} holds records that are not forced. */
     public boolean hasUnforcedIndex() {
         return log.hasUnforcedIndex();
     }
 
-    /** Forces {@code logs.idx}. */
+    /** Fsyncs {@code logs.idx} if it has unsynced records. */
     public void forceIndex() {
         if (log.hasUnforcedIndex()) {
             run("fsync the index", () -> {
@@ -196,19 +192,19 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /** With which folder each peer was last seen, as {@code metadata.txt} has it. */
+    /** Returns each peer's last known data directory and boot, as stored in {@code metadata.txt}. */
     public List<KnownPeer> notedPeers() {
         return metadata.peers();
     }
 
-    /** Has {@code metadata.txt} remember with which folder each peer was last seen; if the disk is full, the next time. */
+    /** Records each peer's last known data directory and boot. If the disk is full, the next call tries again. */
     public void notePeers(List<KnownPeer> peers) {
         if (!peers.equals(metadata.peers())) {
             noteIfRoom("record the peers", () -> metadataFiles.write(metadata.withPeers(peers)));
         }
     }
 
-    /** Notes which formats the peers allow, unless {@code file} says so already; if the disk is full, the next time. */
+    /** Records the formats that the peers allow, if they have changed. If the disk is full, the next call tries again. */
     void noteFormats(FormatsFile file, Map<Integer, Integer> allowed) {
         if (!allowed.equals(file.noted())) {
             noteIfRoom("record the formats of the peers", () -> {
@@ -228,7 +224,7 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /** Notes cluster time, unless {@code file} has it already. */
+    /** Records the cluster time, if it has changed. */
     void noteTime(TimeFile file, TimeReading time) {
         if (!time.equals(file.noted())) {
             run("record the cluster time", () -> {
@@ -238,7 +234,7 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /** Position of the last entry that is in the log files no more; {@link EntryId#NONE} if all are there. */
+    /** Returns the last entry that compaction has removed from the log, or {@link EntryId#NONE}. */
     public EntryId base() {
         return metadata.logStart().base();
     }
@@ -254,14 +250,13 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Makes the finished {@code snapshot.tmp} the snapshot, durably. One that includes less than the present snapshot is
-     * dropped instead: a newer one came from a peer meanwhile.
+     * Durably makes the finished {@code snapshot.tmp} the current snapshot, or deletes it if a newer one has come from a peer.
      *
-     * <p>A log that holds its last entry, of the same term, holds what it includes, and never changes there again: so there is no
-     * need to wait for writes that wait for room, and often they wait for this.
+     * <p>It is enough that the log has synced the snapshot's last entry with the same term, because the log never changes up to
+     * there. So this does not wait for writes that are blocked on a full disk, which often need the space that it frees.
      *
-     * @return position of the snapshot now; null if the log has not forced all that the new one includes, as others may
-     *     have committed it or it is yet to be written in the place of other entries, or if the disk is full: ask again later
+     * @return the current snapshot's last entry, or null to retry later. That happens if the disk is full, or if the entry is not
+     *     synced here yet, because peers committed it first or it has yet to replace a conflicting entry
      */
     public EntryId adoptSnapshot() {
         return run("adopt a snapshot", () -> {
@@ -278,9 +273,9 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Deletes the rolled pairs all of whose entries are below {@code keepFrom} and in the snapshot.
+     * Deletes the rolled segments whose entries are all below {@code keepFrom} and in the snapshot.
      *
-     * @return the log's {@link #base} now; null if the disk has no room to note it: ask again later
+     * @return the log's new {@link #base}, or null to retry later because the disk is too full to record it
      */
     public EntryId compact(long keepFrom) {
         return run("compact", () -> {
@@ -299,16 +294,16 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * First index of the oldest pair that must stay, so that at least {@code bytes} of text are left; and what comes after a
-     * snapshot that a peer is being sent, else it would need another one right away. Of that, {@code heldBytes} or twice the
-     * snapshot's size is kept at most: past that another snapshot is less to send.
+     * Returns the first index that compaction must keep to retain at least {@code bytes} of log. It also keeps the entries after
+     * a snapshot that is being sent, or the peer would need another one at once. That extra log is limited to the larger of
+     * {@code heldBytes} and twice the snapshot's size, beyond which a new snapshot is cheaper to send.
      */
     public long firstIndexKeeping(long bytes, long heldBytes) {
         long bound = log.firstIndexKeeping(bytes + Math.max(heldBytes, 2 * snapshots.largestSending()));
         return Math.min(log.firstIndexKeeping(bytes), Math.max(bound, snapshots.oldestSending() + 1));
     }
 
-    /** Has the next snapshot free all of the log so far: only pairs that are rolled can be deleted. */
+    /** Rolls the active segment so that the next snapshot can free it, because only rolled segments can be deleted. */
     void rollEarly() {
         noteIfRoom("roll the log", () -> {
             backlog.rollEarly();
@@ -316,33 +311,32 @@ public final class Journal implements AutoCloseable {
         });
     }
 
-    /** From where on to keep the log so that {@link #compact} deletes about so much text, and one pair at least. */
+    /** Returns the index to pass to {@link #compact} to delete about {@code bytes} of log, and at least one segment. */
     long firstIndexDropping(long bytes) {
         return log.firstIndexDropping(bytes);
     }
 
     /**
-     * Takes a piece of a peer's snapshot, if it is the next one. A piece of offset 0 of another snapshot drops what was
-     * there; anything else changes nothing. Nothing is durable yet.
+     * Stores a chunk of a peer's snapshot, not yet durably. The first chunk of another snapshot restarts the transfer, and any
+     * other chunk that is out of order is ignored.
      *
-     * @param last which snapshot it is
-     * @param totalBytes how large it is
-     * @return offset of the piece that is wanted next of this snapshot; {@code totalBytes} once it is complete
+     * @param last the snapshot's last entry, which identifies it
+     * @return the offset of the next chunk that is needed, or {@code totalBytes} once the snapshot is complete
      */
     public long receive(EntryId last, long totalBytes, long offset, byte[] bytes) {
         return run("receive a snapshot", () -> snapshots.receive(last, totalBytes, offset, bytes));
     }
 
     /**
-     * Forces the complete snapshot of a peer and reads what of it was not verified as it arrived.
+     * Fsyncs a completely received snapshot, and finishes verifying it.
      *
-     * @return what it holds besides values; null if it is not good, and was dropped
+     * @return its header and sessions, or null if it was corrupt and has been deleted
      */
     public ReceivedSnapshot verifyReceived() {
         return run("verify a snapshot", () -> snapshots.verify());
     }
 
-    /** Drops a verified snapshot that will never be installed, as this journal holds its last entry by now. */
+    /** Deletes a received snapshot that will never be installed, because the journal has meanwhile caught up with it. */
     public void dropNeedlessSnapshot() {
         run("drop a snapshot", () -> {
             EntryId verified = snapshots.verified();
@@ -354,8 +348,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Puts the verified snapshot of a peer in the place of the snapshot and of the whole log, which is empty afterwards and
-     * goes on after {@code last}. A crash at any point leaves all of the old state or, once opened, all of the new one.
+     * Replaces the snapshot and the whole log with the verified snapshot from a peer. The log then continues after {@code last}.
+     * After a crash at any point, recovery yields either the old state or the new one.
      */
     public void install(EntryId last) {
         run("install a snapshot", () -> {
@@ -365,24 +359,24 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Reads a piece of the snapshot for a peer. What was begun goes on from the same file though a newer snapshot was
-     * adopted meanwhile; when two were without a piece in between, it is let go.
+     * Reads a chunk of the snapshot for a peer. A transfer keeps its file even after a newer snapshot replaces it, until two
+     * snapshots are adopted with no read in between.
      *
-     * @param wanted which snapshot; {@link EntryId#NONE}, or one that this peer is not being sent, for the present one
-     * @param offset looked at only if the piece is of the snapshot that is wanted
+     * @param wanted the snapshot that this peer is being sent; any other value selects the current snapshot
+     * @param offset ignored unless the chunk comes from the wanted snapshot
      * @return null if there is no snapshot
-     * @throws CorruptionException if it is not what was written; nothing of a damaged part is ever returned
+     * @throws CorruptionException if the snapshot is corrupt; no byte of a corrupt part is ever returned
      */
     public SnapshotChunk readSnapshot(int peer, EntryId wanted, long offset, int bytesMax) {
         return run("read the snapshot", () -> snapshots.read(peer, wanted, offset, bytesMax));
     }
 
-    /** Whether an earlier call broke off, so that nothing can be done any more but to close. */
+    /** Whether an earlier call has failed. If so, only {@link #close} is allowed. */
     public boolean hasFailed() {
         return failed;
     }
 
-    /** Closes the files and gives the folder back; forces and notes nothing. */
+    /** Closes the files and unlocks the directory, without writing or syncing anything. */
     @Override
     public void close() {
         failed = true;
@@ -396,12 +390,11 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /** Something to be done with the disk. */
     private interface DiskWork<T> {
         T run() throws IOException;
     }
 
-    /** Writes metadata that can wait: if the disk is full, whoever asks the next time has as much noted. */
+    /** Runs a write that can be postponed. On a full disk it is skipped, and a later call makes up for it. */
     private void noteIfRoom(String what, DiskWork<Metadata> note) {
         metadata = run(what, () -> {
             try {
@@ -412,7 +405,7 @@ public final class Journal implements AutoCloseable {
         });
     }
 
-    /** Unless the call comes to its end, the journal has failed, whatever the reason. */
+    /** Runs a disk operation. If it throws anything at all, the journal stays failed. */
     private <T> T run(String what, DiskWork<T> work) {
         if (failed) {
             throw new JournalFailure("The journal in " + folder.path() + " is closed or has failed before", null);
@@ -435,7 +428,7 @@ public final class Journal implements AutoCloseable {
                 cause);
     }
 
-    /** Has noted that the log is committed, and so its index forced, up to here; false if the disk is full. */
+    /** Syncs the index file, and records that the log is committed up to a snapshot's index. Returns false if the disk is full. */
     private boolean noteSnapshot(long index) throws IOException {
         if (index > metadata.committed()) {
             log.forceIndex();

@@ -23,7 +23,6 @@ import java.util.List;
  * on a running one, the last lines may look like a torn write.
  */
 public final class JournalCheck {
-    /** Damage beyond this many problems is not listed. */
     private static final int PROBLEMS_MAX = 100;
 
     private final Disk disk;
@@ -74,12 +73,11 @@ public final class JournalCheck {
             boolean isRejoining,
             List<Problem> problems,
             List<String> notes) {
-        /** Whether anything is not as it was written. */
         public boolean isDamaged() {
             return !problems.isEmpty();
         }
 
-        /** Whether a node can't start from this folder before peers have mended it. */
+        /** Whether the node needs a repair from its peers before it can start. */
         public boolean needsRepair() {
             return problems.stream().anyMatch(problem -> !problem.isMendedAtStart());
         }
@@ -92,9 +90,9 @@ public final class JournalCheck {
     }
 
     /**
-     * Checks a folder.
+     * Verifies a data directory.
      *
-     * @throws StorageException if it is not there or can't be read
+     * @throws StorageException if it is missing or unreadable
      */
     public static Report check(Disk disk, String folder) {
         try {
@@ -140,7 +138,7 @@ public final class JournalCheck {
         walk.readLog(metadata, mark, pair -> {
             if (pair.missing() != null) {
                 problem(pair.missing(), 0, "it is missing");
-                return null; // Nothing tells what follows.
+                return null; // Without this file, the position of later segments is unknown.
             }
             return new CountingEntries(pair);
         });
@@ -161,7 +159,7 @@ public final class JournalCheck {
                 List.copyOf(notes));
     }
 
-    /** Returns the newer copy; if none is left, what can be told without. */
+    /** Returns the newer valid copy of the metadata, or a substitute derived from the log files if there is none. */
     private Metadata checkMetadata() throws IOException {
         MetadataFiles files = new MetadataFiles(disk, folder.path());
         String invalid = files.problemsOfBoth();

@@ -14,7 +14,6 @@ public final class JournalFailure extends RuntimeException {
         super(message, cause);
     }
 
-    /** Of what could not be done in a folder. */
     public static JournalFailure of(String what, String folder, IOException cause) {
         return new JournalFailure("Can't " + what + " in " + folder + ": " + StorageException.describe(cause), cause);
     }

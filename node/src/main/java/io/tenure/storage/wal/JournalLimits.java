@@ -7,6 +7,5 @@ package io.tenure.storage.wal;
  * @param windowBytesMax the memory for committed entries that recovery leaves in the core's log; at most 1 MiB is used
  */
 public record JournalLimits(long segmentBytes, long windowBytesMax) {
-    /** What a node uses unless its settings say otherwise. */
     public static final JournalLimits DEFAULT = new JournalLimits(256L << 20, 64L << 20);
 }

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Read the metadata, and refuse another node's directory.
  *   <li>Finish an interrupted repair, snapshot installation or roll.
  *   <li>Read the snapshot and the log, and find the last synced index. On corruption, stop without a change.
- *   <li>Write the metadata: the new boot count, and up to where tags are lost, before the evidence of that is gone.
+ *   <li>Write the metadata: the new boot count, and up to where request IDs are lost, before the evidence of that is gone.
  *   <li>Truncate a torn write, rewrite the text after the last synced index, and fsync. Reading a line back does not
  *       prove that it is on disk, because a failed fsync leaves pages that look clean.
  *   <li>Do the same for the index file, or rebuild and replace it if records were lost.
@@ -62,10 +62,9 @@ final class JournalRecovery {
     private long tagsLostUpTo;
     private FormatUpgrades upgrades;
 
-    /** What was found in the pair that was read last, in the end the current one. */
+    /** The scan result of the segment that was read last, which is finally the active segment. */
     private SegmentScan.Result found;
 
-    /** What was opened. */
     record Opened(
             Metadata metadata,
             MetadataFiles metadataFiles,
@@ -119,10 +118,7 @@ final class JournalRecovery {
         return new Opened(metadata, metadataFiles, files, new SnapshotFiles(disk, folder, snapshot.last()), recovery());
     }
 
-    /**
-     * Cuts and rewrites the end of the current pair, until what was read of it is all there is, and durable; then
-     * cleans up.
-     */
+    /** Truncates any torn write, makes the rest of the active segment durable, and deletes leftover files. */
     private LogFiles recoverTail() throws IOException {
         DiskFile text = disk.open(folder.text());
         DiskFile index = null;
@@ -142,7 +138,7 @@ final class JournalRecovery {
             folder.deleteRolled(metadata.logStart().base().index());
             folder.deleteLeftovers();
             folder.forceNames();
-            // The line of a switch may have been cut, or never written.
+            // A recorded format upgrade may have been truncated from the log, or never written to it.
             metadata = metadataFiles.writeUpgrades(metadata, upgrades);
             return new LogFiles(disk, folder, rolled, active, text, index);
         } catch (IOException | RuntimeException e) {
@@ -151,12 +147,9 @@ final class JournalRecovery {
         }
     }
 
-    /**
-     * Warns of a bad copy of the metadata: this start writes both anew, and then nobody would learn that the disk loses
-     * data.
-     */
+    /** Warns about a corrupt copy of the metadata. Startup rewrites both copies, which would otherwise hide a failing disk. */
     private void tellOfBadMetadata() throws IOException {
-        // A power failure may have left one copy of the first two.
+        // A power failure during the very first write may have left only one copy.
         String problems = metadata.write() > 1 ? metadataFiles.problemsOfBoth() : metadataFiles.problems();
         if (!problems.isEmpty()) {
             LOGGER.warn(
@@ -166,7 +159,7 @@ final class JournalRecovery {
         }
     }
 
-    /** First boot of a folder; it counts as begun once the metadata is there. */
+    /** Initializes a new data directory. It counts as initialized only once the metadata is written. */
     private Metadata begin() throws IOException {
         if (folder.isUsed()) {
             throw new CorruptionException("Corrupt data: " + folder.path() + '/' + MetadataFiles.NAME
@@ -179,10 +172,7 @@ final class JournalRecovery {
         return Metadata.first(identity, random.nextLong(1, Long.MAX_VALUE));
     }
 
-    /**
-     * Reads the snapshot; goes on with an installation that broke off. The snapshot is judged before the log goes whose
-     * place it takes.
-     */
+    /** Reads the snapshot, and completes an interrupted installation. The old log is deleted only after the snapshot is verified. */
     private void readSnapshot() throws IOException {
         EntryId install = metadata.install();
         SnapshotHeader header;
@@ -208,8 +198,8 @@ final class JournalRecovery {
     }
 
     /**
-     * A term is never behind the log's: the log may have been forced when the power failed, the term not yet. What a snapshot tells
-     * to be committed is not noted here, as records up to there are perhaps not forced yet.
+     * Records this boot. The term is raised to the log's, because the power may have failed between their fsyncs. The snapshot's
+     * index is not recorded as committed here, because the index records up to it may not be synced yet.
      */
     private void boot() throws IOException {
         Metadata booted = metadata.withBoot(tagsLostUpTo);
@@ -232,7 +222,7 @@ final class JournalRecovery {
                 metadata.peers());
     }
 
-    /** Fills the core's log and shows what the snapshot does not include to the visitor; stops at damage. */
+    /** Fills the Raft core's log, and passes the entries after the snapshot to the visitor. It throws on corruption. */
     private final class Loading implements SegmentScan.Findings {
         private final SegmentFiles pair;
 

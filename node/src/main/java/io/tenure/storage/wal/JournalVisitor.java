@@ -12,10 +12,10 @@ import io.tenure.raft.Entry;
 @FunctionalInterface
 public interface JournalVisitor extends SnapshotVisitor {
     /**
-     * Takes one entry.
+     * Receives one entry.
      *
-     * @param committed whether it is known to be committed; entries that are come before entries that are not
-     * @param tagLost whether session and number of this write were lost in a power failure
+     * @param committed whether it is known to be committed; committed entries come first
+     * @param tagLost whether the request ID of this write was lost in a power failure
      */
     void visit(long index, Entry entry, boolean committed, boolean tagLost);
 

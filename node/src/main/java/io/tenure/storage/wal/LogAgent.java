@@ -41,24 +41,24 @@ import java.util.function.Supplier;
  * <p>{@link #doWork} throws {@link JournalFailure} on any disk failure, and the node must then stop.
  */
 public final class LogAgent implements Stage {
-    /** Longest time a record of {@code logs.idx} stays unforced. */
+    /** The longest time that a record in {@code logs.idx} stays unsynced. */
     public static final long INDEX_FORCE_MILLIS = 100;
 
-    /** Shortest time between two notes of the commit length. */
+    /** The shortest interval between two writes of the commit index to the metadata. */
     public static final long COMMIT_NOTE_MILLIS = 1_000;
 
-    /** Pause between two attempts to write a group for which the disk has no room. */
+    /** The pause before a group commit is retried on a full disk. */
     private static final long RETRY_MILLIS = DiskWatch.FULL_LOOK_MILLIS;
 
-    /** Most writes and most reads taken out in one turn. */
+    /** The maximum number of writes, and of reads, in one call of {@link #doWork}. */
     private static final int TURN_COUNT_MAX = 1024;
 
     /**
      * What the stage needs for snapshots.
      *
      * @param keepLogBytes bytes of log kept below a snapshot, for followers that lag
-     * @param written what the snapshot stage has written
-     * @param received takes what was received of a leader and verified, before the core learns of it
+     * @param written the snapshots that this node has finished writing
+     * @param received is given each verified snapshot from the leader, before the core learns of it
      */
     public record SnapshotQueues(
             long keepLogBytes, Inbox<WrittenSnapshot> written, Consumer<ReceivedSnapshot> received) {}
@@ -76,15 +76,15 @@ public final class LogAgent implements Stage {
     private volatile boolean metadataIsBad;
     private final AtomicReference<StateFiles> corruptNotes = new AtomicReference<>();
 
-    /** Up to here the files hold what is committed, and nothing that is yet to be replaced. */
+    /** Up to this index, the entries on disk are committed, and no pending write will replace them. */
     private long settledIndex;
 
-    /** The snapshot after which the log was rolled, since the disk has been scarce; else null. */
+    /** While the disk is nearly full, the log is rolled once per snapshot. This is the last such snapshot, and otherwise null. */
     private EntryId rolledAfter;
 
     private long indexDueNanos = NEVER;
     private long commitDueNanos = NEVER;
-    /** When to go on with the group that the disk had no room for. */
+    /** When to retry the group commit that failed on a full disk. */
     private long retryAtNanos = NEVER;
 
     /**
@@ -100,7 +100,7 @@ public final class LogAgent implements Stage {
             LongConsumer persisted,
             Consumer<Input> completions) {}
 
-    /** Creates the stage for a journal, and closes that journal when it is closed itself. */
+    /** The stage takes ownership of the journal, and closes it at shutdown. */
     public LogAgent(
             Journal journal,
             Clock clock,
@@ -126,12 +126,12 @@ public final class LogAgent implements Stage {
     }
 
     /**
-     * What the stage does for peers, and remembers of them.
+     * The state that the stage persists about peers, and the repair requests that it serves.
      *
-     * @param known with which folder each was last seen
-     * @param noted takes what of that is on disk
-     * @param repairs what they want to repair their files with
-     * @param answered takes what was read for that
+     * @param known each peer's last known data directory and boot
+     * @param noted receives that list as it is stored on disk
+     * @param repairs the requests of peers that are repairing their files
+     * @param answered receives the responses to those requests
      */
     public record Peers(
             Supplier<List<KnownPeer>> known,
@@ -143,20 +143,16 @@ public final class LogAgent implements Stage {
             Supplier<MemberView> members,
             ConfigurationFile configurationFile) {}
 
-    /**
-     * What the stage does for keys that expire, or are watched.
-     *
-     * @param read takes what was read for {@code history}
-     */
+    /** Supports expiry by persisting the cluster time, and watches by passing the entries that {@code history} requests to {@code read}. */
     public record Keys(
             PendingClusterTime time, TimeFile timeFile, HistoryFeed history, Consumer<HistoryFeed.Entries> read) {}
 
-    /** Has the metadata written anew in the next turn. Any thread. */
+    /** Schedules a rewrite of both copies of the metadata. Any thread may call it. */
     public void repairMetadata() {
         metadataIsBad = true;
     }
 
-    /** Repairs in the next turn what the scrub found in {@code notes}. Any thread may call it. */
+    /** Schedules a repair of the state files that the scrub found corrupt. Any thread may call it. */
     public void repairNotes(StateFiles notes) {
         corruptNotes.set(notes);
     }
@@ -180,12 +176,12 @@ public final class LogAgent implements Stage {
         }
         int read = core.diskTasks().drain(this::doTask, TURN_COUNT_MAX);
         read += peers.repairs().drainQuestions(question -> peers.answered().accept(repairs.read(question)));
-        // Even while a group waits for room: compaction makes some.
+        // This runs even while writes wait on a full disk, because compaction frees space.
         read += snapshots.adopt(space.isShort());
         snapshots.dropNeedless();
         repairSmallFiles();
         notePeers();
-        // If a group waited for room, more may wait behind it.
+        // If a group was blocked on a full disk, more writes may be queued behind it.
         boolean allTaken = !waited && taken < TURN_COUNT_MAX && group.isEmpty();
         settledIndex = Math.max(settledIndex, allTaken ? Math.min(commit, journal.lastIndex()) : journal.notedCommit());
         readHistory();
@@ -229,7 +225,7 @@ public final class LogAgent implements Stage {
         return Math.min(dueNanos, Math.min(retryAtNanos, space.wakeAtNanos()));
     }
 
-    /** Writes what still waits, forces and notes everything, closes the journal. After a failure it only closes. */
+    /** Completes the queued writes, syncs, records the commit index and closes the journal. After a failure, it only closes. */
     @Override
     public void onClose() {
         try (journal) {
@@ -240,7 +236,7 @@ public final class LogAgent implements Stage {
                     taken = writeGroup();
                 }
                 journal.forceIndex();
-                // A commit length must not be about entries that still wait to replace others.
+                // The recorded commit index must not cover entries that a blocked write will replace.
                 journal.noteCommit(group.isEmpty() ? commit : 0);
             }
         }
@@ -252,10 +248,10 @@ public final class LogAgent implements Stage {
             return 0;
         }
         int taken = waited ? group.size() : core.persists().drain(group::add, TURN_COUNT_MAX);
-        // Before the entries, so that the file is not older than the log unless the disk is full.
+        // Record the members first, so that their file is not older than the log unless the disk is full.
         journal.noteMembers(peers.configurationFile(), peers.members().get());
         TimeReading time = keys.time().wanted();
-        // Only a time that has gone back must precede the entries; any other does not hold them up.
+        // Only a cluster time that has moved back must be stored before the entries. Others must not delay them.
         if (taken == 0 || waited || time.millis() < keys.timeFile().noted().millis()) {
             journal.noteTime(keys.timeFile(), time);
         }
@@ -293,7 +289,7 @@ public final class LogAgent implements Stage {
 
     private int workInBackground(long commit) {
         boolean indexWaits = journal.hasUnforcedIndex();
-        // The next commit may come without a write: while entries are not noted, look again in time.
+        // The commit index can advance without a write, so keep a timer until it covers the whole log.
         boolean commitWaits = journal.notedCommit() < journal.lastIndex();
         if (!indexWaits) {
             indexDueNanos = NEVER;

@@ -35,7 +35,7 @@ public final class LogFiles implements AutoCloseable {
     private long forcedIndex;
     private boolean indexUnforced;
 
-    /** Takes over what was opened, all of which is forced. */
+    /** Takes ownership of the open files, which must be fully synced. */
     LogFiles(Disk disk, LogDirectory folder, List<Segment> rolled, Segment active, DiskFile text, DiskFile index) {
         this.disk = disk;
         this.folder = folder;
@@ -47,11 +47,11 @@ public final class LogFiles implements AutoCloseable {
     }
 
     /**
-     * Cuts a damaged log.
+     * Truncates a corrupt log from {@code from} on.
      *
-     * @param pairs as they were read, the current one last
-     * @param base last entry that is in none of them
-     * @return false, and nothing is cut, if what is before {@code from} is not whole
+     * @param pairs the segments as they were scanned, ending with the active one
+     * @param base the last index before the first segment
+     * @return false, without truncating, if the entry before {@code from} is corrupt
      */
     public static boolean cutDamaged(Disk disk, LogDirectory folder, List<Segment> pairs, long base, long from)
             throws IOException {
@@ -70,26 +70,21 @@ public final class LogFiles implements AutoCloseable {
         }
     }
 
-    /** The pair that is written to. */
     Segment active() {
         return active;
     }
 
-    /** Index of the last entry that was written. */
+    /** Returns the index of the last written entry, which may not be synced yet. */
     long lastIndex() {
         return active.lastIndex();
     }
 
-    /** Index of the last entry whose text is forced. */
+    /** Returns the index of the last entry whose line is synced. */
     long forcedIndex() {
         return forcedIndex;
     }
 
-    /**
-     * Whether the text of this very entry is forced.
-     *
-     * @param id not below the first entry that is left
-     */
+    /** Whether the log has synced an entry with this index and term. The index must not have been compacted. */
     boolean hasForced(EntryId id) throws IOException {
         return id.index() <= forcedIndex && read(id.index(), 1).get(0).term() == id.term();
     }
@@ -99,16 +94,16 @@ public final class LogFiles implements AutoCloseable {
     }
 
     /**
-     * Writes a batch behind what is there.
+     * Appends a batch, without an fsync.
      *
-     * @throws DiskFullException if there is no room; then nothing of it is left in the files, and the batch is as it was
+     * @throws DiskFullException if the disk is full; the files and the batch are then unchanged
      */
     void write(WriteBatch batch) throws IOException {
         indexUnforced = true;
         try {
             active = batch.write(active, text, index);
         } catch (DiskFullException e) {
-            // The text first: should this process be killed in between, there are never lines without their tags.
+            // Truncate the text first, so that a kill in between never leaves lines without their request IDs.
             text.truncate(active.textBytes());
             index.truncate(active.count() * IndexRecord.LENGTH);
             throw e;
@@ -130,15 +125,15 @@ public final class LogFiles implements AutoCloseable {
     }
 
     /**
-     * Reads an entry, if it is in the log files: what is cut behind it is found by its record.
+     * Verifies an entry if it is still in the log. A truncation after it relies on the offset in its index record.
      *
-     * @throws CorruptionException if it is not what was written
+     * @throws CorruptionException if the entry is corrupt
      */
     void verify(long entryIndex) throws IOException {
         read(entryIndex, 1);
     }
 
-    /** Cuts the index, forces, cuts the text, forces; so no mark outlives the entries that it vouches for. */
+    /** Truncates and syncs the index file before the text, so that no record survives to claim that a removed entry was synced. */
     void truncate(long from) throws IOException {
         while (from < active.firstIndex()) {
             cut(0);
@@ -149,8 +144,8 @@ public final class LogFiles implements AutoCloseable {
     }
 
     /**
-     * Cuts from a damaged entry on, whose predecessor is good. Its line is made invalid first: without its record it
-     * would count as a good one, should the power fail between the cuts.
+     * Truncates from a corrupt entry whose predecessor is intact. Its line is invalidated first: if the power failed between
+     * truncating the two files, recovery would accept it as a valid line that has only lost its record.
      */
     void truncateDamaged(long from) throws IOException {
         Segment segment = segmentOf(from);
@@ -178,9 +173,9 @@ public final class LogFiles implements AutoCloseable {
     }
 
     /**
-     * Goes on with a new pair; all text is forced.
+     * Starts a new segment. All text must be synced.
      *
-     * @throws DiskFullException if there is no room for it; then nothing has changed
+     * @throws DiskFullException if the disk is full; nothing has changed then
      */
     void roll() throws IOException {
         folder.prepareRoll();
@@ -210,10 +205,7 @@ public final class LogFiles implements AutoCloseable {
         return entries;
     }
 
-    /**
-     * Where the log would begin if all rolled pairs were dropped whose last entry is at most {@code index}; null if there
-     * is none.
-     */
+    /** Returns where the log would begin without the rolled segments that end at or before {@code index}; null if there are none. */
     LogStart startAfterDrop(long index) throws IOException {
         Segment last = null;
         for (Segment segment : rolled) {
@@ -237,7 +229,7 @@ public final class LogFiles implements AutoCloseable {
         return firstIndex;
     }
 
-    /** First index of the pair that is left if the oldest ones go, as few as have {@code bytes} of text. */
+    /** Returns the first index that remains after dropping the fewest old segments that add up to {@code bytes}. */
     long firstIndexDropping(long bytes) {
         long dropped = 0;
         for (Segment segment : rolled) {
@@ -249,15 +241,15 @@ public final class LogFiles implements AutoCloseable {
         return active.firstIndex();
     }
 
-    /** Drops the rolled pairs below {@code start}, which is noted durably. */
+    /** Deletes the rolled segments before {@code start}, which must already be durable in the metadata. */
     void drop(LogStart start) throws IOException {
         rolled.removeIf(segment -> segment.lastIndex() <= start.base().index());
         folder.deleteRolled(start.base().index());
     }
 
-    /** Drops everything; goes on after {@code start} with an empty pair. */
+    /** Deletes the whole log, and continues at {@code start} with an empty segment. */
     void reset(LogStart start) throws IOException {
-        // First, so that nobody looks for what is gone if there is no room for the new files.
+        // Update the state first, so that no read looks for deleted files if the disk is too full for the new ones.
         rolled.clear();
         active = start.segment();
         forcedIndex = active.lastIndex();
@@ -303,7 +295,7 @@ public final class LogFiles implements AutoCloseable {
         return record;
     }
 
-    /** The current pair is empty. */
+    /** Makes the last rolled segment active again. The active segment must be empty. */
     private void unroll() throws IOException {
         close();
         active = rolled.remove(rolled.size() - 1);

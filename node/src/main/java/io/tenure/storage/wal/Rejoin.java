@@ -46,12 +46,12 @@ public final class Rejoin {
     }
 
     /**
-     * Puts a new folder in the place of {@code folder}, for a node that rejoins. Durable when this returns.
+     * Durably replaces the data directory with an empty one that is marked as rejoining.
      *
      * @param leaseMillisMax the longest lease that any member may have asked this node to promise
-     * @param random draws the new incarnation
-     * @return where the old folder is now; null if there was none
-     * @throws StorageException if it is in use, belongs to another node, or the disk fails; the message is for people
+     * @param random generates the new incarnation
+     * @return the new path of the old directory, or null if there was none
+     * @throws StorageException with a message for the operator, if the directory is in use or another node's, or the disk fails
      */
     public static String begin(
             Disk disk, String folder, DirectoryIdentity identity, long leaseMillisMax, RandomGenerator random) {
@@ -67,7 +67,7 @@ public final class Rejoin {
                 rejoin.rename(folder + NEW, folder);
                 return null;
             }
-            // Closed under its new name: until then no node starts in the old one.
+            // The lock is held across the rename, so that no node starts from the old directory meanwhile.
             Closeable lock = disk.lock(folder);
             try {
                 return rejoin.replace(random);
@@ -96,7 +96,7 @@ public final class Rejoin {
         return old;
     }
 
-    /** Whenever this breaks off, the folder is the old one still, or its node rejoins with what is left in it. */
+    /** Resets the directory in place. After a crash, it either has its old state, or is marked as rejoining with some old files left. */
     private String replaceInside(RandomGenerator random) throws IOException {
         LogDirectory files = new LogDirectory(disk, folder);
         String old = free(folder + OLD_INSIDE);
@@ -133,7 +133,7 @@ public final class Rejoin {
         }
     }
 
-    /** The first name that nothing has yet: nothing is ever written over. */
+    /** Returns the first unused numbered name, so that nothing is overwritten. */
     private String free(String begin) throws IOException {
         int number = 1;
         while (disk.exists(begin + number)) {
@@ -151,10 +151,7 @@ public final class Rejoin {
         }
     }
 
-    /**
-     * Takes over the longest promise, and nothing about peers: an old copy may know folders of theirs that no longer
-     * exist.
-     */
+    /** Keeps the longest promised lease from the old metadata. Its peers are dropped, because an old copy may list stale incarnations. */
     private void takeOver(Metadata last) {
         if (last == null) {
             return;
@@ -172,7 +169,7 @@ public final class Rejoin {
             disk.delete(made.path() + '/' + name);
         }
         made.createFiles();
-        // The settings may list only members that are long gone.
+        // Keep the latest configuration, because the settings may list only members that were removed long ago.
         Configuration members = ConfigurationFile.read(disk, folder).configuration();
         if (members != null) {
             ConfigurationFile.read(disk, made.path()).write(MemberView.of(members));

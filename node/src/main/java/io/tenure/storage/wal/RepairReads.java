@@ -22,7 +22,7 @@ final class RepairReads {
         SnapshotChunk chunk =
                 ofLog ? null : journal.readSnapshot(question.peer(), wanted.snapshot(), wanted.offset(), BYTES_MAX);
         HardState state = journal.metadata().hardState();
-        // Who rejoins goes on from what others give it: nobody may count on its copy.
+        // A rejoining node depends on others for its data, so peers must not count its copy as intact.
         RepairMessage.Copy copy = new RepairMessage.Copy(
                 false, state.rejoining(), journal.snapshot().index());
         EntryReader<RuntimeException> log = journal::read;

@@ -24,13 +24,13 @@ import java.util.function.Consumer;
  * with no rename in between. Confined to any one thread.
  */
 public final class Scrub implements AutoCloseable {
-    /** What a step counts for at least, so that many small ones are paced, too. */
+    /** Each step counts as at least this many bytes, so that the rate limit also applies to many small steps. */
     private static final int STEP_BYTES_MIN = 4096;
 
-    /** Entries verified one by one after a doubt, to tell exactly where the damage is; no fewer than are read at once. */
+    /** After a failed check, this many entries are verified one by one to locate the corruption. It must cover one bulk read. */
     private static final int CAREFUL_ENTRIES = 1024;
 
-    /** How the files lie. */
+    /** Identifies the current set of log files, to detect a roll, compaction or installation during a check. */
     private record Layout(LogStart logStart, EntryId install, List<Long> rolled) {}
 
     private final Disk disk;
@@ -43,10 +43,10 @@ public final class Scrub implements AutoCloseable {
     private SnapshotReader snapshot;
     private long snapshotNeeded;
 
-    /** Where the pair that is read starts. */
+    /** The start of the segment that is being verified. */
     private Segment start;
 
-    /** Whether it starts there for good: above the mark an earlier pair may still be cut, and end elsewhere. */
+    /** Whether {@link #start} is final. An earlier segment that ends above the commit index may still be truncated. */
     private boolean startIsSure;
 
     private SegmentScrub pair;
@@ -56,12 +56,7 @@ public final class Scrub implements AutoCloseable {
     private long carefulUpTo;
     private long suspect;
 
-    /**
-     * Makes a scrub.
-     *
-     * @param onBadMetadata takes what is wrong with a copy of the metadata; the node has it in memory and should have it
-     *     written again
-     */
+    /** {@code onBadMetadata} receives the problems with the metadata files, which the node should then rewrite from memory. */
     public Scrub(Disk disk, String folder, Consumer<String> onBadMetadata) {
         this.disk = disk;
         this.folder = new LogDirectory(disk, folder);
@@ -69,12 +64,11 @@ public final class Scrub implements AutoCloseable {
     }
 
     /**
-     * Verifies the next piece.
+     * Verifies about {@code bytesMax} more bytes.
      *
-     * @param bytesMax about how much to read
-     * @return whether this was the last piece of a pass over everything; the next call begins a new one
-     * @throws CorruptionException if something is not what was written
-     * @throws JournalFailure if it can't be read
+     * @return whether this step ended a pass over all files; the next call then begins a new pass
+     * @throws CorruptionException if a file is corrupt
+     * @throws JournalFailure if the disk failed
      */
     public boolean step(int bytesMax) {
         try {
@@ -93,10 +87,7 @@ public final class Scrub implements AutoCloseable {
         }
     }
 
-    /**
-     * Whether the last pass came by everything: not if no copy of the metadata could be read, or a snapshot was being installed, as
-     * then nothing tells where the log begins.
-     */
+    /** Whether the last pass covered everything. Without valid metadata, or during a snapshot installation, it cannot locate the log. */
     public boolean judgedAll() {
         return judgedAll;
     }
@@ -115,7 +106,7 @@ public final class Scrub implements AutoCloseable {
         }
     }
 
-    /** False if nothing can be judged now. */
+    /** Starts a pass. Returns false if the start of the log is unknown, so that nothing can be verified now. */
     private boolean begin() throws IOException {
         judgedAll = false;
         MetadataFiles files = new MetadataFiles(disk, folder.path());
@@ -167,7 +158,7 @@ public final class Scrub implements AutoCloseable {
         }
     }
 
-    /** Whether the pass is over. */
+    /** Verifies the next part of the log, and returns whether the pass is over. */
     private boolean stepLog(int bytesMax) throws IOException {
         if (pair == null && !open()) {
             return start == null;
@@ -188,7 +179,7 @@ public final class Scrub implements AutoCloseable {
         return start == null;
     }
 
-    /** Opens the pair that goes on with {@link #next}; false if there is none now, with no {@link #start} if never. */
+    /** Opens the segment that holds {@link #next}. Returns false if it cannot, and also clears {@link #start} if the pass is over. */
     private boolean open() throws IOException {
         Metadata metadata = new MetadataFiles(disk, folder.path()).readIfValid();
         if (metadata == null || metadata.install() != null) {
@@ -225,15 +216,16 @@ public final class Scrub implements AutoCloseable {
         try {
             pair = new SegmentScrub(disk, files, start, next, mark);
         } catch (IOException e) {
-            // Perhaps just renamed.
+            // The journal may just have renamed the file.
             doubt(CorruptionException.found(
                     files.text(), 0, start.firstIndex(), "can't be opened: " + StorageException.describe(e)));
         }
     }
 
     /**
-     * Damage if it is the second time, and nothing was renamed since; otherwise a reason to look again. Above the mark, where
-     * this pair starts may have changed, too, and the mark have gone on since: then again from where the log starts.
+     * Throws if the same entry has failed twice with no rename in between, and otherwise arranges a second check. That check
+     * starts from the beginning of the log if uncommitted entries were involved: a truncation may have moved this segment's
+     * start, even if the commit index has passed it since.
      */
     private void doubt(CorruptionException damage) throws IOException {
         boolean exact = pair == null || pair.isDone() || next <= carefulUpTo;

@@ -27,11 +27,11 @@ final class SegmentScrub implements AutoCloseable {
     private long next;
 
     /**
-     * Opens a pair.
+     * Opens a segment.
      *
-     * @param start where the pair starts; its counts are not looked at
-     * @param next first entry to verify
-     * @param mark of the current pair, the last entry that is looked at; of a rolled one, all are
+     * @param start where the segment starts; its counts are ignored
+     * @param next the first index to verify
+     * @param mark the last index to verify in the active segment; a rolled segment is verified to its end
      */
     SegmentScrub(Disk disk, LogDirectory.Pair files, Segment start, long next, long mark) throws IOException {
         this.name = files.text();
@@ -54,7 +54,6 @@ final class SegmentScrub implements AutoCloseable {
         return next;
     }
 
-    /** Whether nothing is left to verify. */
     boolean isDone() {
         return next > segment.lastIndex();
     }
@@ -63,7 +62,7 @@ final class SegmentScrub implements AutoCloseable {
      * Verifies some entries, at least one.
      *
      * @return bytes read
-     * @throws CorruptionException if one is not what was written
+     * @throws CorruptionException if one is corrupt
      */
     long step(int bytesMax) throws IOException {
         int count = reader.verify(next, bytesMax);
@@ -72,7 +71,7 @@ final class SegmentScrub implements AutoCloseable {
     }
 
     /**
-     * Where the pair after this one starts, once this one was verified; null if this is the current one.
+     * Returns the start of the next segment, or null after the active one. Call it once this segment is verified.
      *
      * @throws CorruptionException if the text does not end with its last entry
      */

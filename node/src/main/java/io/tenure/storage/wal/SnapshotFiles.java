@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotFiles implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(SnapshotFiles.class);
 
-    /** Bytes of a peer's snapshot that may wait for one force. */
+    /** An incoming snapshot is synced after every this many bytes, which keeps each fsync short. */
     private static final int FORCE_BYTES = 4 << 20;
 
-    /** A transfer to a peer: goes on with the file that it began with. */
+    /** A transfer to a peer. It keeps its file open, so it survives the snapshot being replaced. */
     private static final class Sending {
         private final EntryId last;
         private final long totalBytes;
@@ -50,7 +50,7 @@ public final class SnapshotFiles implements AutoCloseable {
     private final LogDirectory folder;
     private final String temporary;
     private final Map<Integer, Sending> sending = new HashMap<>();
-    /** Peers that were sent something since the snapshot was replaced last. */
+    /** The peers that were sent a chunk since the snapshot was last replaced. */
     private final Set<Integer> sentTo = new HashSet<>();
 
     private EntryId current;
@@ -69,12 +69,12 @@ public final class SnapshotFiles implements AutoCloseable {
         this.current = current;
     }
 
-    /** Position of the snapshot, {@link EntryId#NONE} if there is none. */
+    /** Returns the current snapshot's last entry, or {@link EntryId#NONE} if there is no snapshot. */
     EntryId current() {
         return current;
     }
 
-    /** Position of the finished {@code snapshot.tmp}. */
+    /** Returns the last entry of the finished {@code snapshot.tmp}. */
     EntryId finished() throws IOException {
         try {
             return new SnapshotReader(disk, temporary).readHeader().last();
@@ -90,7 +90,6 @@ public final class SnapshotFiles implements AutoCloseable {
         endOldSendings();
     }
 
-    /** Drops {@code snapshot.tmp}. */
     void dropFinished() throws IOException {
         disk.delete(temporary);
     }
@@ -117,7 +116,7 @@ public final class SnapshotFiles implements AutoCloseable {
             writePiece(offset, bytes);
         } catch (DiskFullException e) {
             if (incoming != null) {
-                incoming.truncate(incomingBytes); // The piece is wanted again.
+                incoming.truncate(incomingBytes); // The returned offset requests the chunk again.
             }
         }
         return incomingBytes;
@@ -148,24 +147,24 @@ public final class SnapshotFiles implements AutoCloseable {
         incoming.force();
         incoming.close();
         incoming = null;
-        // Its name, too, is durable before the metadata says that it is to be installed.
+        // The file's name must also be durable before the metadata records its installation.
         disk.forceFolder(folder.path());
         ReceivedSnapshot received = check.finish();
         if (received != null && received.header().last().equals(incomingLast)) {
             verified = received;
             return verified;
         }
-        // What comes next is a transfer from the beginning.
+        // The peer must send the snapshot again from the start.
         dropIncoming();
         return null;
     }
 
-    /** Position of the verified snapshot of a peer, null if there is none. */
+    /** Returns the last entry of the received and verified snapshot, or null if there is none. */
     EntryId verified() {
         return verified == null ? null : verified.header().last();
     }
 
-    /** Makes the verified snapshot of a peer the snapshot. */
+    /** Makes the received and verified snapshot the current one. */
     public void install() throws IOException {
         folder.rename(folder.incomingSnapshot(), folder.snapshot());
         current = verified();
@@ -191,7 +190,7 @@ public final class SnapshotFiles implements AutoCloseable {
         long from = open.last.equals(wanted) && offset >= 0 && offset <= open.totalBytes ? offset : 0;
         byte[] bytes = new byte[(int) Math.min(bytesMax, open.totalBytes - from)];
         try {
-            // A follower that has most of it already goes on from there: what it skips is not read here either.
+            // A follower may resume in the middle. The bytes that it skips are not verified.
             if (from == 0 || open.parts == null || from > open.parts.verifiedBytes()) {
                 open.parts = new SnapshotParts(open.file, folder.snapshot(), open.totalBytes, from);
             }
@@ -201,13 +200,13 @@ public final class SnapshotFiles implements AutoCloseable {
             if (open.last.equals(current)) {
                 throw CorruptionException.found(e);
             }
-            return read(peer, EntryId.NONE, 0, bytesMax); // What is rotten was replaced meanwhile.
+            return read(peer, EntryId.NONE, 0, bytesMax); // A newer snapshot has replaced the corrupt one.
         }
         open.file.readFully(from, ByteBuffer.wrap(bytes));
         return new SnapshotChunk(open.last, open.totalBytes, from, bytes);
     }
 
-    /** Last index of the oldest snapshot that a peer is being sent, or was a short while ago; none is beyond all. */
+    /** Returns the last index of the oldest snapshot with an open transfer, or a value above every index if there is none. */
     long oldestSending() {
         return sending.values().stream()
                 .mapToLong(each -> each.last.index())
@@ -223,7 +222,7 @@ public final class SnapshotFiles implements AutoCloseable {
                 .orElse(0);
     }
 
-    /** An open file takes its room though it was replaced: those that nobody has read for the time of a snapshot are closed. */
+    /** Closes the transfers that were idle since the previous snapshot, because a replaced file uses disk space while it is open. */
     private void endOldSendings() throws IOException {
         for (Integer peer : List.copyOf(sending.keySet())) {
             if (!sentTo.contains(peer)) {
@@ -233,7 +232,6 @@ public final class SnapshotFiles implements AutoCloseable {
         sentTo.clear();
     }
 
-    /** Closes what is open for a peer. */
     void endSending(int peer) throws IOException {
         Sending open = sending.remove(peer);
         if (open != null) {
@@ -261,7 +259,6 @@ public final class SnapshotFiles implements AutoCloseable {
         }
     }
 
-    /** Drops what was received of a peer. */
     void dropIncoming() throws IOException {
         closeIncoming();
         forgetIncoming();

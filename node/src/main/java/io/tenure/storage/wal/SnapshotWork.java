@@ -16,12 +16,12 @@ import java.util.function.Consumer;
  * followers, and stores and verifies chunks from the leader. Confined to the log stage's thread.
  */
 final class SnapshotWork {
-    /** Log kept for a peer that is being sent a snapshot, besides what is kept anyway. */
+    /** The additional log that is kept for a peer that is being sent a snapshot. */
     private static final long HELD_LOG_BYTES = 64 << 20;
-    /** Of log that is deleted between two groups of writes, rounded up to whole files: there is as much to delete as a snapshot is large. */
+    /** The log deleted between two group commits, rounded up to whole segments. The total can be as large as a snapshot. */
     static final long DROPPED_BYTES_A_TURN = 4 << 20;
 
-    /** A file system that gives back much room at once keeps all forces waiting, most of all one that discards. */
+    /** The pause between deletions. Freeing much space at once stalls all fsyncs, especially on a file system mounted with discard. */
     static final long DROP_PAUSE_NANOS = 100_000_000;
 
     private final Journal journal;
@@ -30,10 +30,10 @@ final class SnapshotWork {
     private final Inbox<WrittenSnapshot> written;
     private final Consumer<ReceivedSnapshot> received;
     private final Consumer<Input> completions;
-    /** The one that waits to be adopted, null if none does. */
+    /** The written snapshot that waits to become the current one, or null. */
     private WrittenSnapshot finished;
 
-    /** Whether that one is adopted, and only the log is yet to be compacted. */
+    /** Whether {@link #finished} is already the current snapshot, so that only compaction remains. */
     private boolean adopted;
 
     private long dropAtNanos = Stage.NEVER;
@@ -54,10 +54,10 @@ final class SnapshotWork {
     }
 
     /**
-     * Adopts what was written, once the log has forced all that it includes, and compacts the log.
+     * Makes a written snapshot the current one, once the log has synced all its entries, and then compacts the log.
      *
-     * @param isDiskShort whether there is no room to keep log for followers that lag
-     * @return how much was done
+     * @param isDiskShort whether the disk is too full to keep log for lagging followers
+     * @return the amount of work done, or 0 if idle
      */
     int adopt(boolean isDiskShort) {
         int taken = finished != null ? 0 : written.drain(each -> finished = each, 1);
@@ -78,7 +78,7 @@ final class SnapshotWork {
             long keepFrom = journal.firstIndexKeeping(isDiskShort ? 0 : keepLogBytes, HELD_LOG_BYTES);
             long stepTo = journal.firstIndexDropping(DROPPED_BYTES_A_TURN);
             if (journal.compact(Math.min(keepFrom, stepTo)) == null) {
-                return taken; // The next one is not ordered before, so the room that this frees is not put off for it.
+                return taken; // Retry later. The core starts no new snapshot until this compaction is done.
             }
             if (stepTo < keepFrom && stepTo <= journal.snapshot().index()) {
                 dropAtNanos = clock.nanoTime() + DROP_PAUSE_NANOS;
@@ -95,23 +95,23 @@ final class SnapshotWork {
         return finished != null || !written.isEmpty();
     }
 
-    /** When compaction goes on. */
+    /** Returns when the next step of compaction is due. */
     long wakeAtNanos() {
         return dropAtNanos;
     }
 
-    /** The core may have declined a leader's snapshot because its log came to hold as much: then it takes room for nothing. */
+    /** Frees the space of a received snapshot that the core declined because the log had caught up. */
     void dropNeedless() {
         journal.dropNeedlessSnapshot();
     }
 
-    /** A piece of the snapshot, for a follower. */
+    /** Reads a chunk of the snapshot for a follower. */
     void fetch(Output.SnapshotFetch fetch) {
         SnapshotChunk chunk = journal.readSnapshot(fetch.peer(), fetch.wanted(), fetch.offset(), fetch.bytesMax());
         completions.accept(new Input.SnapshotFetched(fetch.peer(), chunk));
     }
 
-    /** A piece of a leader's snapshot. */
+    /** Stores a chunk of the leader's snapshot, and verifies the snapshot once it is complete. */
     void store(SnapshotChunk chunk) {
         long wanted = journal.receive(chunk.last(), chunk.totalBytes(), chunk.offset(), chunk.bytes());
         boolean complete = wanted == chunk.totalBytes();

@@ -14,12 +14,7 @@ import java.io.IOException;
 public final class Snapshots {
     private Snapshots() {}
 
-    /**
-     * Reads the snapshot that counts.
-     *
-     * @throws IOException if it can't be read
-     * @throws CorruptionException if it is not what was written
-     */
+    /** Reads {@code snapshot.txt}, and throws {@link CorruptionException} if it is corrupt. */
     public static SnapshotHeader readInstalled(Disk disk, String folder, SnapshotVisitor visitor) throws IOException {
         try {
             return new SnapshotReader(disk, new LogDirectory(disk, folder).snapshot()).read(visitor);
@@ -28,7 +23,7 @@ public final class Snapshots {
         }
     }
 
-    /** What to throw when the disk fails in a snapshot: the node stops. */
+    /** Returns the exception that stops the node after a disk error in a snapshot. */
     public static JournalFailure failure(String folder, IOException cause) {
         return new JournalFailure(
                 "Can't read or write a snapshot in " + folder + ": " + StorageException.describe(cause)

@@ -19,7 +19,7 @@ final class TailRecovery {
     private static final int CHUNK_BYTES = 1 << 20;
     private static final int RECORDS_PER_WRITE = 1024;
 
-    /** Cuts and rewrites the text. */
+    /** Truncates a torn write, and rewrites the text after the last synced index. */
     static void recoverText(SegmentScan.Result result, DiskFile text) throws IOException {
         long end = result.good().textBytes();
         text.truncate(end);
@@ -27,10 +27,7 @@ final class TailRecovery {
         text.force();
     }
 
-    /**
-     * Cuts and rewrites the index. The mark is about the text only; of the index, what the noted commit covers is known
-     * to be forced.
-     */
+    /** Truncates the index file and rewrites its end. Its records are known to be synced only up to the stored commit index. */
     static void recoverIndex(Segment active, long notedCommit, DiskFile index) throws IOException {
         long end = active.count() * IndexRecord.LENGTH;
         long forcedCount = Math.max(0, notedCommit - active.firstIndex() + 1);
@@ -51,12 +48,12 @@ final class TailRecovery {
         }
     }
 
-    /** Makes an index in which every entry has a record, with the tags that are left; returns the last checksum. */
+    /** Rebuilds the index file with a record for every entry, keeping the surviving request IDs. Returns the last checksum. */
     static int rebuildIndex(Disk disk, LogDirectory folder, Segment active, DiskFile text) throws IOException {
         try (DiskFile old = disk.open(folder.index());
                 DiskFile target = folder.newIndex()) {
             Rebuilding rebuilding = new Rebuilding(active, target);
-            // The torn end is cut, so this pass comes by what the first one accepted; nothing is left to be judged.
+            // The torn write is already truncated, so this scan sees only entries that the first scan accepted.
             new SegmentScan(active, text, old).readCurrent(active.lastIndex(), 0, EntryId.NONE.term(), rebuilding);
             rebuilding.flush();
             target.force();
@@ -65,7 +62,7 @@ final class TailRecovery {
         }
     }
 
-    /** Writes a record per entry. All text is forced by now, so every record may say so of its own line. */
+    /** Writes one record per entry. All text is synced by now, so each record can give its own index as the last synced one. */
     private static final class Rebuilding implements SegmentScan.Findings {
         private final IndexRecord record = new IndexRecord();
         private final ByteBuffer buffer = ByteBuffer.allocate(RECORDS_PER_WRITE * IndexRecord.LENGTH);
@@ -87,7 +84,7 @@ final class TailRecovery {
             if (!buffer.hasRemaining()) {
                 flush();
             }
-            // The first mark of a pair stands for the entry before the pair, whoever wrote it.
+            // A segment's first record always has the index before the segment. DirectoryScan relies on that.
             long mark = index == firstIndex ? index - 1 : index;
             record.set(offset, entry.length(), entry.session(), entry.number(), entry.keyHash(), mark);
             checksum = record.seal(checksum, entry.bytes(), entry.offset());

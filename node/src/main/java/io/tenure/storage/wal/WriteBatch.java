@@ -26,8 +26,8 @@ final class WriteBatch {
     /**
      * Adds an entry; false if the batch is full and must be written first.
      *
-     * @param end where the entries written before end
-     * @param mark index up to which the text is forced
+     * @param end the extent of the active segment before this batch
+     * @param mark index up to which the text is synced
      */
     boolean add(Entry entry, Segment end, long mark) {
         if (!hasRoom(entry.length())) {
@@ -44,11 +44,10 @@ final class WriteBatch {
     }
 
     /**
-     * Writes the batch behind {@code end}, in one write per file, and empties it, unless that fails; nothing is forced. The
-     * index comes first: should this process be killed in between, there are records without lines, which is nothing, and
-     * never lines without their tags.
+     * Appends the batch after {@code end} with one write per file and no fsync, and empties it on success. The index file comes
+     * first: a kill in between then leaves harmless records without lines, and never lines without their request IDs.
      *
-     * @return where the entries end now
+     * @return the new extent of the segment
      */
     Segment write(Segment end, DiskFile textFile, DiskFile indexFile) throws IOException {
         long bytes = text.position();

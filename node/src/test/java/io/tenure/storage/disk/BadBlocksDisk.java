@@ -10,28 +10,28 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * A disk that can't read some blocks of its files, nor write a part of one, as a system reads the rest of it first. Its files are
- * read as those of a {@link FileDisk}.
+ * A disk with bad blocks, which are read as on a {@link FileDisk}. Writing part of a bad block fails too, because the operating
+ * system reads the block first.
  */
 public final class BadBlocksDisk extends ForwardingDisk {
     public static final int BLOCK = DiskFile.BLOCK_BYTES;
 
     private final Map<String, NavigableSet<Integer>> bad = new HashMap<>();
 
-    /** Where something could not be read, each time. */
+    /** The position of each failed read. */
     public final List<Long> found = new ArrayList<>();
 
-    /** Whether all can be read again once something was written. */
+    /** Whether any write makes all blocks readable again. */
     public boolean healOnWrite;
 
-    /** What the system says then. */
+    /** The error that a bad block causes. */
     IOException error = new IOException("Input/output error");
 
     public BadBlocksDisk(Disk disk) {
         super(disk);
     }
 
-    /** From now on, until there is another file of that name, or it is cut before them. */
+    /** Makes these blocks unreadable until the file is replaced, or truncated before them. */
     public void spoil(String path, Integer... blocks) {
         blocksOf(path).addAll(List.of(blocks));
     }

@@ -13,12 +13,9 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * A disk in memory that crashes before a given call, and then keeps of what was not forced what it likes: files sector by
- * sector and size by size, names one by one.
- */
+/** An in-memory disk that crashes before a chosen call. Each unsynced sector, file size and name may then survive or not. */
 public final class CrashDisk implements Disk {
-    /** What an unforced change meets at a crash. */
+    /** What happens to unsynced changes in a crash. */
     public enum Unforced {
         VANISHES,
         SURVIVES,
@@ -27,7 +24,7 @@ public final class CrashDisk implements Disk {
 
     private static final int PAGE = 64;
 
-    /** The machine is gone. */
+    /** Thrown by every call once the disk has crashed. */
     public static final class Crash extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
@@ -50,13 +47,12 @@ public final class CrashDisk implements Disk {
     private long capacityBytes = Long.MAX_VALUE;
     private boolean newFilesRefused;
 
-    /** Calls so far. */
     public int calls;
 
-    /** What they were. */
+    /** The name of each call so far. */
     public final List<String> kinds = new ArrayList<>();
 
-    /** The call before which the machine goes. */
+    /** The number of the call before which the disk crashes. */
     public int crashAt = Integer.MAX_VALUE;
 
     /** From now on, calls of this kind fail. */
@@ -64,12 +60,12 @@ public final class CrashDisk implements Disk {
         failing = kind;
     }
 
-    /** From now on there is room for so many bytes more. */
+    /** Sets the remaining free space. */
     public void limitTo(long bytes) {
         capacityBytes = bytes == Long.MAX_VALUE ? bytes : usedBytes() + bytes;
     }
 
-    /** From now on there is room for bytes, but for no file that is not there yet. */
+    /** Simulates running out of inodes: files can grow, but none can be created. */
     public void refuseNewFiles(boolean refuse) {
         newFilesRefused = refuse;
     }
@@ -78,7 +74,7 @@ public final class CrashDisk implements Disk {
         return names.values().stream().mapToLong(inode -> inode.bytes.length).sum();
     }
 
-    /** The process was killed, not the machine: nothing is lost, but nothing is forced for that. */
+    /** Simulates a killed process rather than a power failure: nothing is lost, but unsynced changes stay unsynced. */
     public void afterKill() {
         crashed = false;
         locked = false;
@@ -86,7 +82,7 @@ public final class CrashDisk implements Disk {
         crashAt = Integer.MAX_VALUE;
     }
 
-    /** What is there after a crash. */
+    /** Returns a new disk with the state that survives a power failure. */
     public CrashDisk afterCrash(Unforced unforced, Random random) {
         CrashDisk next = new CrashDisk();
         next.folders.addAll(folders);
@@ -140,12 +136,11 @@ public final class CrashDisk implements Disk {
         return mixed;
     }
 
-    /** Content of a file. */
     public byte[] content(String path) {
         return names.get(path).bytes.clone();
     }
 
-    /** Replaces the content of a file, durably, behind everybody's back. */
+    /** Replaces a file's contents durably, without counting as a call. */
     public void setContent(String path, byte[] bytes) {
         Inode inode = names.computeIfAbsent(path, p -> new Inode());
         forcedNames.put(path, inode);
@@ -153,13 +148,11 @@ public final class CrashDisk implements Disk {
         inode.forced = bytes.clone();
     }
 
-    /** Takes a file away. */
     public void remove(String path) {
         names.remove(path);
         forcedNames.remove(path);
     }
 
-    /** All contents. */
     public Map<String, String> contents() {
         Map<String, String> contents = new TreeMap<>();
         names.forEach((name, inode) -> contents.put(name, Arrays.toString(inode.bytes)));
@@ -341,7 +334,7 @@ public final class CrashDisk implements Disk {
                     System.arraycopy(inode.bytes, from, inode.forced, from, to - from);
                 });
             } finally {
-                // Once a force has failed, its pages look clean though they are not on disk.
+                // After a failed fsync, the pages look clean although they are not on disk.
                 inode.dirty.clear();
             }
         }

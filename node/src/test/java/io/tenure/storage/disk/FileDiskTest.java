@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The machine's file system, and what it says when it is full. */
 final class FileDiskTest {
     @TempDir
     private Path temporary;
@@ -48,7 +47,7 @@ final class FileDiskTest {
         }
     }
 
-    /** In a language that nobody has foreseen, what is left on the disk tells; and where nothing is short it is another error. */
+    /** In an unknown locale, the free space decides whether an error means a full disk. */
     @Test
     void tellsAFullDiskFromOtherErrorsWithoutKnowingTheWords() throws IOException {
         assumeThat(Path.of("/dev/full")).exists();
@@ -69,7 +68,7 @@ final class FileDiskTest {
                 .isInstanceOf(NoSuchFileException.class);
     }
 
-    /** What the system says in the language of this process is learned from files that are always full, or unreadable. */
+    /** The messages are learned from special files that are always full or unreadable. */
     @Test
     void knowsTheWordsOfThisProcess() throws IOException {
         assumeThat(Path.of("/dev/full")).exists();
@@ -119,7 +118,7 @@ final class FileDiskTest {
         }
     }
 
-    /** Their room comes back later, which is nobody's business. */
+    /** Their space may be freed later, which callers must not notice. */
     @Test
     void largeFilesLoseTheirNamesAtOnce() throws IOException {
         FileDisk disk = new FileDisk();
@@ -142,7 +141,7 @@ final class FileDiskTest {
         assertThatThrownBy(() -> disk.delete(large)).isInstanceOf(IOException.class);
     }
 
-    /** Whoever starts on a full disk waits for room, so it must be told that this is what is lacking. */
+    /** A node that starts on a full disk waits for space, so it must recognize this error. */
     @Test
     void aFolderForWhichThereIsNoRoomIsAFullDiskToo() throws IOException {
         assumeThat(Path.of("/dev/full")).exists();

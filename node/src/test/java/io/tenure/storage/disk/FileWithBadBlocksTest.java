@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Blocks that the disk can't read come as filler, whoever asks for how much; all others as they are. */
+/** Bad blocks read as filler and all other blocks read normally, for any range. */
 final class FileWithBadBlocksTest {
     private static final int SIZE = 5 * BLOCK + 700;
 

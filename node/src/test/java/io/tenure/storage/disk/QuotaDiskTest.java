@@ -38,7 +38,7 @@ class QuotaDiskTest {
             assertThat(tooMuch.remaining()).isEqualTo(10);
             assertThat(disk.usableBytes(folder.toString())).isZero();
 
-            file.write(0, ByteBuffer.allocate(100)); // Takes no room.
+            file.write(0, ByteBuffer.allocate(100)); // Overwriting needs no space.
             file.truncate(60);
             file.write(60, ByteBuffer.allocate(40));
         }

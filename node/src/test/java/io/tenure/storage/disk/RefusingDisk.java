@@ -3,7 +3,7 @@ package io.tenure.storage.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** A disk that is full after so many bytes: it writes what fits and refuses the rest. */
+/** A disk that is full after a given number of bytes: it writes what fits and refuses the rest. */
 public final class RefusingDisk extends ForwardingDisk {
     private long bytesLeft = Long.MAX_VALUE;
 

@@ -4,13 +4,12 @@ import io.tenure.fuzz.Choices;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** A record of {@code logs.idx} and its line: bytes read are bytes written, and a seal holds until a bit changes. */
+/** Fuzzes an index record: it must round-trip, and its checksum must detect any flipped bit. */
 public final class IndexRecordTarget {
     private static final int INDEX_MAX = 64;
 
     private IndexRecordTarget() {}
 
-    /** Runs it. */
     public static void run(byte[] input) {
         Choices choices = Choices.of(input);
         int previous = (int) choices.number();

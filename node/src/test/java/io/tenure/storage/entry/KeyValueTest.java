@@ -10,14 +10,13 @@ import net.jqwik.api.Provide;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A key and its value in one array. */
 final class KeyValueTest {
     @Provide
     static Arbitrary<String> anyText() {
         return LineFormatTest.anyText();
     }
 
-    /** Snapshots are ordered so; those written before must stay readable, and the other way round. */
+    /** Snapshots of format 1 use this order, and must stay readable by both old and new versions. */
     @Property
     void keysAreOrderedAsStrings(
             @ForAll("anyText") String prefix,

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The text of an entry: any string goes there and back, and there is one text only. */
+/** Any string survives encoding and parsing, and has exactly one encoded form. */
 final class LineFormatTest {
     private static final String LATER_FORMS = " nor \"DEL <key> <term>\" nor \"EXPIRE <key> <deadline> <term>\""
             + " nor \"TXN <changes> <term>\" nor \"FORMAT <number> <term>\""
@@ -86,7 +86,7 @@ final class LineFormatTest {
 
     @Property
     void whatIsAcceptedIsWhatWouldBeWritten(@ForAll("anyText") String field) {
-        // The field stands unescaped: either it is not accepted, or it is the escaped form of what it stands for.
+        // The field is inserted without escaping, so it must be rejected unless it is already in canonical form.
         byte[] line = ("SET " + field + " v 1\n").getBytes(StandardCharsets.UTF_8);
         try {
             parser.parse(line, 0, line.length);
@@ -131,7 +131,7 @@ final class LineFormatTest {
         assertThat(text(LineEncoder.set(key, value, 0, 0, term))).isEqualTo(line + "\n");
     }
 
-    /** Eight bytes are judged at once: every two neighbours at every place must be judged as each alone is. */
+    /** Eight bytes are checked at once, so every pair of adjacent bytes is tested at every position. */
     @Test
     void findsTheFirstByteThatIsNotPlain() {
         byte[] bytes = new byte[20];
@@ -193,7 +193,6 @@ final class LineFormatTest {
         assertThat(text(LineEncoder.set("", "", 0, 0, 3))).isEqualTo("SET \\e \\e 3\n");
     }
 
-    /** The term is the last field, not the value. */
     @Test
     void termIsTheLastField() {
         byte[] line = "SET x 6 11\n".getBytes(StandardCharsets.US_ASCII);

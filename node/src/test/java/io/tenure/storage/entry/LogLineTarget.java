@@ -6,11 +6,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A line of {@code logs.txt}: what parses is formatted again to the same bytes; any two strings make a line that parses. */
+/** Fuzzes log lines: a line that parses must encode to the same bytes, and any key and value must encode to a valid line. */
 public final class LogLineTarget {
     private LogLineTarget() {}
 
-    /** Runs it. */
     public static void run(byte[] input) {
         parse(input);
         write(input);
@@ -18,7 +17,7 @@ public final class LogLineTarget {
     }
 
     private static void parse(byte[] input) {
-        // In a larger array, as a reader has it.
+        // Embed the line in a larger array, as the log reader does.
         byte[] around = new byte[input.length + 7];
         Arrays.fill(around, (byte) '9');
         System.arraycopy(input, 0, around, 3, input.length);

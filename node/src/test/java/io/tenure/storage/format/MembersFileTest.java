@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A folder belongs to a cluster of certain members, and is not used for another one. */
+/** A data directory is refused if the settings list other members than it has stored. */
 final class MembersFileTest {
     private static final List<Integer> THREE = List.of(0, 1, 2);
     private static final List<Integer> FIVE = List.of(0, 1, 2, 3, 4);
@@ -67,7 +67,7 @@ final class MembersFileTest {
         assertThatThrownBy(() -> file.hold(FIVE, "node0.yaml")).isInstanceOf(StorageException.class);
     }
 
-    /** It goes on with the list that it began with. */
+    /** A running node keeps using the list that it started with. */
     @Test
     void keepsTheListOfAProcessThatUsesTheFolder() throws IOException {
         file.hold(List.of(0, 1), "node0.yaml");
@@ -79,7 +79,7 @@ final class MembersFileTest {
         assertThat(path()).content().startsWith("members 0 1\n");
     }
 
-    /** The others know the list as well; and so do the settings, as a rule. */
+    /** This is safe because the other members check the list too, and the settings are normally right. */
     @Test
     void isMadeAnewIfItIsDamaged() throws IOException {
         file.hold(THREE, "node0.yaml");
@@ -88,7 +88,7 @@ final class MembersFileTest {
         assertThat(path()).content().startsWith("members 0 1 2\n");
     }
 
-    /** Folders of the release before tell whom their nodes have met. */
+    /** A directory from an older version has no members.txt, but its metadata lists the known peers. */
     @Test
     void takesACommitWithoutAnyPeerForThatOfALoneMember() throws IOException {
         writeMetadata(metadata().withCommitted(1));
@@ -109,7 +109,7 @@ final class MembersFileTest {
         file.hold(FIVE, "node0.yaml");
     }
 
-    /** It has had peers, and forgotten them. */
+    /** A rejoining node has lost its list of peers, so an empty list proves nothing. */
     @Test
     void takesAnyListForAFolderThatRejoins() throws IOException {
         writeMetadata(metadata().withCommitted(1).withHardState(HardState.forgotten(10_000)));

@@ -4,16 +4,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/**
- * {@code metadata.txt}: refused with a sentence, or formatted again to the same bytes. The input is read as it is, and with
- * a checksum that is right.
- */
+/** Fuzzes {@code metadata.txt}: the input must be rejected or round-trip. It is tried as it is, and with a valid checksum. */
 public final class MetadataTarget {
     private static final int FORMAT_AT = "format ".length();
 
     private MetadataTarget() {}
 
-    /** Runs it. */
     public static void run(byte[] input) {
         parse(input);
         String lines = new String(input, StandardCharsets.UTF_8);

@@ -60,7 +60,7 @@ class MetadataTest {
 
     @ParameterizedTest
     @CsvSource({
-        "node 3, node 4294967299", // the same in 32 bits
+        "node 3, node 4294967299", // overflows to 3
         "node 3, node 03",
         "node 3, node +3",
         "votedFor 2, votedFor -1",
@@ -81,7 +81,7 @@ class MetadataTest {
         return (lines + String.format("checksum %08x%n", crc.getValue())).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** What the version before snapshots wrote. */
+    /** The metadata is rewritten in the layout of the version that had no snapshots. */
     @Test
     void olderMetadataIsRead() {
         CrashDisk disk = new CrashDisk();

@@ -25,9 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What people do to files of a node by mistake, perhaps to those of all nodes at once. Whatever it is, nothing is cut, deleted or made
- * anew before others have shown that they have it: with the untouched copies back in their places the node goes on as if
- * nothing had been.
+ * Operator mistakes, which may hit all nodes at once. Nothing is truncated, deleted or recreated until peers have shown that they
+ * have the data, so putting the original files back restores the node completely.
  */
 final class MistakeTest {
     private static final int LAST = 12;
@@ -36,7 +35,7 @@ final class MistakeTest {
     private final List<Entry> entries = new ArrayList<>();
     private CrashDisk good;
 
-    /** Some files, and what becomes of each; null if it is no more. */
+    /** A change to some files. If {@code change} returns null, the file is deleted. */
     private record Mistake(String name, List<String> files, UnaryOperator<byte[]> change) {}
 
     private static Stream<Mistake> mistakes() {
@@ -116,7 +115,7 @@ final class MistakeTest {
         });
     }
 
-    /** The process that comes upon it knows how far its log went: it has forgotten nothing, and gets what is missing from the others. */
+    /** A running node knows its last index, so it can fetch exactly the missing entries from its peers. */
     @Test
     void whoKnowsHowFarTheLogWentForgetsNothing() {
         CrashDisk disk = good.afterCrash(Unforced.SURVIVES, new Random(1));
@@ -129,7 +128,7 @@ final class MistakeTest {
         opensWhole(disk);
     }
 
-    /** A rotation leaves a copy beside the file, and the node goes on writing behind the gap. */
+    /** logrotate copies the file and empties it, and the node continues to write after the resulting hole. */
     @Test
     void aRotatedLogIsTakenBackFromItsCopy() {
         CrashDisk disk = good.afterCrash(Unforced.SURVIVES, new Random(1));
@@ -149,7 +148,7 @@ final class MistakeTest {
         }
     }
 
-    /** Leaders have written to the emptied file, then the node was stopped and the copy was put back over it. */
+    /** New leaders appended NO-OPs to the emptied file. The node was then stopped, and the older copy was put back. */
     @Test
     void whatLeadersWroteSinceTheCopyIsMadeAnew() {
         CrashDisk disk = good.afterCrash(Unforced.SURVIVES, new Random(1));

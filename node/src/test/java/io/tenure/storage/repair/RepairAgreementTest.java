@@ -16,13 +16,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Of a damaged entry nothing is left that proves anything, and a peer's committed one is put in its place only if the logs agree
- * around it: otherwise this log would hold what no leader ever wrote behind one another (Raft, 5.3, Log Matching). Simulated seed
- * 443539: after entries of its own leadership, which were never committed, a node got a committed one of the next.
+ * If no checksum is left for a corrupt entry, a peer's committed entry may replace it only if the logs agree around it. Otherwise
+ * the repair would break Log Matching (Raft paper, 5.3). Simulator seed 443539 found this: a node stored the next leader's
+ * committed entry after its own uncommitted ones.
  */
 final class RepairAgreementTest {
     private static final int COMMITTED = 2;
-    /** In a record. */
+    /** The offset of the checksum in an index record. */
     private static final int CHECKSUM_AT = 12;
 
     private final CrashDisk disk = new CrashDisk();
@@ -95,14 +95,14 @@ final class RepairAgreementTest {
         }
     }
 
-    /** Lines and records: no checksum tells anything of these, nor of the one that follows. */
+    /** Corrupts lines and their index records, so that no checksum confirms these entries or the next one. */
     private void damage(int... indexes) {
         for (int index : indexes) {
             damage(index, 0, IndexRecord.LENGTH);
         }
     }
 
-    /** What follows is proven by it. */
+    /** The surviving checksum still confirms the next entry. */
     private void damageAllButChecksum(int index) {
         damage(index, 0, CHECKSUM_AT);
         damage(index, CHECKSUM_AT + Integer.BYTES, IndexRecord.LENGTH);
@@ -121,7 +121,7 @@ final class RepairAgreementTest {
         disk.setContent(INDEX, records);
     }
 
-    /** Terms of the log after a repair with what a peer has; empty if nothing came of it. */
+    /** Returns the log's terms after a repair from the peer, or an empty list if the repair got stuck. */
     private List<Long> repaired(long peerCommitIndex, int... peerTerms) {
         List<Entry> peer = log(peerTerms);
         try (Repair repair = RepairFixture.repair(disk)) {

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A damaged entry that was never committed is cut, with all that follows it. Simulated seed 424369: the records were cut, and
- * the power failed before the lines were; so the damaged line came back as one whose record was lost.
+ * A corrupt, uncommitted entry is truncated with all later entries. Simulator seed 424369 found that a power failure between
+ * truncating the index and the text brought the corrupt line back, as one that had only lost its record.
  */
 final class RepairCutTest {
     private static final int DAMAGED = 6;
@@ -45,7 +45,7 @@ final class RepairCutTest {
         String text = FOLDER + "/logs-5.txt";
         byte[] bytes = damaged.content(text);
         int end = entries.get(DAMAGED - 2).length() + entries.get(DAMAGED - 1).length();
-        bytes[end - 4] ^= 1; // The value's last digit: it still is a line.
+        bytes[end - 4] ^= 1; // Changes the value's last digit, so the line still parses.
         damaged.setContent(text, bytes);
         try (Repair repair = open(damaged)) {
             assertThat(repair.needs()).containsExactly(new MissingData.Entries(DAMAGED, DAMAGED));
@@ -77,7 +77,7 @@ final class RepairCutTest {
         }
     }
 
-    /** The others have not written so much since that they have an entry where one is damaged here: their last one tells enough. */
+    /** The peer's log does not reach the corrupt index, but a conflict at its last committed entry is enough. */
     @Test
     void aPeerWhoseLogEndsBeforeTellsThatNothingHereWasCommitted() {
         try (Repair repair = open(damaged)) {

@@ -8,13 +8,12 @@ import io.tenure.storage.disk.Disk;
 import io.tenure.storage.wal.JournalFixture;
 import java.util.List;
 
-/** What the tests of repairs share. */
 final class RepairFixture {
     static final LostMetadata LOST = new LostMetadata(77, HardState.forgotten(3000), true, 0);
 
     private RepairFixture() {}
 
-    /** Begins a repair; what this node has to forget first it forgets, as a majority would go on without that. */
+    /** Opens a repair, and discards any lost state as if a majority had shown that it is intact. */
     static Repair repair(Disk disk) {
         Repair repair = Repair.open(disk, JournalFixture.FOLDER, JournalFixture.IDENTITY, LOST);
         while (!repair.needs().isEmpty() && repair.needs().get(0) instanceof MissingData.Majority) {
@@ -23,7 +22,7 @@ final class RepairFixture {
         return repair;
     }
 
-    /** Entries {@code first} to {@code last} as a peer sends them whose log these are. */
+    /** Returns the entries {@code first} to {@code last} as a peer with this log would send them. */
     static RepairMessage.Entries ofPeer(List<Entry> log, long first, long last) {
         long previousTerm =
                 first == 1 ? EntryId.NONE.term() : log.get((int) first - 2).term();

@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Entries that nothing proves are replaced, and all pairs after them must go on from another checksum. The current pair is one
- * group, so that no record in it proves that it was forced: should it be judged by the new pair before it while it still goes
- * on from the old one, it would look like a torn end, and be cut.
+ * Replacements that no checksum confirms change the checksum chain of all later segments. Here the active segment is one group
+ * commit, so no record proves that it was synced. If a crash left it on the old chain after a rewritten segment, it would look
+ * like a torn write and be truncated.
  */
 final class RepairMoveTest {
     private static final int FIRST_OF_CURRENT = 7;

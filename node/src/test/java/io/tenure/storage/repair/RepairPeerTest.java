@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** How long a node that repairs itself waits for an answer. */
 final class RepairPeerTest {
     private final RepairPeer peer = new RepairPeer(1);
 
@@ -40,7 +39,7 @@ final class RepairPeerTest {
         assertThat(peer.patienceNanos()).isEqualTo(millis(200));
     }
 
-    /** Simulated seed 401423: out of reach for four seconds, then ten seconds of waiting for one answer that was lost. */
+    /** In simulator seed 401423, a peer was unreachable for four seconds, and one lost response then cost ten seconds. */
     @Test
     void aPeerOutOfReachIsNoSlowPeer() {
         for (int i = 0; i < 20; i++) {

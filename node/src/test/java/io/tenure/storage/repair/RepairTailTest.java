@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Rot just before the end of a log, whose last lines were acknowledged and have no records: a repair keeps them. */
+/** Corruption near the end of a log whose last lines were acknowledged, but have no index records. A repair must keep them. */
 final class RepairTailTest {
     private static final int COMMITTED = 6;
     private static final int LAST = 12;
@@ -90,10 +90,7 @@ final class RepairTailTest {
         assertThat(flips).isGreaterThan(3_000);
     }
 
-    /**
-     * The text ends early, below what was forced. What followed that may have been acknowledged, too, and no record is left of it:
-     * the node may have forgotten entries, and rejoins.
-     */
+    /** The text ends before the last synced index. Later entries may have been acknowledged too, and have left no trace. */
     @Test
     void aTextThatWasCutHasTheNodeRejoin() {
         CrashDisk whole = writtenInPairs();
@@ -119,7 +116,7 @@ final class RepairTailTest {
         }
     }
 
-    /** The other one of two has acknowledged all that was ever committed: what was forced comes back from there. */
+    /** With two members, the peer has every committed entry, so the synced entries are restored from it. */
     @Test
     void withTwoMembersATextThatWasCutIsRepaired() {
         CrashDisk left = writtenInPairs();
@@ -138,7 +135,7 @@ final class RepairTailTest {
         }
     }
 
-    /** Two entries in each group, so that the last record proves all but the last two. */
+    /** Writes two entries per group commit, so the last record proves that all but the last two were synced. */
     private CrashDisk writtenInPairs() {
         CrashDisk disk = new CrashDisk();
         Journal journal = JournalFixture.open(disk);
@@ -150,7 +147,7 @@ final class RepairTailTest {
         return disk.afterCrash(Unforced.SURVIVES, new Random(1));
     }
 
-    /** Where a damaged record said that its line ended counts for nothing once it is replaced. */
+    /** The length in a corrupt record is ignored once the record is replaced. */
     @Test
     void whatFollowsADamagedRecordIsKept() {
         byte[] records = crashed.content(FOLDER + "/logs.idx");
@@ -167,7 +164,7 @@ final class RepairTailTest {
         keepsAll(crashed, "record 3");
     }
 
-    /** No peer's log holds the damaged entry any more: a snapshot helps if it reaches the end of this log, and only then. */
+    /** A snapshot is the fallback when no peer's log has the corrupt entry any more. */
     @Test
     void aSnapshotTakesThePlaceOfTheWholeLogOnlyIfItReachesItsEnd() throws IOException {
         byte[] records = crashed.content(FOLDER + "/logs.idx");
@@ -190,7 +187,7 @@ final class RepairTailTest {
         }
     }
 
-    /** A whole file is gone: as many entries are lacking as it had lines, and what is done for each must not depend on that. */
+    /** The work per missing entry must not grow with the number of missing entries. */
     @Test
     void aLostFileOfManyLinesIsRepairedInTime() {
         int count = 40_000;
@@ -222,7 +219,7 @@ final class RepairTailTest {
         }
     }
 
-    /** What follows a damaged pair is no torn end, though nothing proves it before the damage is repaired. */
+    /** The next segment cannot be verified before the repair, but must not be mistaken for a torn write. */
     @Test
     void aPairThatFollowsADamagedOneIsKept() {
         CrashDisk disk = new CrashDisk();
@@ -262,7 +259,7 @@ final class RepairTailTest {
         }
     }
 
-    /** Lines whose records are gone, or torn, are good for this node; to a peer that repairs itself they prove nothing. */
+    /** Lines with missing or torn index records are kept locally, but cannot be verified for a peer. */
     @Test
     void aPeerGetsWhatIsProvenAndNothingElse() {
         byte[] records = crashed.content(FOLDER + "/logs.idx");

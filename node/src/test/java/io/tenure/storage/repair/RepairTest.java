@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Rot in every file of a folder with fifty entries, several pairs and a snapshot: found, and repaired from a peer. */
+/** Corrupts each file of a directory with fifty entries, several segments and a snapshot, and repairs it from a peer. */
 final class RepairTest {
     private static final JournalLimits LIMITS = new JournalLimits(180, 1 << 20);
     private static final int LAST = 50;
@@ -85,7 +85,7 @@ final class RepairTest {
         return disk.afterCrash(Unforced.SURVIVES, new Random(1));
     }
 
-    /** Offers what is needed until nothing is; returns how often it had to. */
+    /** Offers the missing data until the repair is done, and returns the number of rounds. */
     private int repair(CrashDisk left, long peerCommit) {
         int rounds = 0;
         try (Repair repair = RepairFixture.repair(left)) {
@@ -137,7 +137,7 @@ final class RepairTest {
         }
     }
 
-    /** No peer has the damaged entry any more, but the snapshot here holds it: the files up to there can go. */
+    /** No peer has the corrupt entry any more, but the local snapshot covers it, so the segments up to there can be deleted. */
     @Test
     void damageThatTheSnapshotCoversCanBeDropped() {
         int dropped = 0;
@@ -170,7 +170,7 @@ final class RepairTest {
         left.setContent(file, bytes);
     }
 
-    /** The log is kept; its votes and promises the node knows to be forgotten, and of tags that any may be. */
+    /** The node must assume that it has lost its vote, its lease promises and any of the request IDs. */
     @Test
     void withoutMetadataANodeWithItsWholeLogKeepsItAndRejoins() {
         CrashDisk left = new CrashDisk();
@@ -188,7 +188,7 @@ final class RepairTest {
         assertThat(JournalCheck.check(left, FOLDER).problems()).isEmpty();
     }
 
-    /** Nothing but the metadata told the term before a log's first entry: what is left of the log would lie about it. */
+    /** Only the metadata had the term before the log's first entry, and a guess could be wrong. */
     @Test
     void withoutMetadataANodeWithACompactedLogKeepsItsSnapshotAndRejoins() {
         CrashDisk left = copy();
@@ -210,7 +210,6 @@ final class RepairTest {
         repair(left, 0);
     }
 
-    /** Of each bit: the node starts as if nothing was, or stops and is repaired. No other end. */
     @Test
     void everyFlippedBitIsHarmlessOrRepaired() {
         int stride = Integer.getInteger("journal.flip.stride", 13);

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Replacements and sets of entries against plain maps and sets. */
+/** Compares {@link Replacements} and {@link EntryRanges} with plain maps and sets. */
 final class ReplacementsTest {
     private final CrashDisk disk = new CrashDisk();
 

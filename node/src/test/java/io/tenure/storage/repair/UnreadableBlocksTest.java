@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the disk can't read is rot, in every file of a node: found, never cut below the mark, repaired from a peer. */
+/** An unreadable block in any file is corruption: it is detected and repaired from a peer, and synced entries are kept. */
 final class UnreadableBlocksTest {
     private static final int LAST = 600;
     private static final int MARK = 300;
@@ -54,7 +54,7 @@ final class UnreadableBlocksTest {
         journal.forceIndex();
     }
 
-    /** The folder as it is now, on a disk that loses blocks. */
+    /** Returns a copy of the directory on a disk that can have bad blocks. */
     private BadBlocksDisk copy() {
         return new BadBlocksDisk(disk.afterCrash(Unforced.SURVIVES, new Random(1)));
     }
@@ -101,7 +101,7 @@ final class UnreadableBlocksTest {
         }
     }
 
-    /** Lines above the mark may have been acknowledged a moment before the crash; how many are gone, nobody knows. */
+    /** Lines after the last proven fsync may have been acknowledged just before the crash, and their number is unknown. */
     @Test
     void whoLosesTheEndOfItsLogRejoins() {
         int blocks = disk.content(TEXT).length / BLOCK + 1;
@@ -140,8 +140,8 @@ final class UnreadableBlocksTest {
     }
 
     /**
-     * Of the last lines some are proven and some are not, all in one block: the log is cut before it, as a file system can't cut in the
-     * midst of what it can't read, and nobody is asked for entries that maybe were never committed.
+     * The bad block holds lines from both sides of the last proven fsync. The log is truncated before the block, because a file
+     * system cannot keep a part of it. No peer is asked for the entries, which may never have been committed.
      */
     @Test
     void theLostEndIsCutWhereItCanBeRead() {
@@ -165,7 +165,6 @@ final class UnreadableBlocksTest {
         }
     }
 
-    /** A disk that was away for a moment takes nothing with it. */
     @Test
     void whatCanBeReadAgainIsNotCut() {
         BadBlocksDisk left = copy();
@@ -178,7 +177,7 @@ final class UnreadableBlocksTest {
         }
     }
 
-    /** What could be read when the repair began, and can't be when it writes the log anew, must not be left out. */
+    /** A block becomes unreadable between the scan and the rewrite. Its entries must not be dropped silently. */
     @Test
     void aRepairWritesNoShorterLog() {
         BadBlocksDisk left = copy();
@@ -193,7 +192,7 @@ final class UnreadableBlocksTest {
         }
     }
 
-    /** Where the others can't go on without this node, nobody would have it rejoin: its operator decides. */
+    /** The others cannot elect a leader to restore this node, so the operator must decide. */
     @Test
     void withFewerThanThreeMembersNothingIsCut() {
         CrashDisk files = disk.afterCrash(Unforced.SURVIVES, new Random(1));
@@ -208,7 +207,7 @@ final class UnreadableBlocksTest {
         assertThat(files.contents()).isEqualTo(before);
     }
 
-    /** One of two that forgot its votes would wait for a leader that can't be elected without it. */
+    /** A rejoining node would wait for a leader, which cannot be elected without its vote. */
     @Test
     void withTwoMembersLostMetadataIsNotMadeAnew() {
         CrashDisk files = disk.afterCrash(Unforced.SURVIVES, new Random(1));
@@ -223,7 +222,7 @@ final class UnreadableBlocksTest {
         assertThat(files.contents()).isEqualTo(before);
     }
 
-    /** Lines above the mark whose records can't be read are kept, as those are whose records never reached the disk. */
+    /** After the last proven fsync, an unreadable record is treated like one that never reached the disk. */
     @Test
     void linesWithoutReadableRecordsAreKept() {
         int blocks = disk.content(INDEX).length / BLOCK + 1;
@@ -253,7 +252,7 @@ final class UnreadableBlocksTest {
         }
     }
 
-    /** A disk that is away for a moment must not make a node forget its votes, and perhaps all others with it. */
+    /** A brief disk outage, which may hit all nodes at once, must not make a node discard its vote. */
     @Test
     void metadataOfWhichNothingCanBeReadIsNotMadeAnew() {
         CrashDisk files = disk.afterCrash(Unforced.SURVIVES, new Random(1));
@@ -270,7 +269,6 @@ final class UnreadableBlocksTest {
         assertThat(files.contents()).isEqualTo(before);
     }
 
-    /** Under a running node, too. */
     @Test
     void theScrubFindsIt() {
         noteAll();

@@ -43,7 +43,7 @@ public final class SnapshotFileTest {
         new LogDirectory(disk, FOLDER).create();
     }
 
-    /** Writes down all it sees. */
+    /** Records everything that it is given. */
     public static final class Seen implements JournalVisitor {
         public final List<String> all = new ArrayList<>();
 
@@ -117,7 +117,7 @@ public final class SnapshotFileTest {
                         "name3=Aujla Singh");
     }
 
-    /** Many parts, values larger than a part and than a piece, and every kind of character. */
+    /** Covers many parts, values larger than a part and than the write buffer, and every kind of character. */
     @Test
     void whatWasWrittenComesBack() throws IOException {
         TreeMap<String, String> values = new TreeMap<>();
@@ -133,7 +133,7 @@ public final class SnapshotFileTest {
         assertThat(new SnapshotReader(disk, FILE).readHeader()).isEqualTo(HEADER);
     }
 
-    /** What the visitor sees before the error is a beginning of what was written. */
+    /** Before the error, the visitor must see only a prefix of the original contents. */
     @Test
     void everyFlippedBitIsFound() throws IOException {
         TreeMap<String, String> values = new TreeMap<>();
@@ -206,7 +206,7 @@ public final class SnapshotFileTest {
                 .hasMessageMatching("(?s).*, line [1-9]: .*");
     }
 
-    /** A follower may have its snapshot's beginning of another node: who goes on reads from the middle of any line. */
+    /** A follower may have received the start of the snapshot from another node, so a transfer can resume inside any line. */
     @Test
     void aGoodFileIsGoodFromEveryPlaceOn() throws IOException {
         Map<String, String> values = new TreeMap<>();

@@ -12,17 +12,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/**
- * A snapshot file: refused with file and line, or written again to the same bytes. The input is read as it is, and as one
- * part with checksums and a count that are right.
- */
+/** Fuzzes snapshots: the input must be rejected with file and line, or round-trip. It is tried as it is, and with valid checksums. */
 public final class SnapshotTarget {
     private static final String FOLDER = "data";
     private static final String FILE = FOLDER + "/snapshot.txt";
 
     private SnapshotTarget() {}
 
-    /** Runs it. */
     public static void run(byte[] input) {
         try {
             read(input);

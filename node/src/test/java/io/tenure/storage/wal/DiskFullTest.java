@@ -46,7 +46,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A disk without room: nothing is torn, nothing is told to be durable, reads go on, and so does all when there is room. */
+/** On a full disk, no write is torn or falsely acknowledged, reads continue, and writes resume once there is space. */
 final class DiskFullTest {
     private static final long RESERVE_BYTES = 10_000;
     private static final long ENDLESS = Long.MAX_VALUE;
@@ -95,8 +95,8 @@ final class DiskFullTest {
     }
 
     /**
-     * However many bytes fit: no record is torn, what was acknowledged before survives a crash, and the rest of the same write
-     * goes through once there is room, as if there had always been. The log would roll in between if it could.
+     * For any amount of free space, no record is torn, acknowledged entries survive a crash, and the write completes once there
+     * is space. The entries are large enough that the log would otherwise roll.
      */
     @Test
     void shortWritesAreCutOffAtEveryByte() {
@@ -145,7 +145,7 @@ final class DiskFullTest {
         }
     }
 
-    /** There may be bytes left and no inode: then neither metadata nor a new pair can be made, until one is. */
+    /** Without a free inode, neither the metadata nor a new segment can be written. */
     @Test
     void noRoomForAnotherFileIsAFullDiskToo() {
         Journal journal = JournalFixture.open(disk, SMALL);
@@ -169,7 +169,6 @@ final class DiskFullTest {
         assertThat(JournalCheck.check(disk, FOLDER).problems()).isEmpty();
     }
 
-    /** An error of a force is final, whatever the room. */
     @Test
     void anErrorOfAForceIsNeverTakenForAFullDisk() {
         Journal journal = JournalFixture.open(disk);
@@ -278,7 +277,7 @@ final class DiskFullTest {
         agent.onClose();
     }
 
-    /** What waits may be in the place of other entries: nothing is noted as committed meanwhile. */
+    /** The blocked write may replace entries that the commit index would cover. */
     @Test
     void noCommitIsNotedWhileAGroupWaits() {
         Journal journal = JournalFixture.open(disk);
@@ -298,7 +297,7 @@ final class DiskFullTest {
         assertThat(JournalFixture.open(disk).notedCommit()).isZero();
     }
 
-    /** The same for what waits behind it. */
+    /** A write that is queued behind the blocked group may replace entries too. */
     @Test
     void noCommitIsNotedBeforeWhatWaitedBehindAGroupIsWritten() {
         Journal journal = JournalFixture.open(disk);
@@ -324,7 +323,7 @@ final class DiskFullTest {
         agent.onClose();
     }
 
-    /** Nine entries in three pairs; then a snapshot of {@code last} is finished, and a group does not fit on the disk. */
+    /** Writes nine entries, finishes a snapshot up to {@code last}, and then blocks a write on a full disk. */
     private LogAgent agentWithoutRoomButWithSnapshot(Journal journal, EntryId last) throws IOException {
         LogAgent agent = agent(journal);
         for (int i = 1; i <= 9; i++) {
@@ -341,7 +340,7 @@ final class DiskFullTest {
         return agent;
     }
 
-    /** What a compaction frees is what the group waits for. */
+    /** The blocked write needs the space that compaction frees. */
     @Test
     void aSnapshotIsAdoptedAndTheLogCompactedWhileAGroupWaits() throws IOException {
         Journal journal = JournalFixture.open(disk, SMALL);
@@ -361,7 +360,7 @@ final class DiskFullTest {
         assertThat(JournalFixture.open(disk, SMALL).lastIndex()).isEqualTo(10);
     }
 
-    /** What is in the files is not yet what the snapshot includes: the write that makes it so waits behind the group. */
+    /** The log still conflicts with the snapshot, and the write that corrects it is queued behind the blocked one. */
     @Test
     void aSnapshotOfWhatIsYetToBeWrittenInThePlaceOfOtherEntriesIsNotAdopted() throws IOException {
         Journal journal = JournalFixture.open(disk, SMALL);
@@ -384,7 +383,7 @@ final class DiskFullTest {
         agent.onClose();
     }
 
-    /** Not even the metadata can be written: the compaction is made up for once it can, and only then told. */
+    /** Not even the metadata can be written. The compaction is reported only after a retry has succeeded. */
     @Test
     void aCompactionForWhichThereIsNoRoomIsMadeUpFor() throws IOException {
         Journal journal = JournalFixture.open(disk, SMALL);

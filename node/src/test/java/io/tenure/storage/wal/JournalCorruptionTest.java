@@ -25,11 +25,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a journal refuses: damage, named with file, line and the way out, and never repaired by guessing. */
+/** The journal reports corruption with its file and line, and never repairs it by guessing. */
 final class JournalCorruptionTest {
     private final CrashDisk disk = new CrashDisk();
 
-    /** What the last group proves of the one before is proof enough: an end that is cut off there is rot. */
+    /** The records of the last group commit prove that the earlier ones were synced, so a defect there is not a torn write. */
     @Test
     void rotBelowTheMarkStopsTheNodeAndIsNotCut() {
         Journal journal = JournalFixture.open(disk);
@@ -47,7 +47,7 @@ final class JournalCorruptionTest {
         }
     }
 
-    /** The lines went that would have proven the records of the last groups: what these say of earlier ones counts all the same. */
+    /** The last records have lost their lines, but still prove that earlier entries were synced. */
     @Test
     void textThatEndsBelowWhatItsRecordsVouchForIsRot() {
         Journal journal = JournalFixture.open(disk);
@@ -73,7 +73,7 @@ final class JournalCorruptionTest {
         }
     }
 
-    /** The last group never reached the text, and one of its records is rotten: no proof that more was there. */
+    /** The last group never reached the text file, and one of its records is corrupt. That must not count as proof of an fsync. */
     @Test
     void oneRottenRecordWithoutItsLineProvesNothing() {
         Journal journal = JournalFixture.open(disk);
@@ -94,7 +94,7 @@ final class JournalCorruptionTest {
         }
     }
 
-    /** Where the text is to be cut, the last record that stays tells: a rotten one must not have good entries cut off. */
+    /** The last remaining record gives the offset for a truncation. If it is corrupt, valid entries must not be lost. */
     @Test
     void aCutDoesNotTrustARottenRecord() {
         Journal journal = JournalFixture.open(disk);
@@ -117,7 +117,7 @@ final class JournalCorruptionTest {
         }
     }
 
-    /** A first line whose term still fits: only its record, whose mark is 0, tells. */
+    /** The changed term is still plausible, so only the index record, whose last synced index is 0, reveals the corruption. */
     @Test
     void rotInTheFirstLineIsFound() {
         Journal journal = JournalFixture.open(disk);
@@ -143,7 +143,7 @@ final class JournalCorruptionTest {
                 .hasMessageNotContaining("rejoin");
     }
 
-    /** A flipped bit in the last group may cost that group, which nothing proves yet; never more, never a wrong entry. */
+    /** A flipped bit may lose the last group, which is not yet proven to be synced, but never an earlier entry. */
     @Test
     void damageAboveTheMarkNeverLeavesAWrongEntry() {
         Journal journal = JournalFixture.open(disk);

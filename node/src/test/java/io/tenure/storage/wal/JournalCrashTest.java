@@ -21,15 +21,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * One life of a journal that comes by everything it can do, cut off before every single call to the disk; what was not
- * forced then survives, vanishes or survives in part. Whatever was acknowledged must be there afterwards, and nothing but
- * what was asked for; the same if the recovery is cut off, too.
+ * Runs a workload that covers the journal's operations, and crashes it before each call to the disk. Everything acknowledged must
+ * survive, and nothing unrequested may appear, even if the recovery crashes too.
  */
 final class JournalCrashTest {
     private static final JournalLimits LIMITS = new JournalLimits(200, 1 << 20);
     private static final int PARTIAL_SEEDS = Integer.getInteger("journal.crash.seeds", 12);
 
-    /** What the owner of the journal knows. */
+    /** The acknowledged and in-flight state, from the point of view of the journal's caller. */
     private static final class Known {
         final List<Entry> acknowledged = new ArrayList<>();
         final List<Persist> inFlight = new ArrayList<>();
@@ -86,7 +85,7 @@ final class JournalCrashTest {
         known.tagsForcedUpTo = known.acknowledged.size();
     }
 
-    /** The life; long enough for three rolls, with a truncation back over two of them. */
+    /** The workload is long enough for three rolls, and truncates back across two of them. */
     private void live(CrashDisk disk, Known known) {
         Journal journal = open(disk, known);
         write(journal, known, state(++seq, 0, 0));
@@ -147,8 +146,8 @@ final class JournalCrashTest {
     }
 
     /**
-     * Simulated seed 409791: killed after the index got its new name, before that was forced; the next start made the new pair,
-     * and the power failed: the new text was there, and the index had its old name again.
+     * Simulator seed 409791: the process was killed after renaming the index file, but before the directory's fsync. The next
+     * start created the new segment, and a power failure then kept the new text file but undid the rename.
      */
     @Test
     void aRollThatWasKilledIsDurableBeforeTheNextStep() {
@@ -203,7 +202,7 @@ final class JournalCrashTest {
         check(left, known, unforced, where);
     }
 
-    /** Opens what is left and compares; then goes on living, and loses all that was not forced once more. */
+    /** Recovers and checks the journal, then writes another entry and checks it again after a second power failure. */
     private void check(CrashDisk disk, Known known, Unforced unforced, String where) {
         List<Entry> found = new ArrayList<>();
         List<Boolean> lost = new ArrayList<>();
@@ -251,7 +250,7 @@ final class JournalCrashTest {
                 .isEmpty();
     }
 
-    /** The log is the acknowledged one, or some way from there to what was under way. */
+    /** The log must be the acknowledged one, plus some prefix of the in-flight changes. */
     private static void checkLog(
             Known known,
             Unforced unforced,

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
-/** What the tests of the journal share. */
 public final class JournalFixture {
     public static final String FOLDER = "data/logs_node_0";
     public static final String TEXT = FOLDER + "/logs.txt";

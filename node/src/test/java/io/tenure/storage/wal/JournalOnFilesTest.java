@@ -20,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The journal on real files. */
 final class JournalOnFilesTest {
     private static final long DEADLINE_SECONDS = 30;
 
@@ -107,14 +106,14 @@ final class JournalOnFilesTest {
                 .hasMessageStartingWith("Can't use " + folder() + ": FileSystemException: ");
     }
 
-    /** Another process that takes the folder until it is killed. */
+    /** A process that locks the directory until it is killed. */
     static final class Holder {
         private Holder() {}
 
         public static void main(String[] args) throws IOException {
             try (Closeable lock = new FileDisk().lock(args[0])) {
                 System.out.println("held");
-                // Until the parent, whose end of the pipe this is, goes away.
+                // Blocks until the parent closes the pipe.
                 int end = System.in.read();
                 System.out.println(lock + " " + end);
             }

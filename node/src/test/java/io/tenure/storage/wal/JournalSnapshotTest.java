@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Snapshots of an open journal: adopted, compacted to, sent, received, installed, and what a start makes of them. */
+/** Adopting, sending, receiving and installing snapshots, compaction, and recovery after each of them. */
 final class JournalSnapshotTest {
     private static final JournalLimits LIMITS = new JournalLimits(50, 1 << 20);
     private static final String SNAPSHOT = FOLDER + "/snapshot.txt";
@@ -56,7 +56,7 @@ final class JournalSnapshotTest {
                 values);
     }
 
-    /** Pairs 1..3, 4..6, 7..9 and the current one with 10. */
+    /** Creates the rolled segments 1..3, 4..6 and 7..9, and an active segment with entry 10. */
     private Journal journalOfTen() {
         Journal journal = JournalFixture.open(disk, LIMITS);
         for (int i = 1; i <= 10; i++) {
@@ -279,7 +279,7 @@ final class JournalSnapshotTest {
         sender.close();
     }
 
-    /** Nobody tells that a transfer is over; what it was of must not take room for ever. */
+    /** Nothing signals the end of a transfer, but its file must not use disk space forever. */
     @Test
     void aTransferThatRestsLetsGoOfItsFile() throws IOException {
         Journal sender = journalOfTen();
@@ -300,7 +300,7 @@ final class JournalSnapshotTest {
         assertThat(sender.readSnapshot(1, old, 40, 40).last()).isEqualTo(new EntryId(10, 2));
     }
 
-    /** A file that is open takes its room for as long as the process lives, though another one has its name. */
+    /** A replaced file uses disk space for as long as it is open. */
     @Test
     void aTransferThatNobodyGoesOnWithIsEnded() throws IOException {
         Journal sender = journalOfTen();
@@ -360,7 +360,7 @@ final class JournalSnapshotTest {
         }
     }
 
-    /** The machine may go while the log makes way; what a peer sends meanwhile must not take the good one's place then. */
+    /** After a crash during an installation, a later partial transfer must not replace the verified snapshot. */
     @Test
     void whatIsReceivedDuringAnInstallationIsNotTakenForIt() throws IOException {
         CrashDisk otherDisk = new CrashDisk();
@@ -382,7 +382,7 @@ final class JournalSnapshotTest {
                 journal.install(last);
                 installed = true;
             } catch (CrashDisk.Crash e) {
-                // At one of its steps.
+                // The crash is intended, and the state that it leaves is checked below.
             }
             CrashDisk after = left.afterCrash(Unforced.SURVIVES, new Random(1));
             String metadata = new String(after.content(FOLDER + "/metadata.txt"), StandardCharsets.UTF_8);
@@ -419,7 +419,7 @@ final class JournalSnapshotTest {
         assertThat(journal.lastIndex()).isEqualTo(10);
     }
 
-    /** The core installs only what the log does not hold; what it declines would stay for as long as nothing else comes. */
+    /** The core declines a snapshot that the log already covers, and its file would otherwise stay until the next transfer. */
     @Test
     void aSnapshotThatTheLogHasCaughtUpWithIsDropped() throws IOException {
         CrashDisk otherDisk = new CrashDisk();

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a journal keeps and cuts. */
 final class JournalTest {
     private final CrashDisk disk = new CrashDisk();
 
@@ -67,7 +66,6 @@ final class JournalTest {
                         "rejoining false");
     }
 
-    /** One write call and one force of logs.txt, whatever waited; nothing else is forced. */
     @Test
     void whereThePeersCameFromIsRemembered() {
         List<KnownPeer> peers = List.of(new KnownPeer(1, 5, 6, 7), new KnownPeer(2, -8, KnownPeer.SHUT_OUT, 0));
@@ -95,7 +93,7 @@ final class JournalTest {
         assertThat(left.content(INDEX)).isEmpty();
     }
 
-    /** A group that is larger than the buffer: several writes, still whole. */
+    /** A group that is larger than the buffer takes several writes. */
     @Test
     void largeGroupsAndLargeLines() {
         Journal journal = JournalFixture.open(disk);
@@ -148,7 +146,7 @@ final class JournalTest {
         }
     }
 
-    /** Neither the torn end nor the size of the file makes a whole line of the last group disappear. */
+    /** Complete lines of the last group survive, whether the file is shortened or padded with zeros. */
     @Test
     void tornEndIsCutAtEveryByte() {
         Journal journal = JournalFixture.open(disk);
@@ -175,7 +173,7 @@ final class JournalTest {
         }
     }
 
-    /** Lines that were forced are there even if not a byte of the index is. */
+    /** Synced lines survive even if their index records never reached the disk. */
     @Test
     void wholeLinesWithoutRecordAreKeptWithoutTags() {
         Journal journal = JournalFixture.open(disk);
@@ -242,7 +240,7 @@ final class JournalTest {
         write(journal, append(1, 1, set(1, 0)));
     }
 
-    /** No retry after a failed force, ever. */
+    /** A failed fsync is never retried. */
     @ParameterizedTest
     @ValueSource(strings = {"force", "write"})
     void failureOfTheDiskIsFinal(String call) {
@@ -262,7 +260,7 @@ final class JournalTest {
         assertThat(JournalFixture.open(disk).recovery().bootCount()).isEqualTo(2);
     }
 
-    /** After a failed force the pages look clean; forcing them again would prove nothing. */
+    /** After a failed fsync the pages look clean, so another fsync alone would prove nothing. */
     @Test
     void whatIsFoundAfterAFailedForceIsWrittenAgain() {
         Journal journal = JournalFixture.open(disk);
@@ -280,7 +278,7 @@ final class JournalTest {
         assertThat(again.recovery().tagsLostUpTo()).isZero();
     }
 
-    /** Recovery takes the index for forced up to there. */
+    /** Recovery assumes that the index file is synced up to the stored commit index. */
     @Test
     void noteOfTheCommitForcesTheIndexFirst() {
         Journal journal = JournalFixture.open(disk);

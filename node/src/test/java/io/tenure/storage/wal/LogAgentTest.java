@@ -123,7 +123,7 @@ final class LogAgentTest {
                 .isEqualTo(3);
     }
 
-    /** The thread of the disk took all of a processor until something was written again. */
+    /** A stale timer would make the disk thread spin until the next write. */
     @Test
     void asksForNoTurnOnceTheCommitIsNotedByAnotherWay() {
         persists.offer(append(1, 1, set(1, 0)));
@@ -137,7 +137,6 @@ final class LogAgentTest {
         assertThat(agent.wakeAtNanos() - nowNanos).isPositive();
     }
 
-    /** Nothing is told to be durable before the force. */
     @Test
     void nothingIsPublishedIfTheForceFails() {
         persists.offer(append(1, 1, set(1, 0)));
@@ -166,7 +165,7 @@ final class LogAgentTest {
         assertThat(fetched.get(1).entries()).isEmpty();
     }
 
-    /** Rot that a slow follower's read comes upon: nothing is sent, and the journal is free for a repair. */
+    /** A read for a slow follower finds corruption. Nothing is sent, and the directory is unlocked for the repair. */
     @Test
     void aReadThatMeetsRotEndsTheRun() throws Exception {
         persists.offer(append(1, 1, set(1, 0), set(2, 0), set(3, 0)));
@@ -236,15 +235,12 @@ final class LogAgentTest {
         assertThat(recovery.tagsLostUpTo()).isZero();
     }
 
-    /**
-     * The core counts on a write that is still in the inbox: the commit index that follows from it must not be noted for
-     * the entry which that write replaces.
-     */
+    /** The commit index depends on a write that is still queued. It must not be recorded for the entry that this write replaces. */
     @Test
     void commitIsNeverNotedForAnEntryThatIsAboutToBeReplaced() {
         AtomicBoolean coreTakesTurn = new AtomicBoolean();
         agent = agent(() -> {
-            // Just when the commit index is read: the write is offered, then the index published.
+            // Just as the stage reads the commit index, the core queues a write and advances that index.
             if (coreTakesTurn.compareAndSet(true, false)) {
                 persists.offer(replace(2, 2, set(22, 1)));
                 commit = 2;

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A node's folder of three log files, of which the input spoils any, or one copy of the metadata. It is refused with a
- * sentence and left as it was, or opens with every committed entry as it was written, and then opens again with the same
- * entries. {@code verify} says beforehand which of the two it will be, and changes nothing.
+ * Fuzzes a data directory by corrupting any of its three segments, or one copy of the metadata. Recovery must either refuse the
+ * directory, or return every committed entry, and the same entries on a second start. {@code verify} must predict the outcome
+ * without changing anything.
  */
 public final class LogDirectoryTarget {
     private static final int ENTRIES = 24;
@@ -59,7 +59,6 @@ public final class LogDirectoryTarget {
         }
     }
 
-    /** Runs it. */
     public static void run(byte[] input) {
         CrashDisk disk = new CrashDisk();
         prepare(disk);
@@ -84,7 +83,7 @@ public final class LogDirectoryTarget {
     }
 
     private static void spoil(CrashDisk disk, Choices choices) {
-        // What is committed is noted in one copy only: without it, and without the files, nobody can know of it.
+        // Only one copy of the metadata has the commit index, so losing both it and the log would be undetectable.
         boolean isMetadata = choices.onceIn(5);
         List<String> paths = FILES.keySet().stream()
                 .filter(path -> isMetadata ? path.equals(METADATA) : !path.contains("/metadata."))

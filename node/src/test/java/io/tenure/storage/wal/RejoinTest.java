@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A stopped node's folder is replaced by one that knows that it knows nothing. */
+/** A stopped node's data directory is replaced by an empty one that is marked as rejoining. */
 class RejoinTest {
     private static final DirectoryIdentity IDENTITY = new DirectoryIdentity("tenure", 0);
     private static final KnownPeer PEER = new KnownPeer(1, 5, 6, 7);
@@ -101,7 +101,6 @@ class RejoinTest {
         assertThat(names()).containsExactly("logs_node_0");
     }
 
-    /** However far it got, it is done by doing it again; and no start in between is one with memory lost unawares. */
     @Test
     void itMayBreakOffAnywhere() throws IOException {
         for (int calls = 0; ; calls++) {
@@ -150,7 +149,7 @@ class RejoinTest {
         assertThat(names()).containsExactly("logs_node_0", "other disk");
     }
 
-    /** Perhaps its disk is not mounted yet, with all that the node had on it. */
+    /** The disk with the node's data may not be mounted yet. */
     @Test
     void aLinkToNowhereIsNoMissingFolder() throws IOException {
         Files.createSymbolicLink(Path.of(folder()), data.resolve("not mounted"));
@@ -169,7 +168,7 @@ class RejoinTest {
         }
     }
 
-    /** Whoever starts the node in between starts the old one, or one that knows that it has forgotten. */
+    /** A node that is started after the interruption either has its old state, or knows that it is rejoining. */
     @Test
     void aMountPointMayBreakOffAnywhere() throws IOException {
         boolean done = false;

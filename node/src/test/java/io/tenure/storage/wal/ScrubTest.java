@@ -24,7 +24,7 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Rot under a running node is found in one pass; what the journal does meanwhile is no rot. */
+/** One pass finds any corruption, and the journal's concurrent changes are never mistaken for it. */
 final class ScrubTest {
     private static final JournalLimits LIMITS = new JournalLimits(120, 1 << 20);
     private static final int LAST = 47;
@@ -65,7 +65,7 @@ final class ScrubTest {
         return steps;
     }
 
-    /** What one pass over files with this content says; null if nothing. */
+    /** Scrubs once with the file's contents replaced, and returns the location of the corruption, or null. */
     private String verdict(String file, byte[] content) {
         byte[] good = disk.content(file);
         disk.setContent(file, content);
@@ -112,11 +112,11 @@ final class ScrubTest {
                         .startsWith(file.replaceAll("idx$", "txt"));
             }
         }
-        // Both copies of the metadata, the snapshot, the current pair and several rolled ones.
+        // Both copies of the metadata, the snapshot, the active segment and several rolled ones.
         assertThat(files).isGreaterThan(9);
     }
 
-    /** Of the current pair, what the mark covers. */
+    /** Returns how many bytes of the file are scrubbed: in the active segment, only those of committed entries. */
     private int safeBytes(String file, byte[] good) {
         long entries = MARK - currentFirstIndex() + 1;
         if (file.endsWith("/logs.idx")) {
@@ -239,8 +239,8 @@ final class ScrubTest {
     }
 
     /**
-     * A file is read whose end lies above the mark; then the log is cut before that end and written anew, so that the next file
-     * begins elsewhere, and the mark goes past both.
+     * The scrub reads a segment that ends above the commit index. The log is then truncated and rewritten, so that the next
+     * segment starts elsewhere, and the commit index passes both.
      */
     @Test
     void aFileThatBeginsElsewhereByNowIsNoRot() {
@@ -267,7 +267,7 @@ final class ScrubTest {
         assertThat(badMetadata).isEmpty();
     }
 
-    /** Without metadata nothing tells where the log begins: such a pass says nothing of the log. */
+    /** Without metadata the start of the log is unknown, so the log is not verified. */
     @Test
     void aPassThatCouldJudgeNothingIsNoGoodOne() {
         try (Scrub scrub = scrub()) {

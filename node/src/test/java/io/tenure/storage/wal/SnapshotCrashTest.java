@@ -29,15 +29,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A life with snapshots: written, adopted, compacted to, received and installed, cut off before every single call to the
- * disk. A start finds the state before or after the step that was under way, and never a mixture.
+ * Runs a workload that writes, adopts, receives and installs snapshots, and crashes it before each call to the disk. Recovery
+ * must find the state before or after the interrupted step, and never a mixture.
  */
 final class SnapshotCrashTest {
     private static final JournalLimits LIMITS = new JournalLimits(120, 1 << 20);
     private static final int PARTIAL_SEEDS = Integer.getInteger("journal.crash.seeds", 12);
     private static final EntryId INSTALLED = new EntryId(60, 7);
 
-    /** What the owner of the journal knows: the state that is certain, and the ones that may have come of the last step. */
+    /** The state that the journal's caller knows to be durable, and the step that is in progress. */
     private static final class Known {
         final TreeMap<Long, Entry> log = new TreeMap<>();
         EntryId snapshot = EntryId.NONE;
@@ -266,7 +266,7 @@ final class SnapshotCrashTest {
         }
     }
 
-    /** The logs that may be there, from the base on. */
+    /** Returns every log after {@code base} that recovery may validly find. */
     private static List<String> possible(Known known, EntryId snapshot, long base) {
         TreeMap<Long, Entry> log = new TreeMap<>(known.log);
         if (known.installing && snapshot.equals(INSTALLED)) {
@@ -294,7 +294,7 @@ final class SnapshotCrashTest {
         return lines(log.tailMap(base + 1).values());
     }
 
-    /** Tags may be lost in a power failure; {@link JournalCrashTest} says when. */
+    /** Leaves out the request IDs, which a power failure may lose. {@link JournalCrashTest} checks those. */
     private static String lines(Collection<Entry> entries) {
         StringBuilder lines = new StringBuilder();
         entries.forEach(entry -> lines.append(JournalFixture.line(entry)));
@@ -319,8 +319,8 @@ final class SnapshotCrashTest {
     }
 
     /**
-     * A snapshot that came with a repair tells that entries are committed whose records this disk has lost. A start that breaks off
-     * must not have them called forced: the next one would find damage.
+     * A snapshot from a repair covers entries whose index records were lost. An interrupted start must not record those as
+     * synced, or the next start would report corruption.
      */
     @Test
     void aStartThatBreaksOffCallsNoLostRecordForced() throws IOException {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Pieces of a leader's snapshot as they come in. */
+/** Receiving the chunks of a leader's snapshot. */
 class SnapshotReceiptTest {
     private static final EntryId LAST = new EntryId(880, 9);
 
@@ -33,7 +33,7 @@ class SnapshotReceiptTest {
     private final SnapshotWork work =
             new SnapshotWork(journal, () -> 0, 0, new Inbox<>(4, () -> {}), received::add, completions::add);
 
-    /** Two leaders may have snapshots of the same entry that differ, as sessions are forgotten at other times. */
+    /** Two leaders' snapshots of the same index may differ, because they evict sessions at different times. */
     @Test
     void theSameSnapshotOfAnotherLeaderIsVerifiedToo() throws IOException {
         byte[] first = snapshot(7);
@@ -57,7 +57,7 @@ class SnapshotReceiptTest {
     void littleIsLeftToVerifyAfterTheLastPiece(int pieceBytes) throws IOException {
         byte[] bytes = snapshot(7, manyValues());
         int offset = storeAllButLast(bytes, pieceBytes);
-        // What was verified is not read again: else this would be seen.
+        // Corrupt the verified prefix, which would be noticed if it were read again.
         byte[] stored = disk.content(FOLDER + "/snapshot.in");
         Arrays.fill(stored, 0, offset - (1 << 17), (byte) 0);
         disk.setContent(FOLDER + "/snapshot.in", stored);
@@ -93,7 +93,7 @@ class SnapshotReceiptTest {
         work.store(new SnapshotChunk(LAST, bytes.length, from, Arrays.copyOfRange(bytes, from, to)));
     }
 
-    /** One of them is longer than any piece. */
+    /** One of the values is longer than any chunk. */
     private static SortedMap<String, String> manyValues() {
         SortedMap<String, String> values = new TreeMap<>();
         for (int key = 0; key < 8000; key++) {

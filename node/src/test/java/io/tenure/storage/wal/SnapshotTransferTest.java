@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What a journal gives of its snapshot to a peer, and what it keeps meanwhile. */
+/** Sending a snapshot to a peer, and the log that is kept during the transfer. */
 final class SnapshotTransferTest {
     private static final JournalLimits LIMITS = new JournalLimits(50, 1 << 20);
     private static final String SNAPSHOT = FOLDER + "/snapshot.txt";
@@ -37,7 +37,7 @@ final class SnapshotTransferTest {
         SnapshotFileTest.write(disk, new SnapshotHeader(new EntryId(index, 0), 0, 0, 0), List.of(), content);
     }
 
-    /** Pairs of three. */
+    /** Creates a journal with about three entries per segment, and a snapshot of the first half. */
     private Journal journal(int entries, int values) throws IOException {
         Journal journal = JournalFixture.open(disk, LIMITS);
         append(journal, 1, entries);
@@ -56,7 +56,7 @@ final class SnapshotTransferTest {
         assertThat(journal.adoptSnapshot()).isEqualTo(new EntryId(index, 0));
     }
 
-    /** All pieces until {@code end}; the rest of them if that is the size. */
+    /** Reads chunks up to offset {@code end}, or to the end of the snapshot. */
     private static byte[] transfer(Journal journal, long end) throws IOException {
         ByteArrayOutputStream sent = new ByteArrayOutputStream();
         EntryId of = EntryId.NONE;
@@ -83,7 +83,7 @@ final class SnapshotTransferTest {
         }
     }
 
-    /** Wherever a bit turns: what is sent before the damage is told is what was written, and the file is never sent whole. */
+    /** Whichever bit is flipped, only intact bytes are sent before the corruption is reported. */
     @Test
     void nothingOfADamagedPartIsSent() throws IOException {
         journal(10, 8000).close();
@@ -122,7 +122,7 @@ final class SnapshotTransferTest {
         }
     }
 
-    /** A peer that has most of it already goes on from there. To read all that comes before would hold up the log for seconds. */
+    /** A peer may resume near the end. Reading everything before that would stall log writes for seconds. */
     @Test
     void whatAPeerSkipsIsNotRead() throws IOException {
         try (Journal journal = journal(10, 20_000)) {
@@ -137,7 +137,7 @@ final class SnapshotTransferTest {
         }
     }
 
-    /** Compaction leaves what a peer needs after the snapshot that it is being sent, within a bound, until that is over. */
+    /** Within a limit, compaction keeps the entries that the peer will need after the transfer. */
     @Test
     void compactionKeepsWhatFollowsASnapshotThatIsBeingSent() throws IOException {
         Journal journal = journal(20, 2000);
