@@ -23,7 +23,7 @@ final class FileDiskTest {
     private Path temporary;
 
     @Test
-    void tellsAFullDiskFromOtherErrors() throws IOException {
+    void distinguishesAFullDiskFromOtherErrors() throws IOException {
         FileDisk disk = new FileDisk();
         assertThat(disk.usableBytes(temporary.toString())).isPositive();
         assertThatThrownBy(() -> disk.usableBytes(temporary + "/none")).isInstanceOf(IOException.class);
@@ -49,7 +49,7 @@ final class FileDiskTest {
 
     /** In an unknown locale, the free space decides whether an error means a full disk. */
     @Test
-    void tellsAFullDiskFromOtherErrorsWithoutKnowingTheWords() throws IOException {
+    void recognizesAFullDiskWithoutKnowingTheErrorMessage() throws IOException {
         assumeThat(Path.of("/dev/full")).exists();
         try (DiskFile full = new FileDisk(new Room(List.of(), 4096)).open("/dev/full")) {
             assertThatThrownBy(() -> full.write(0, ByteBuffer.allocate(8))).isInstanceOf(DiskFullException.class);
@@ -70,7 +70,7 @@ final class FileDiskTest {
 
     /** The messages are learned from special files that are always full or unreadable. */
     @Test
-    void knowsTheWordsOfThisProcess() throws IOException {
+    void learnsTheErrorMessagesOfThisLocale() throws IOException {
         assumeThat(Path.of("/dev/full")).exists();
         assumeThat(Path.of("/proc/self/mem")).exists();
         try (FileChannel full = FileChannel.open(Path.of("/dev/full"), StandardOpenOption.WRITE)) {
@@ -90,7 +90,7 @@ final class FileDiskTest {
     }
 
     @Test
-    void roomIsGivenBackElsewhereButWithFewDescriptors() throws IOException {
+    void spaceIsFreedInTheBackgroundWithFewOpenFiles() throws IOException {
         List<Runnable> waiting = new ArrayList<>();
         FileDisk disk = new FileDisk(waiting::add);
         String path = temporary.resolve("large").toString();
@@ -120,7 +120,7 @@ final class FileDiskTest {
 
     /** Their space may be freed later, which callers must not notice. */
     @Test
-    void largeFilesLoseTheirNamesAtOnce() throws IOException {
+    void renamingOrDeletingALargeFileTakesEffectAtOnce() throws IOException {
         FileDisk disk = new FileDisk();
         String large = temporary.resolve("large").toString();
         String other = temporary.resolve("other").toString();
@@ -143,7 +143,7 @@ final class FileDiskTest {
 
     /** A node that starts on a full disk waits for space, so it must recognize this error. */
     @Test
-    void aFolderForWhichThereIsNoRoomIsAFullDiskToo() throws IOException {
+    void creatingOrLockingADirectoryReportsAFullDisk() throws IOException {
         assumeThat(Path.of("/dev/full")).exists();
         Path lock = Files.createSymbolicLink(temporary.resolve("lock"), Path.of("/dev/full"));
         assertThatThrownBy(() -> new FileDisk().lock(temporary.toString()))

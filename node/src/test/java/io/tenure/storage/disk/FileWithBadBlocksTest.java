@@ -44,7 +44,7 @@ final class FileWithBadBlocksTest {
     }
 
     @Test
-    void oneBlockInTheMiddleTakesNothingWithIt() throws IOException {
+    void aBadBlockDoesNotAffectItsNeighbours() throws IOException {
         spoil(2);
         assertThat(read(0, SIZE)).isEqualTo(expected);
         assertThat(badDisk.found).containsExactly(2L * BLOCK);
@@ -61,14 +61,14 @@ final class FileWithBadBlocksTest {
     }
 
     @Test
-    void nothingAtAllCanBeRead() throws IOException {
+    void aFullyUnreadableFileReadsAsFiller() throws IOException {
         spoil(0, 1, 2, 3, 4, 5);
         assertThat(read(0, SIZE)).containsOnly(FileWithBadBlocks.FILLER);
         assertThat(badDisk.found).hasSize(6);
     }
 
     @Test
-    void readsNeedNotBeginOrEndWithABlock() throws IOException {
+    void readsNeedNotBeAlignedToBlocks() throws IOException {
         spoil(1, 3);
         for (int from = BLOCK - 3; from < 4 * BLOCK + 3; from += 1021) {
             for (int to = from + 1; to < SIZE; to += 1999) {

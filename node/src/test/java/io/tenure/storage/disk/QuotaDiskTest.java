@@ -24,7 +24,7 @@ class QuotaDiskTest {
     }
 
     @Test
-    void isFullInTheMidstOfAWriteAndHasRoomAgain() throws Exception {
+    void aWriteStopsAtTheQuotaAndSucceedsAfterATruncation() throws Exception {
         try (DiskFile file = disk.open(folder + "/logs.txt")) {
             file.write(0, ByteBuffer.allocate(60));
             assertThat(disk.usableBytes(folder.toString())).isEqualTo(40);
@@ -45,7 +45,7 @@ class QuotaDiskTest {
     }
 
     @Test
-    void countsWhatOthersPutThereAndNothingElsewhere() throws Exception {
+    void countsAllFilesInTheDirectoryAndNoneOutside() throws Exception {
         Path ballast = Files.write(folder.resolve("ballast"), new byte[200]);
         try (DiskFile inside = disk.open(folder + "/a");
                 DiskFile outside = disk.open(parent + "/a")) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** The hash is on disk and on the wire: it must not change. */
 final class KeyHashTest {
     @Test
-    void isTheKnownFunction() {
+    void matchesTheXxHash64TestVectors() {
         assertThat(KeyHash.of("")).isEqualTo(0xEF46DB3751D8E999L);
         assertThat(KeyHash.of("a")).isEqualTo(0xD24EC4F1A98C6E5BL);
         assertThat(KeyHash.of("abc")).isEqualTo(0x44BC2CF5AD770999L);

@@ -31,7 +31,7 @@ final class KeyValueTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0x7f, 0x80, 0x7ff, 0x800, 0xcfff, 0xd7ff, 0xe000, 0xefff, 0xf000, 0xffff, 0x10000, 0x10ffff})
-    void everyKindOfCodePointHasThePlaceOfItsUnits(int codePoint) {
+    void codePointsSortByTheirUtf16Units(int codePoint) {
         for (int other : new int[] {'a', 0x7ff, 0x800, 0xd7ff, 0xe000, 0xffff, 0x10000, 0xfffff, 0x10ffff}) {
             String a = "k" + Character.toString(codePoint);
             String b = "k" + Character.toString(other);
@@ -42,7 +42,7 @@ final class KeyValueTest {
     }
 
     @Property
-    void whatWasPutInIsThere(@ForAll("anyText") String key, @ForAll("anyText") String value) {
+    void keyAndValueRoundTrip(@ForAll("anyText") String key, @ForAll("anyText") String value) {
         byte[] made = KeyValue.of(key, value);
         assertThat(KeyValue.key(made)).isEqualTo(key);
         assertThat(KeyValue.value(made)).isEqualTo(value);

@@ -59,7 +59,7 @@ final class LineFormatTest {
     }
 
     @Property
-    void anyStringGoesThereAndBack(
+    void anyStringRoundTrips(
             @ForAll("anyText") String key,
             @ForAll("anyText") String value,
             @ForAll long session,
@@ -85,7 +85,7 @@ final class LineFormatTest {
     }
 
     @Property
-    void whatIsAcceptedIsWhatWouldBeWritten(@ForAll("anyText") String field) {
+    void onlyCanonicalFieldsAreAccepted(@ForAll("anyText") String field) {
         // The field is inserted without escaping, so it must be rejected unless it is already in canonical form.
         byte[] line = ("SET " + field + " v 1\n").getBytes(StandardCharsets.UTF_8);
         try {
@@ -127,7 +127,7 @@ final class LineFormatTest {
                 "SET a\\\\b \\u0085 2|a\\b|\u0085|2",
                 "SET NO-OP 3 4|NO-OP|3|4"
             })
-    void readsLikeTheSample(String line, String key, String value, long term) {
+    void encodesTheExampleLines(String line, String key, String value, long term) {
         assertThat(text(LineEncoder.set(key, value, 0, 0, term))).isEqualTo(line + "\n");
     }
 
@@ -173,7 +173,7 @@ final class LineFormatTest {
     }
 
     @Test
-    void aLongValueOfAnyBytesGoesThereAndBack() {
+    void aLongBinaryValueRoundTrips() {
         byte[] bytes = new byte[20_000];
         new Random(1).nextBytes(bytes);
         Arrays.fill(bytes, 5_000, 7_000, (byte) 'a');

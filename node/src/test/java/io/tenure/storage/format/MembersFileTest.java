@@ -36,7 +36,7 @@ final class MembersFileTest {
     }
 
     @Test
-    void refusesAnotherListThanItNoted() throws IOException {
+    void refusesAListThatDiffersFromTheStoredOne() throws IOException {
         assertThat(file.hold(THREE, "node0.yaml")).isEmpty();
         assertThat(path()).content().startsWith("members 0 1 2\n");
         file.hold(THREE, "node0.yaml");
@@ -51,7 +51,7 @@ final class MembersFileTest {
 
     /** A wrong list in the settings of a new node can be corrected. */
     @Test
-    void takesAnotherListWhileTheNodeHasTakenNoPart() throws IOException {
+    void acceptsAnotherListUntilTheNodeHasParticipated() throws IOException {
         file.hold(List.of(0, 1), "node0.yaml");
         writeMetadata(metadata().withBoot(0));
         new LogDirectory(disk, folder).createFiles();
@@ -69,7 +69,7 @@ final class MembersFileTest {
 
     /** A running node keeps using the list that it started with. */
     @Test
-    void keepsTheListOfAProcessThatUsesTheFolder() throws IOException {
+    void keepsTheListWhileTheDirectoryIsLocked() throws IOException {
         file.hold(List.of(0, 1), "node0.yaml");
         writeMetadata(metadata());
         try (Closeable running = disk.lock(folder)) {
@@ -81,7 +81,7 @@ final class MembersFileTest {
 
     /** This is safe because the other members check the list too, and the settings are normally right. */
     @Test
-    void isMadeAnewIfItIsDamaged() throws IOException {
+    void aCorruptFileIsRecreated() throws IOException {
         file.hold(THREE, "node0.yaml");
         Files.writeString(path(), Files.readString(path()).replace("0 1 2", "0 1 3"));
         file.hold(THREE, "node0.yaml");
@@ -90,7 +90,7 @@ final class MembersFileTest {
 
     /** A directory from an older version has no members.txt, but its metadata lists the known peers. */
     @Test
-    void takesACommitWithoutAnyPeerForThatOfALoneMember() throws IOException {
+    void commitsWithoutKnownPeersImplyAClusterOfOne() throws IOException {
         writeMetadata(metadata().withCommitted(1));
         assertThatThrownBy(() -> file.hold(THREE, "node0.yaml"))
                 .hasMessageContaining(
@@ -102,7 +102,7 @@ final class MembersFileTest {
     }
 
     @Test
-    void refusesAListWithoutAPeerThatItHasMet() throws IOException {
+    void refusesAListThatOmitsAKnownPeer() throws IOException {
         writeMetadata(
                 metadata().withCommitted(1).withPeers(List.of(new KnownPeer(1, 7, 1, 1), new KnownPeer(4, 7, 1, 1))));
         assertThatThrownBy(() -> file.hold(THREE, "node0.yaml")).hasMessageContaining("0 1 4 at least");
@@ -111,13 +111,13 @@ final class MembersFileTest {
 
     /** A rejoining node has lost its list of peers, so an empty list proves nothing. */
     @Test
-    void takesAnyListForAFolderThatRejoins() throws IOException {
+    void acceptsAnyListWhileRejoining() throws IOException {
         writeMetadata(metadata().withCommitted(1).withHardState(HardState.forgotten(10_000)));
         file.hold(THREE, "node0.yaml");
     }
 
     @Test
-    void remembersWhoNeverHeldAnything() {
+    void storesTheMembersThatWereDeclaredEmpty() {
         file.noteEmpty(THREE, "node0.yaml", List.of(2));
         file.noteEmpty(THREE, "node0.yaml", List.of(1));
         assertThat(file.hold(THREE, "node0.yaml")).containsExactly(1, 2);

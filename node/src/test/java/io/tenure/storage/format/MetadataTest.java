@@ -42,7 +42,7 @@ class MetadataTest {
             """;
 
     @Test
-    void isReadAsItIsWritten() {
+    void metadataRoundTrips() {
         Metadata installing = METADATA.withLogStart(new LogStart(new EntryId(9, 4), 300, -1))
                 .withInstall(new EntryId(20, 5))
                 .withHardState(new HardState(5, HardState.FORGOTTEN_VOTE, 350, true))
@@ -68,7 +68,7 @@ class MetadataTest {
         "votedFor 2, votedFor -2",
         "committed 18, committed \u0661\u0668",
     })
-    void whatIsSpeltOtherwiseIsDamaged(String good, String bad) {
+    void nonCanonicalNumbersAreRejected(String good, String bad) {
         assertThat(OLDER).contains(good);
         assertThatThrownBy(() -> Metadata.parse(sealed(OLDER.replace(good, bad))))
                 .isInstanceOf(IllegalArgumentException.class)

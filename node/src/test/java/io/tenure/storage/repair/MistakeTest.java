@@ -86,7 +86,7 @@ final class MistakeTest {
     }
 
     @Test
-    void aFolderIsLeftAloneUntilOthersHaveWhatItLost() {
+    void noFileIsChangedUntilPeersHaveTheLostData() {
         assertThat(mistakes()).allSatisfy(mistake -> {
             CrashDisk disk = good.afterCrash(Unforced.SURVIVES, new Random(1));
             Map<String, byte[]> copies = new TreeMap<>();
@@ -117,7 +117,7 @@ final class MistakeTest {
 
     /** A running node knows its last index, so it can fetch exactly the missing entries from its peers. */
     @Test
-    void whoKnowsHowFarTheLogWentForgetsNothing() {
+    void aNodeThatKnowsItsLastIndexNeedNotRejoin() {
         CrashDisk disk = good.afterCrash(Unforced.SURVIVES, new Random(1));
         disk.setContent(JournalFixture.TEXT, new byte[0]);
         try (Repair repair = Repair.open(disk, FOLDER, JournalFixture.IDENTITY, knowing(LAST))) {
@@ -130,7 +130,7 @@ final class MistakeTest {
 
     /** logrotate copies the file and empties it, and the node continues to write after the resulting hole. */
     @Test
-    void aRotatedLogIsTakenBackFromItsCopy() {
+    void aRotatedLogIsRestoredFromItsCopy() {
         CrashDisk disk = good.afterCrash(Unforced.SURVIVES, new Random(1));
         byte[] whole = disk.content(JournalFixture.TEXT);
         int rotated = entries.stream().limit(LAST - 3).mapToInt(Entry::length).sum();
@@ -150,7 +150,7 @@ final class MistakeTest {
 
     /** New leaders appended NO-OPs to the emptied file. The node was then stopped, and the older copy was put back. */
     @Test
-    void whatLeadersWroteSinceTheCopyIsMadeAnew() {
+    void noOpsWrittenSinceTheCopyAreReconstructed() {
         CrashDisk disk = good.afterCrash(Unforced.SURVIVES, new Random(1));
         byte[] copy = disk.content(JournalFixture.TEXT);
         Journal journal = JournalFixture.open(disk);

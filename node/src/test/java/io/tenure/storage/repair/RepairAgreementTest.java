@@ -28,49 +28,49 @@ final class RepairAgreementTest {
     private final CrashDisk disk = new CrashDisk();
 
     @Test
-    void whatFollowsEntriesThatWereReplacedElsewhereIsCut() {
+    void corruptEntriesAfterAConflictAreTruncated() {
         write(1, 1, 2, 2, 2, 2, 2);
         damage(4, 5);
         assertThat(repaired(7, 1, 1, 3, 3, 3, 3, 3)).containsExactly(1L, 1L, 2L);
     }
 
     @Test
-    void whatIsFollowedByEntriesOfAnEarlierTermIsCut() {
+    void theLogIsTruncatedIfTheNextEntryIsOlderThanTheCommittedOne() {
         write(1, 1, 2, 2, 2);
         damageAllButChecksum(3);
         assertThat(repaired(5, 1, 1, 3, 3, 3)).containsExactly(1L, 1L);
     }
 
     @Test
-    void severalThatAreFollowedByEntriesOfAnEarlierTermAreReplacedWithThem() {
+    void olderEntriesAfterSeveralReplacementsAreNotKept() {
         write(1, 1, 2, 2, 3, 3);
         damage(3);
         assertThat(repaired(6, 1, 1, 4, 4, 4, 4)).startsWith(1L, 1L, 4L, 4L).allMatch(term -> term != 3);
     }
 
     @Test
-    void noneIsTakenIfWhatFollowsWasWrittenAfterAnother() {
+    void aReplacementIsRefusedIfTheNextEntriesDiffer() {
         write(1, 1, 2, 4, 4);
         damageAllButChecksum(3);
         assertThat(repaired(5, 1, 1, 3, 5, 5)).isEmpty();
     }
 
     @Test
-    void noneIsTakenIfNothingTellsWhatFollowsIt() {
+    void aReplacementIsRefusedIfThePeerLacksTheNextEntry() {
         write(1, 1, 2, 2, 4, 4);
         damage(3);
         assertThat(repaired(4, 1, 1, 3, 3)).isEmpty();
     }
 
     @Test
-    void theNextEntryTellsThoughItIsNotCommitted() {
+    void aMatchingNextEntryProvesAgreementEvenIfUncommitted() {
         write(1, 1, 2, 2, 3, 3);
         damage(3);
         assertThat(repaired(4, 1, 1, 2, 2, 3)).containsExactly(1L, 1L, 2L, 2L, 3L, 3L);
     }
 
     @Test
-    void theNextEntryOfTheSameTermTells() {
+    void aNextEntryOfTheSameTermProvesAgreement() {
         write(1, 1, 2, 2, 2, 2);
         damage(3);
         assertThat(repaired(4, 1, 1, 2, 2)).containsExactly(1L, 1L, 2L, 2L, 2L, 2L);

@@ -55,7 +55,7 @@ final class RepairCutTest {
 
     @Test
     @Tag("full")
-    void noCrashBringsBackWhatIsCut() {
+    void noCrashBringsBackTruncatedEntries() {
         CrashDisk whole = damaged.afterCrash(Unforced.SURVIVES, new Random(1));
         repair(whole);
         keepsTheRest(whole, "no crash");
@@ -79,7 +79,7 @@ final class RepairCutTest {
 
     /** The peer's log does not reach the corrupt index, but a conflict at its last committed entry is enough. */
     @Test
-    void aPeerWhoseLogEndsBeforeTellsThatNothingHereWasCommitted() {
+    void aShorterPeerLogCanProveThatTheCorruptEntryIsUncommitted() {
         try (Repair repair = open(damaged)) {
             int last = DAMAGED - 2;
             assertThat(repair.offer(RepairFixture.ofPeer(entries, last, last), last))

@@ -56,7 +56,7 @@ final class RepairMoveTest {
 
     @Test
     @Tag("full")
-    void noCrashTakesTheEndOfTheLogAlong() {
+    void noCrashDuringTheRepairLosesTheEndOfTheLog() {
         CrashDisk whole = damaged.afterCrash(Unforced.SURVIVES, new Random(1));
         assertThat(repair(whole)).isTrue();
         keepsAll(whole, "no crash");

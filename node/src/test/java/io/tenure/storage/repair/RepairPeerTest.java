@@ -11,7 +11,7 @@ final class RepairPeerTest {
     private final RepairPeer peer = new RepairPeer(1);
 
     @Test
-    void waitsAFewTimesAsLongAsTheLastAnswerTook() {
+    void theTimeoutIsAMultipleOfTheLastRoundTrip() {
         peer.onAsked(millis(1_000));
         peer.onReply(millis(1_500));
         assertThat(peer.patienceNanos()).isEqualTo(millis(2_000));
@@ -28,7 +28,7 @@ final class RepairPeerTest {
     }
 
     @Test
-    void doesNotTakeOneAnswerForAnother() {
+    void aResponseAfterARetryDoesNotChangeTheTimeout() {
         peer.onAsked(millis(0));
         peer.onOverdue();
         peer.onAsked(millis(400));
@@ -41,7 +41,7 @@ final class RepairPeerTest {
 
     /** In simulator seed 401423, a peer was unreachable for four seconds, and one lost response then cost ten seconds. */
     @Test
-    void aPeerOutOfReachIsNoSlowPeer() {
+    void anUnreachablePeerDoesNotIncreaseTheTimeout() {
         for (int i = 0; i < 20; i++) {
             peer.onUnreachable(millis(200L * i));
         }
@@ -52,7 +52,7 @@ final class RepairPeerTest {
     }
 
     @Test
-    void remembersWhatItLacksUntilSomethingElseIsWanted() {
+    void aRefusalIsKeptUntilItIsCleared() {
         RepairMessage.Reply reply = new RepairMessage.Reply(
                 3, 7, new RepairMessage.Entries(5, 1, List.of()), null, new RepairMessage.Copy(false, false, 0));
         peer.onRefusal(reply, 5, millis(10));
@@ -64,7 +64,7 @@ final class RepairPeerTest {
     }
 
     @Test
-    void isAskedFromItsLastCommittedEntryOnIfItsLogEndsBefore() {
+    void aPeerWithAShorterLogIsAskedFromItsCommitIndex() {
         assertThat(peer.firstIndexToAsk(9)).isEqualTo(9);
         RepairMessage.Entries nothing = new RepairMessage.Entries(9, 1, List.of());
         RepairMessage.Copy copy = new RepairMessage.Copy(false, false, 0);

@@ -61,7 +61,7 @@ final class RepairTailTest {
 
     @Test
     @Tag("full")
-    void linesWithoutRecordsAfterADamagedEntryAreKept() {
+    void linesWithoutRecordsAfterACorruptEntryAreKept() {
         int flips = 0;
         for (String file : List.of("logs.txt", "logs.idx")) {
             int bits = entries.stream()
@@ -92,7 +92,7 @@ final class RepairTailTest {
 
     /** The text ends before the last synced index. Later entries may have been acknowledged too, and have left no trace. */
     @Test
-    void aTextThatWasCutHasTheNodeRejoin() {
+    void aTruncatedLogMakesTheNodeRejoin() {
         CrashDisk whole = writtenInPairs();
         int marked =
                 entries.subList(0, LAST - 2).stream().mapToInt(Entry::length).sum();
@@ -118,7 +118,7 @@ final class RepairTailTest {
 
     /** With two members, the peer has every committed entry, so the synced entries are restored from it. */
     @Test
-    void withTwoMembersATextThatWasCutIsRepaired() {
+    void withTwoMembersATruncatedLogIsRepaired() {
         CrashDisk left = writtenInPairs();
         left.setContent(JournalFixture.TEXT, Arrays.copyOf(left.content(JournalFixture.TEXT), 20));
         LostMetadata oneOfTwo = new LostMetadata(77, HardState.forgotten(3000), false, 0);
@@ -149,7 +149,7 @@ final class RepairTailTest {
 
     /** The length in a corrupt record is ignored once the record is replaced. */
     @Test
-    void whatFollowsADamagedRecordIsKept() {
+    void entriesAfterACorruptRecordAreKept() {
         byte[] records = crashed.content(FOLDER + "/logs.idx");
         for (int at = 2 * 48; at < 2 * 48 + 16; at++) {
             records[at] ^= 0x55;
@@ -166,7 +166,7 @@ final class RepairTailTest {
 
     /** A snapshot is the fallback when no peer's log has the corrupt entry any more. */
     @Test
-    void aSnapshotTakesThePlaceOfTheWholeLogOnlyIfItReachesItsEnd() throws IOException {
+    void aSnapshotReplacesTheLogOnlyIfItCoversAllOfIt() throws IOException {
         byte[] records = crashed.content(FOLDER + "/logs.idx");
         records[2 * 48 + 20] ^= 1;
         crashed.setContent(FOLDER + "/logs.idx", records);
@@ -221,7 +221,7 @@ final class RepairTailTest {
 
     /** The next segment cannot be verified before the repair, but must not be mistaken for a torn write. */
     @Test
-    void aPairThatFollowsADamagedOneIsKept() {
+    void repairKeepsTheSegmentAfterACorruptOne() {
         CrashDisk disk = new CrashDisk();
         Journal journal = JournalFixture.open(disk, new JournalLimits(100, 1 << 20));
         for (int last : new int[] {COMMITTED, LAST}) {
@@ -261,7 +261,7 @@ final class RepairTailTest {
 
     /** Lines with missing or torn index records are kept locally, but cannot be verified for a peer. */
     @Test
-    void aPeerGetsWhatIsProvenAndNothingElse() {
+    void onlyVerifiedEntriesAreServedToPeers() {
         byte[] records = crashed.content(FOLDER + "/logs.idx");
         records[2 * 48 + 20] ^= 1;
         crashed.setContent(FOLDER + "/logs.idx", JournalFixture.concat(records, new byte[48]));

@@ -139,7 +139,7 @@ final class RepairTest {
 
     /** No peer has the corrupt entry any more, but the local snapshot covers it, so the segments up to there can be deleted. */
     @Test
-    void damageThatTheSnapshotCoversCanBeDropped() {
+    void corruptSegmentsThatTheSnapshotCoversCanBeDropped() {
         int dropped = 0;
         for (String file : files(disk)) {
             if (!file.matches(".*logs-.*txt")) {

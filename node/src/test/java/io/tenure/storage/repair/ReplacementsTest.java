@@ -21,7 +21,7 @@ final class ReplacementsTest {
     private final CrashDisk disk = new CrashDisk();
 
     @Test
-    void areWhatWasPutHoweverFewFitIntoMemory() throws IOException {
+    void replacementsRoundTripWithAnyBufferSize() throws IOException {
         disk.createFolder("data");
         disk.createFolder(FOLDER);
         for (int bytes : new int[] {10, 44, 200, 1 << 20}) {

@@ -80,7 +80,7 @@ final class UnreadableBlocksTest {
     }
 
     @Test
-    void aBlockOfTheLogIsDamageAndComesFromAPeer() {
+    void anUnreadableLogBlockIsRepairedFromAPeer() {
         noteAll();
         for (String file : List.of(TEXT, INDEX)) {
             int blocks = disk.content(file).length / BLOCK + 1;
@@ -103,7 +103,7 @@ final class UnreadableBlocksTest {
 
     /** Lines after the last proven fsync may have been acknowledged just before the crash, and their number is unknown. */
     @Test
-    void whoLosesTheEndOfItsLogRejoins() {
+    void aNodeThatLosesTheEndOfItsLogRejoins() {
         int blocks = disk.content(TEXT).length / BLOCK + 1;
         int forgetful = 0;
         for (int block = 0; block < blocks; block++) {
@@ -144,7 +144,7 @@ final class UnreadableBlocksTest {
      * system cannot keep a part of it. No peer is asked for the entries, which may never have been committed.
      */
     @Test
-    void theLostEndIsCutWhereItCanBeRead() {
+    void theLogIsTruncatedBeforeTheUnreadableBlock() {
         CrashDisk files = new CrashDisk();
         try (Journal journal = JournalFixture.open(files)) {
             for (int i = 1; i <= LAST; i++) {
@@ -166,7 +166,7 @@ final class UnreadableBlocksTest {
     }
 
     @Test
-    void whatCanBeReadAgainIsNotCut() {
+    void aTemporarilyUnreadableBlockIsNotTruncated() {
         BadBlocksDisk left = copy();
         left.spoil(TEXT, disk.content(TEXT).length / BLOCK);
         left.healOnWrite = true;
@@ -179,7 +179,7 @@ final class UnreadableBlocksTest {
 
     /** A block becomes unreadable between the scan and the rewrite. Its entries must not be dropped silently. */
     @Test
-    void aRepairWritesNoShorterLog() {
+    void aRewriteFailsRatherThanShortenTheLog() {
         BadBlocksDisk left = copy();
         left.spoil(TEXT, 0);
         try (Repair repair = RepairFixture.repair(left)) {
@@ -194,7 +194,7 @@ final class UnreadableBlocksTest {
 
     /** The others cannot elect a leader to restore this node, so the operator must decide. */
     @Test
-    void withFewerThanThreeMembersNothingIsCut() {
+    void withFewerThanThreeMembersNothingIsTruncated() {
         CrashDisk files = disk.afterCrash(Unforced.SURVIVES, new Random(1));
         Map<String, String> before = files.contents();
         BadBlocksDisk left = new BadBlocksDisk(files);
@@ -209,7 +209,7 @@ final class UnreadableBlocksTest {
 
     /** A rejoining node would wait for a leader, which cannot be elected without its vote. */
     @Test
-    void withTwoMembersLostMetadataIsNotMadeAnew() {
+    void withTwoMembersLostMetadataIsNotRecreated() {
         CrashDisk files = disk.afterCrash(Unforced.SURVIVES, new Random(1));
         files.setContent(FOLDER + '/' + MetadataFiles.NAME, new byte[100]);
         files.setContent(FOLDER + '/' + MetadataFiles.COPY_NAME, new byte[100]);
@@ -254,7 +254,7 @@ final class UnreadableBlocksTest {
 
     /** A brief disk outage, which may hit all nodes at once, must not make a node discard its vote. */
     @Test
-    void metadataOfWhichNothingCanBeReadIsNotMadeAnew() {
+    void unreadableMetadataIsNotRecreated() {
         CrashDisk files = disk.afterCrash(Unforced.SURVIVES, new Random(1));
         Map<String, String> before = files.contents();
         BadBlocksDisk left = new BadBlocksDisk(files);
@@ -270,7 +270,7 @@ final class UnreadableBlocksTest {
     }
 
     @Test
-    void theScrubFindsIt() {
+    void theScrubFindsAnUnreadableBlock() {
         noteAll();
         BadBlocksDisk left = copy();
         left.spoil(TEXT, 1);

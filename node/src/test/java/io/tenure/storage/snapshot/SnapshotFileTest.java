@@ -88,7 +88,7 @@ public final class SnapshotFileTest {
     }
 
     @Test
-    void isReadable() throws IOException {
+    void theFileIsPlainText() throws IOException {
         write(disk, HEADER, SESSIONS, new TreeMap<>(Map.of("name1", "Sam", "name3", "Aujla Singh", "", "é")));
         assertThat(new String(disk.content(FILE), StandardCharsets.UTF_8)
                         .replaceAll("part .{8}\n", "part\n")
@@ -119,7 +119,7 @@ public final class SnapshotFileTest {
 
     /** Covers many parts, values larger than a part and than the write buffer, and every kind of character. */
     @Test
-    void whatWasWrittenComesBack() throws IOException {
+    void aLargeSnapshotRoundTrips() throws IOException {
         TreeMap<String, String> values = new TreeMap<>();
         for (int i = 0; i < 20_000; i++) {
             values.put("key " + i, "\u0000\t\n\\\u2028é\ud83d\ude00 " + i);
@@ -159,7 +159,7 @@ public final class SnapshotFileTest {
     }
 
     @Test
-    void everyShorterFileIsNoSnapshot() throws IOException {
+    void aTruncatedOrExtendedFileIsRejected() throws IOException {
         write(disk, HEADER, SESSIONS, new TreeMap<>(Map.of("a", "1", "b", "2")));
         byte[] good = disk.content(FILE);
         for (int size = 0; size < good.length; size++) {
@@ -195,7 +195,7 @@ public final class SnapshotFileTest {
                 "HEAD DEL a\n",
                 "HEAD \n"
             })
-    void otherFormsAreRefused(String text) throws IOException {
+    void malformedContentsAreRejected(String text) throws IOException {
         String head = "tenure-snapshot 1\nlast 90 4\nleasePromisedMillisMax 2500\nevictedUpTo 30\ntagsLostUpTo 12\n";
         String part = text.replace("HEAD ", head);
         part += "part " + crc(part) + "\n";
@@ -208,7 +208,7 @@ public final class SnapshotFileTest {
 
     /** A follower may have received the start of the snapshot from another node, so a transfer can resume inside any line. */
     @Test
-    void aGoodFileIsGoodFromEveryPlaceOn() throws IOException {
+    void anIntactFileVerifiesFromAnyOffset() throws IOException {
         Map<String, String> values = new TreeMap<>();
         for (int i = 0; i < 60; i++) {
             values.put("key" + i, "part 0 end 0 ".repeat(200));

@@ -76,7 +76,7 @@ final class ThirdFormatTest {
     }
 
     @Test
-    void anOlderNodeIsSentNoneOfIt() {
+    void entriesAndSnapshotsReportTheFormatThatTheyNeed() {
         assertThat(List.of(
                         LineEncoder.formatUpgrade(Format.THIRD, 0),
                         LineEncoder.members(MEMBERS, 0),

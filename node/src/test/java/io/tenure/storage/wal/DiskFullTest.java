@@ -99,7 +99,7 @@ final class DiskFullTest {
      * is space. The entries are large enough that the log would otherwise roll.
      */
     @Test
-    void shortWritesAreCutOffAtEveryByte() {
+    void aPartialWriteOfAnyLengthIsRolledBackAndResumed() {
         List<Persist> group = List.of(
                 append(11, 4, set(4, 0)),
                 new Persist(12, new HardState(1, 2, 2500), 3, 3, List.of(set(33, 1), set(34, 1)), null),
@@ -147,7 +147,7 @@ final class DiskFullTest {
 
     /** Without a free inode, neither the metadata nor a new segment can be written. */
     @Test
-    void noRoomForAnotherFileIsAFullDiskToo() {
+    void runningOutOfInodesCountsAsAFullDisk() {
         Journal journal = JournalFixture.open(disk, SMALL);
         write(journal, append(1, 1, set(1, 0), set(2, 0), set(3, 0), set(4, 0), set(5, 0), set(6, 0), set(7, 0)));
         write(journal, append(2, 8, set(8, 0)));
@@ -170,7 +170,7 @@ final class DiskFullTest {
     }
 
     @Test
-    void anErrorOfAForceIsNeverTakenForAFullDisk() {
+    void aFailedFsyncIsFatalEvenAfterAFullDisk() {
         Journal journal = JournalFixture.open(disk);
         disk.limitTo(20);
         assertThat(journal.write(List.of(append(1, 1, set(1, 0))))).isFalse();
@@ -181,7 +181,7 @@ final class DiskFullTest {
     }
 
     @Test
-    void aNoteOrPieceForWhichThereIsNoRoomIsLeftOut() {
+    void theCommitIndexAndSnapshotChunksAreSkippedOnAFullDisk() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, set(1, 0), set(2, 0)));
         disk.limitTo(10);
@@ -200,7 +200,7 @@ final class DiskFullTest {
     }
 
     @Test
-    void stageKeepsTheGroupAndGoesOnByItself() {
+    void aBlockedWriteIsAcknowledgedOnlyAfterItsRetrySucceeds() {
         Journal journal = JournalFixture.open(disk);
         LogAgent agent = agent(journal);
         persists.offer(append(1, 1, set(1, 0)));
@@ -252,7 +252,7 @@ final class DiskFullTest {
     }
 
     @Test
-    void theReserveIsWatchedAndLivedOn() {
+    void votesAndAcceptedWritesMayUseTheReserve() {
         Journal journal = JournalFixture.open(disk);
         disk.limitTo(RESERVE_BYTES - 1);
         LogAgent agent = agent(journal);
@@ -279,7 +279,7 @@ final class DiskFullTest {
 
     /** The blocked write may replace entries that the commit index would cover. */
     @Test
-    void noCommitIsNotedWhileAGroupWaits() {
+    void noCommitIsRecordedWhileAWriteIsBlocked() {
         Journal journal = JournalFixture.open(disk);
         LogAgent agent = agent(journal);
         persists.offer(append(1, 1, set(1, 0), set(2, 0)));
@@ -299,7 +299,7 @@ final class DiskFullTest {
 
     /** A write that is queued behind the blocked group may replace entries too. */
     @Test
-    void noCommitIsNotedBeforeWhatWaitedBehindAGroupIsWritten() {
+    void noCommitIsRecordedUntilAllQueuedWritesAreDone() {
         Journal journal = JournalFixture.open(disk);
         LogAgent agent = agent(journal);
         persists.offer(append(1, 1, set(1, 0), set(2, 0)));
@@ -342,7 +342,7 @@ final class DiskFullTest {
 
     /** The blocked write needs the space that compaction frees. */
     @Test
-    void aSnapshotIsAdoptedAndTheLogCompactedWhileAGroupWaits() throws IOException {
+    void theLogIsCompactedWhileAWriteIsBlocked() throws IOException {
         Journal journal = JournalFixture.open(disk, SMALL);
         EntryId last = new EntryId(8, 0);
         LogAgent agent = agentWithoutRoomButWithSnapshot(journal, last);
@@ -362,7 +362,7 @@ final class DiskFullTest {
 
     /** The log still conflicts with the snapshot, and the write that corrects it is queued behind the blocked one. */
     @Test
-    void aSnapshotOfWhatIsYetToBeWrittenInThePlaceOfOtherEntriesIsNotAdopted() throws IOException {
+    void aSnapshotIsNotAdoptedWhileTheLogConflictsWithIt() throws IOException {
         Journal journal = JournalFixture.open(disk, SMALL);
         EntryId last = new EntryId(8, 1);
         LogAgent agent = agentWithoutRoomButWithSnapshot(journal, last);
@@ -385,7 +385,7 @@ final class DiskFullTest {
 
     /** Not even the metadata can be written. The compaction is reported only after a retry has succeeded. */
     @Test
-    void aCompactionForWhichThereIsNoRoomIsMadeUpFor() throws IOException {
+    void aCompactionThatFailsOnAFullDiskIsRetried() throws IOException {
         Journal journal = JournalFixture.open(disk, SMALL);
         EntryId last = new EntryId(8, 0);
         LogAgent agent = agentWithoutRoomButWithSnapshot(journal, last);

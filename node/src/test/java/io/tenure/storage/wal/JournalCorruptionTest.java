@@ -31,7 +31,7 @@ final class JournalCorruptionTest {
 
     /** The records of the last group commit prove that the earlier ones were synced, so a defect there is not a torn write. */
     @Test
-    void rotBelowTheMarkStopsTheNodeAndIsNotCut() {
+    void aCorruptSyncedEntryStopsTheNodeAndIsNotTruncated() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, LineEncoder.noOp(0), set(2, 0)));
         write(journal, append(2, 3, set(3, 0), LineEncoder.noOp(1)));
@@ -49,7 +49,7 @@ final class JournalCorruptionTest {
 
     /** The last records have lost their lines, but still prove that earlier entries were synced. */
     @Test
-    void textThatEndsBelowWhatItsRecordsVouchForIsRot() {
+    void aLogThatEndsBeforeTheLastSyncedIndexIsCorrupt() {
         Journal journal = JournalFixture.open(disk);
         for (int i = 1; i <= 9; i += 2) {
             write(journal, append(i, i, set(i, 0), set(i + 1, 0)));
@@ -75,7 +75,7 @@ final class JournalCorruptionTest {
 
     /** The last group never reached the text file, and one of its records is corrupt. That must not count as proof of an fsync. */
     @Test
-    void oneRottenRecordWithoutItsLineProvesNothing() {
+    void oneCorruptRecordWithoutItsLineProvesNoFsync() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, set(1, 0), set(2, 0)));
         write(journal, append(2, 3, set(3, 0)));
@@ -96,7 +96,7 @@ final class JournalCorruptionTest {
 
     /** The last remaining record gives the offset for a truncation. If it is corrupt, valid entries must not be lost. */
     @Test
-    void aCutDoesNotTrustARottenRecord() {
+    void truncationDoesNotTrustACorruptRecord() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, set(1, 0), set(2, 0), set(3, 0), set(4, 0)));
         byte[] records = disk.content(JournalFixture.INDEX);
@@ -119,7 +119,7 @@ final class JournalCorruptionTest {
 
     /** The changed term is still plausible, so only the index record, whose last synced index is 0, reveals the corruption. */
     @Test
-    void rotInTheFirstLineIsFound() {
+    void corruptionInTheFirstLineIsFound() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, LineEncoder.noOp(0)));
         write(journal, append(2, 2, LineEncoder.noOp(5)));
@@ -129,7 +129,7 @@ final class JournalCorruptionTest {
     }
 
     @Test
-    void rotInTheNotedCommitIsFoundWithoutAnyRecord() {
+    void theStoredCommitIndexAloneRevealsATruncatedEntry() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, LineEncoder.noOp(0), set(2, 0), set(3, 0)));
         journal.noteCommit(2);
@@ -145,7 +145,7 @@ final class JournalCorruptionTest {
 
     /** A flipped bit may lose the last group, which is not yet proven to be synced, but never an earlier entry. */
     @Test
-    void damageAboveTheMarkNeverLeavesAWrongEntry() {
+    void corruptionAfterTheLastSyncedIndexNeverYieldsAWrongEntry() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, LineEncoder.noOp(0), set(2, 0)));
         write(journal, append(2, 3, set(3, 0), set(4, 1)));
@@ -163,7 +163,7 @@ final class JournalCorruptionTest {
     }
 
     @Test
-    void rotInRolledSegmentIsNamed() {
+    void corruptionInARolledSegmentIsReportedWithItsLocation() {
         JournalLimits limits = new JournalLimits(50, 1 << 20);
         Journal journal = JournalFixture.open(disk, limits);
         for (int i = 1; i <= 10; i++) {
@@ -194,7 +194,7 @@ final class JournalCorruptionTest {
     }
 
     @Test
-    void oneDamagedCopyOfTheMetadataIsReplaced() {
+    void oneCorruptCopyOfTheMetadataIsReplaced() {
         Journal journal = JournalFixture.open(disk);
         write(journal, state(1, 3, 1), append(2, 1, set(1, 3)));
         journal.noteCommit(1);

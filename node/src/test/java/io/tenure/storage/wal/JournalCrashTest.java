@@ -121,7 +121,7 @@ final class JournalCrashTest {
     }
 
     @Test
-    void lifeWithoutCrashRollsAndKeepsAll() {
+    void withoutACrashTheLogRollsAndKeepsEveryEntry() {
         CrashDisk disk = new CrashDisk();
         Known known = new Known();
         live(disk, known);

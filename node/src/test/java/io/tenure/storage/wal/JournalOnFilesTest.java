@@ -99,7 +99,7 @@ final class JournalOnFilesTest {
     }
 
     @Test
-    void folderThatCannotBeMadeIsNamed() throws IOException {
+    void aDirectoryThatCannotBeCreatedIsReported() throws IOException {
         Files.writeString(temporary.resolve("data"), "a file");
         assertThatThrownBy(() -> open(JournalLimits.DEFAULT))
                 .isInstanceOf(StorageException.class)

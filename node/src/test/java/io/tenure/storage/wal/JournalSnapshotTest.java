@@ -76,7 +76,7 @@ final class JournalSnapshotTest {
     }
 
     @Test
-    void startShowsTheSnapshotThenWhatCameAfterIt() throws IOException {
+    void recoveryReplaysTheSnapshotAndThenTheLaterEntries() throws IOException {
         Journal journal = journalOfTen();
         take(disk, 8, 1, "a", "b");
         assertThat(journal.adoptSnapshot()).isEqualTo(new EntryId(8, 1));
@@ -104,7 +104,7 @@ final class JournalSnapshotTest {
     }
 
     @Test
-    void compactionDeletesOnlyWholePairsBelowBoth() throws IOException {
+    void compactionDeletesOnlyWholeSegmentsBelowTheLimitAndTheSnapshot() throws IOException {
         Journal journal = journalOfTen();
         assertThat(journal.compact(10)).as("no snapshot").isEqualTo(EntryId.NONE);
         take(disk, 8, 1, "a");
@@ -190,7 +190,7 @@ final class JournalSnapshotTest {
 
     /** A leader may know of a commit, and apply it, before its own disk has the entry. */
     @Test
-    void snapshotAheadOfTheOwnDiskIsNotAdoptedYet() throws IOException {
+    void aSnapshotAheadOfTheSyncedLogIsNotAdoptedYet() throws IOException {
         Journal journal = JournalFixture.open(disk, LIMITS);
         write(journal, append(1, 1, set(1, 0)));
         take(disk, 2, 0, "a");
@@ -204,7 +204,7 @@ final class JournalSnapshotTest {
     }
 
     @Test
-    void rotInTheSnapshotStopsTheNode() throws IOException {
+    void aCorruptSnapshotStopsTheNode() throws IOException {
         Journal journal = journalOfTen();
         take(disk, 8, 1, "a");
         journal.adoptSnapshot();
@@ -231,7 +231,7 @@ final class JournalSnapshotTest {
     }
 
     @Test
-    void transferResumesAndStartsAnew() throws IOException {
+    void aTransferIgnoresMisplacedChunksAndStartsOverAfterARestart() throws IOException {
         Journal sender = journalOfTen();
         assertThat(sender.readSnapshot(1, EntryId.NONE, 0, 40)).isNull();
         take(disk, 4, 0, "a", "b");
@@ -281,7 +281,7 @@ final class JournalSnapshotTest {
 
     /** Nothing signals the end of a transfer, but its file must not use disk space forever. */
     @Test
-    void aTransferThatRestsLetsGoOfItsFile() throws IOException {
+    void aTransferKeepsItsFileOnlyWhileItIsActive() throws IOException {
         Journal sender = journalOfTen();
         take(disk, 4, 0, "a", "b");
         sender.adoptSnapshot();
@@ -302,7 +302,7 @@ final class JournalSnapshotTest {
 
     /** A replaced file uses disk space for as long as it is open. */
     @Test
-    void aTransferThatNobodyGoesOnWithIsEnded() throws IOException {
+    void anAbandonedTransferIsClosed() throws IOException {
         Journal sender = journalOfTen();
         EntryId old = new EntryId(4, 0);
         take(disk, 4, 0, "a");
@@ -326,7 +326,7 @@ final class JournalSnapshotTest {
     }
 
     @Test
-    void installationPutsTheSnapshotInThePlaceOfTheLog() throws IOException {
+    void anInstalledSnapshotReplacesTheLog() throws IOException {
         CrashDisk otherDisk = new CrashDisk();
         JournalFixture.open(otherDisk, LIMITS).close();
         take(otherDisk, 30, 5, "a", "b");
@@ -362,7 +362,7 @@ final class JournalSnapshotTest {
 
     /** After a crash during an installation, a later partial transfer must not replace the verified snapshot. */
     @Test
-    void whatIsReceivedDuringAnInstallationIsNotTakenForIt() throws IOException {
+    void aLaterTransferIsNotMistakenForTheSnapshotBeingInstalled() throws IOException {
         CrashDisk otherDisk = new CrashDisk();
         JournalFixture.open(otherDisk, LIMITS).close();
         take(otherDisk, 30, 5, "a", "b");
@@ -398,7 +398,7 @@ final class JournalSnapshotTest {
     }
 
     @Test
-    void damagedTransferIsDropped() throws IOException {
+    void aCorruptTransferIsDropped() throws IOException {
         CrashDisk otherDisk = new CrashDisk();
         JournalFixture.open(otherDisk, LIMITS).close();
         take(otherDisk, 30, 5, "a", "b");

@@ -33,7 +33,7 @@ final class JournalTest {
     private final CrashDisk disk = new CrashDisk();
 
     @Test
-    void logIsTheLinesAndNothingElse() {
+    void theLogFileContainsOnlyTheEntriesAsText() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, LineEncoder.noOp(0), LineEncoder.set("name1", "Sam", 1, 1, 0)));
         write(journal, append(2, 3, LineEncoder.set("name3", "Aujla Singh", 1, 2, 1)));
@@ -67,7 +67,7 @@ final class JournalTest {
     }
 
     @Test
-    void whereThePeersCameFromIsRemembered() {
+    void knownPeersSurviveAPowerFailure() {
         List<KnownPeer> peers = List.of(new KnownPeer(1, 5, 6, 7), new KnownPeer(2, -8, KnownPeer.SHUT_OUT, 0));
         Journal journal = JournalFixture.open(disk);
         journal.notePeers(List.of(new KnownPeer(1, 5, 6, 7)));
@@ -81,7 +81,7 @@ final class JournalTest {
     }
 
     @Test
-    void groupTakesOneWriteAndOneForce() {
+    void aGroupCommitNeedsOneWritePerFileAndOneFsync() {
         Journal journal = JournalFixture.open(disk);
         int before = disk.calls;
         write(journal, append(1, 1, set(1, 0)), append(2, 2, set(2, 0), set(3, 0)), append(3, 4, set(4, 0)));
@@ -114,7 +114,7 @@ final class JournalTest {
     }
 
     @Test
-    void windowOfRecoveryIsBoundedByCommit() {
+    void recoveryKeepsAllUncommittedEntriesInMemory() {
         Journal journal = JournalFixture.open(disk);
         for (int i = 1; i <= 20; i++) {
             write(journal, append(i, i, set(i, 0)));
@@ -148,7 +148,7 @@ final class JournalTest {
 
     /** Complete lines of the last group survive, whether the file is shortened or padded with zeros. */
     @Test
-    void tornEndIsCutAtEveryByte() {
+    void aTornWriteOfAnyLengthIsTruncated() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, set(1, 0), set(2, 0)));
         write(journal, append(2, 3, set(3, 0), set(4, 0)));
@@ -175,7 +175,7 @@ final class JournalTest {
 
     /** Synced lines survive even if their index records never reached the disk. */
     @Test
-    void wholeLinesWithoutRecordAreKeptWithoutTags() {
+    void linesWithoutRecordsAreKeptWithoutRequestIds() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, LineEncoder.noOp(0), set(2, 0), set(3, 0)));
         journal.forceIndex();
@@ -216,7 +216,7 @@ final class JournalTest {
     }
 
     @Test
-    void folderOfAnotherNodeIsRefused() {
+    void theDirectoryOfAnotherNodeIsRefused() {
         JournalFixture.open(disk).close();
         assertThatThrownBy(() -> Journal.open(
                         disk,
@@ -234,7 +234,7 @@ final class JournalTest {
     }
 
     @Test
-    void secondNodeInTheFolderIsRefused() {
+    void aSecondNodeInTheDirectoryIsRefused() {
         Journal journal = JournalFixture.open(disk);
         assertThatThrownBy(() -> JournalFixture.open(disk)).hasMessageContaining("is in use by process 1");
         write(journal, append(1, 1, set(1, 0)));
@@ -262,7 +262,7 @@ final class JournalTest {
 
     /** After a failed fsync the pages look clean, so another fsync alone would prove nothing. */
     @Test
-    void whatIsFoundAfterAFailedForceIsWrittenAgain() {
+    void recoveryRewritesEntriesAfterAFailedFsync() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, set(1, 0), set(2, 0)));
         disk.fail("force");
@@ -280,7 +280,7 @@ final class JournalTest {
 
     /** Recovery assumes that the index file is synced up to the stored commit index. */
     @Test
-    void noteOfTheCommitForcesTheIndexFirst() {
+    void recordingTheCommitSyncsTheIndexFileFirst() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, set(1, 0), set(2, 0)));
         journal.noteCommit(1);
@@ -290,7 +290,7 @@ final class JournalTest {
     }
 
     @Test
-    void indexFoundAfterAFailedForceIsWrittenAgainBeforeItIsRolled() {
+    void afterAFailedFsyncTheIndexIsRewrittenBeforeItIsRolled() {
         JournalLimits limits = new JournalLimits(100, 1 << 20);
         Journal journal = JournalFixture.open(disk, limits);
         write(journal, append(1, 1, set(1, 0)));
@@ -315,7 +315,7 @@ final class JournalTest {
     }
 
     @Test
-    void committedEntriesCannotBeCut() {
+    void committedEntriesCannotBeTruncated() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, set(1, 0), set(2, 0)));
         journal.noteCommit(2);
@@ -324,7 +324,7 @@ final class JournalTest {
 
     /** A leader can know of a commit before its own disk has the entries. */
     @Test
-    void commitIsNotedOnlyUpToWhatIsForced() {
+    void theStoredCommitIndexNeverExceedsTheSyncedLog() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, set(1, 0)));
         journal.noteCommit(50);

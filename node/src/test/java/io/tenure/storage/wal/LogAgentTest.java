@@ -83,7 +83,7 @@ final class LogAgentTest {
     }
 
     @Test
-    void watchesAreReadNothingThatMayYetBeReplaced() {
+    void watchesSeeOnlyCommittedEntries() {
         persists.offer(append(1, 1, set(1, 0)));
         persists.offer(append(2, 2, set(2, 0)));
         for (commit = 0; commit <= 3; commit++) {
@@ -94,7 +94,7 @@ final class LogAgentTest {
     }
 
     @Test
-    void entriesWaitOnlyForATimeThatHasGoneBack() {
+    void clusterTimeIsStoredBeforeEntriesOnlyIfItMovedBack() {
         time.offer(TimeReading.of(0, 5000));
         persists.offer(append(1, 1, set(1, 0)));
         agent.doWork();
@@ -106,7 +106,7 @@ final class LogAgentTest {
     }
 
     @Test
-    void groupIsWhatWaits() {
+    void allQueuedWritesFormOneGroupCommit() {
         assertThat(agent.doWork()).isZero();
         assertThat(agent.wakeAtNanos() - nowNanos).as("for its disk").isEqualTo(LOOK_NANOS);
         persists.offer(append(1, 1, set(1, 0)));
@@ -125,7 +125,7 @@ final class LogAgentTest {
 
     /** A stale timer would make the disk thread spin until the next write. */
     @Test
-    void asksForNoTurnOnceTheCommitIsNotedByAnotherWay() {
+    void theStageSleepsIfTheCommitWasRecordedElsewhere() {
         persists.offer(append(1, 1, set(1, 0)));
         agent.doWork();
         agent.doWork();
@@ -138,7 +138,7 @@ final class LogAgentTest {
     }
 
     @Test
-    void nothingIsPublishedIfTheForceFails() {
+    void nothingIsAcknowledgedIfTheFsyncFails() {
         persists.offer(append(1, 1, set(1, 0)));
         disk.fail("force");
         assertThatThrownBy(() -> agent.doWork()).isInstanceOf(JournalFailure.class);
@@ -152,7 +152,7 @@ final class LogAgentTest {
     }
 
     @Test
-    void readsForPeersAfterWhatWasWrittenBefore() {
+    void readsForPeersSeeEarlierWrites() {
         persists.offer(append(1, 1, set(1, 0), set(2, 0), set(3, 0)));
         fetches.offer(new Output.Fetch(2, 2, 1000));
         fetches.offer(new Output.Fetch(1, 9, 1000));
@@ -167,7 +167,7 @@ final class LogAgentTest {
 
     /** A read for a slow follower finds corruption. Nothing is sent, and the directory is unlocked for the repair. */
     @Test
-    void aReadThatMeetsRotEndsTheRun() throws Exception {
+    void aReadThatFindsCorruptionStopsTheStage() throws Exception {
         persists.offer(append(1, 1, set(1, 0), set(2, 0), set(3, 0)));
         agent.doWork();
         String file = JournalFixture.FOLDER + "/logs.txt";
@@ -185,7 +185,7 @@ final class LogAgentTest {
     }
 
     @Test
-    void indexIsForcedInTheBackground() {
+    void theIndexFileIsSyncedInTheBackground() {
         persists.offer(append(1, 1, set(1, 0)));
         agent.doWork();
         assertThat(forcedRecords()).isZero();
@@ -200,7 +200,7 @@ final class LogAgentTest {
     }
 
     @Test
-    void commitIsNotedOnceASecondUntilAllIs() {
+    void theCommitIsRecordedOnceASecondUntilItCoversTheLog() {
         persists.offer(append(1, 1, set(1, 0), set(2, 0)));
         agent.doWork();
         commit = 1;
@@ -224,7 +224,7 @@ final class LogAgentTest {
     }
 
     @Test
-    void stopForcesAndNotesEverything() {
+    void shutdownSyncsEverythingAndRecordsTheCommit() {
         persists.offer(append(1, 1, set(1, 0), set(2, 0)));
         commit = 2;
         agent.onClose();
@@ -237,7 +237,7 @@ final class LogAgentTest {
 
     /** The commit index depends on a write that is still queued. It must not be recorded for the entry that this write replaces. */
     @Test
-    void commitIsNeverNotedForAnEntryThatIsAboutToBeReplaced() {
+    void commitIsNeverRecordedForAnEntryThatIsAboutToBeReplaced() {
         AtomicBoolean coreTakesTurn = new AtomicBoolean();
         agent = agent(() -> {
             // Just as the stage reads the commit index, the core queues a write and advances that index.

@@ -31,7 +31,7 @@ class RejoinTest {
     private Path data;
 
     @Test
-    void theNewFolderIsEmptyAndKnowsWhatItHasForgotten() throws IOException {
+    void theNewDirectoryIsEmptyAndMarkedAsRejoining() throws IOException {
         long incarnation = fill();
         String old = rejoin(new FileDisk(), 10_000);
 
@@ -53,7 +53,7 @@ class RejoinTest {
     }
 
     @Test
-    void aLongerPromiseThanAnyMemberMayAskForNowIsWaitedForToo() {
+    void aLongerLeasePromiseInTheOldMetadataIsKept() {
         fill();
         rejoin(new FileDisk(), 100);
         try (Journal journal = open()) {
@@ -62,7 +62,7 @@ class RejoinTest {
     }
 
     @Test
-    void aFolderThatIsGoneIsMade() {
+    void aMissingDirectoryIsCreated() {
         assertThat(rejoin(new FileDisk(), 10_000)).isNull();
         try (Journal journal = open()) {
             assertThat(journal.recovery().hardState().rejoining()).isTrue();
@@ -70,7 +70,7 @@ class RejoinTest {
     }
 
     @Test
-    void aFolderWithoutMetadataIsReplaced() throws IOException {
+    void aDirectoryWithoutMetadataIsReplaced() throws IOException {
         fill();
         for (String name : List.of("metadata.txt", "metadata.copy.txt")) {
             Files.writeString(Path.of(folder(), name), "rotten");
@@ -80,7 +80,7 @@ class RejoinTest {
     }
 
     @Test
-    void aFolderInUseIsNotTouched() throws IOException {
+    void aDirectoryInUseIsNotTouched() throws IOException {
         try (Journal journal = open()) {
             assertThatThrownBy(() -> rejoin(new FileDisk(), 10_000))
                     .isInstanceOf(StorageException.class)
@@ -92,7 +92,7 @@ class RejoinTest {
     }
 
     @Test
-    void anotherNodesFolderIsNotTouched() throws IOException {
+    void anotherNodesDirectoryIsNotTouched() throws IOException {
         fill();
         assertThatThrownBy(() -> Rejoin.begin(
                         new FileDisk(), folder(), new DirectoryIdentity("tenure", 1), 10_000, new Random(1)))
@@ -102,7 +102,7 @@ class RejoinTest {
     }
 
     @Test
-    void itMayBreakOffAnywhere() throws IOException {
+    void aResetThatIsInterruptedAtAnyCallCanBeRepeated() throws IOException {
         for (int calls = 0; ; calls++) {
             Path parent = data;
             data = Files.createDirectory(parent.resolve("run" + calls));
@@ -151,7 +151,7 @@ class RejoinTest {
 
     /** The disk with the node's data may not be mounted yet. */
     @Test
-    void aLinkToNowhereIsNoMissingFolder() throws IOException {
+    void aDanglingLinkIsRefused() throws IOException {
         Files.createSymbolicLink(Path.of(folder()), data.resolve("not mounted"));
         assertThatThrownBy(() -> rejoin(new FileDisk(), 10_000))
                 .isInstanceOf(StorageException.class)
@@ -170,7 +170,7 @@ class RejoinTest {
 
     /** A node that is started after the interruption either has its old state, or knows that it is rejoining. */
     @Test
-    void aMountPointMayBreakOffAnywhere() throws IOException {
+    void theResetOfAMountPointCanBeInterruptedAtAnyCall() throws IOException {
         boolean done = false;
         for (int calls = 0; !done; calls++) {
             Path parent = data;

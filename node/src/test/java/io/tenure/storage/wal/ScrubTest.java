@@ -88,7 +88,7 @@ final class ScrubTest {
     }
 
     @Test
-    void goodFilesAreReadInPieces() {
+    void intactFilesAreVerifiedInSmallSteps() {
         try (Scrub scrub = scrub()) {
             assertThat(pass(scrub)).isGreaterThan(20);
             assertThat(scrub.bytes()).isGreaterThan(2_000);
@@ -98,7 +98,7 @@ final class ScrubTest {
     }
 
     @Test
-    void everyFlippedBitOfWhatIsSafelyOnDiskIsFound() {
+    void everyFlippedBitInCommittedDataIsFound() {
         int files = 0;
         for (String file : disk.contents().keySet()) {
             byte[] good = disk.content(file);
@@ -141,7 +141,7 @@ final class ScrubTest {
     }
 
     @Test
-    void rotAboveTheMarkIsLeftToRecovery() {
+    void corruptionAboveTheCommitIndexIsLeftToRecovery() {
         for (String file : List.of(FOLDER + "/logs.txt", FOLDER + "/logs.idx")) {
             byte[] good = disk.content(file);
             assertThat(safeBytes(file, good)).isBetween(1, good.length - 2);
@@ -152,7 +152,7 @@ final class ScrubTest {
     }
 
     @Test
-    void aCutFileIsFound() {
+    void aTruncatedFileIsFound() {
         for (String file : disk.contents().keySet()) {
             byte[] good = disk.content(file);
             int end = safeBytes(file, good);
@@ -190,7 +190,7 @@ final class ScrubTest {
     }
 
     @Test
-    void theJournalMendsMetadataFromMemory() {
+    void theJournalRepairsMetadataFromMemory() {
         for (String name : List.of(MetadataFiles.NAME, MetadataFiles.COPY_NAME)) {
             disk.setContent(FOLDER + '/' + name, new byte[] {1, 2, 3});
         }
@@ -208,7 +208,7 @@ final class ScrubTest {
 
     /** Rolls, truncations, compactions and new snapshots between any two steps. */
     @Test
-    void whatTheJournalDoesIsNoRot() throws IOException {
+    void concurrentJournalChangesAreNotReportedAsCorruption() throws IOException {
         Random random = new Random(3);
         int passes = 0;
         long last = LAST;
@@ -243,7 +243,7 @@ final class ScrubTest {
      * segment starts elsewhere, and the commit index passes both.
      */
     @Test
-    void aFileThatBeginsElsewhereByNowIsNoRot() {
+    void aMovedSegmentBoundaryIsNotReportedAsCorruption() {
         boolean passIsOver = false;
         for (int steps = 0; !passIsOver; steps++) {
             CrashDisk ofCut = new CrashDisk();
@@ -269,7 +269,7 @@ final class ScrubTest {
 
     /** Without metadata the start of the log is unknown, so the log is not verified. */
     @Test
-    void aPassThatCouldJudgeNothingIsNoGoodOne() {
+    void aPassWithoutMetadataDoesNotCountAsComplete() {
         try (Scrub scrub = scrub()) {
             assertThat(scrub.judgedAll()).isFalse();
             pass(scrub);

@@ -150,7 +150,7 @@ final class SnapshotCrashTest {
     }
 
     @Test
-    void lifeWithoutCrash() {
+    void withoutACrashTheFinalStateIsRecovered() {
         CrashDisk disk = new CrashDisk();
         Known known = new Known();
         live(disk, known);
@@ -160,7 +160,7 @@ final class SnapshotCrashTest {
 
     @Test
     @Tag("full")
-    void everyCrashLeavesAWholeState() {
+    void everyCrashLeavesAConsistentState() {
         CrashDisk whole = new CrashDisk();
         live(whole, new Known());
         assertThat(whole.calls).isGreaterThan(300);
@@ -323,7 +323,7 @@ final class SnapshotCrashTest {
      * synced, or the next start would report corruption.
      */
     @Test
-    void aStartThatBreaksOffCallsNoLostRecordForced() throws IOException {
+    void anInterruptedRecoveryDoesNotMarkLostRecordsAsSynced() throws IOException {
         CrashDisk disk = new CrashDisk();
         Journal journal = JournalFixture.open(disk);
         for (int i = 1; i <= 10; i++) {

@@ -54,7 +54,7 @@ class SnapshotReceiptTest {
 
     @ParameterizedTest
     @ValueSource(ints = {4099, 1 << 16, 1 << 18})
-    void littleIsLeftToVerifyAfterTheLastPiece(int pieceBytes) throws IOException {
+    void littleIsLeftToVerifyAfterTheLastChunk(int pieceBytes) throws IOException {
         byte[] bytes = snapshot(7, manyValues());
         int offset = storeAllButLast(bytes, pieceBytes);
         // Corrupt the verified prefix, which would be noticed if it were read again.
@@ -70,7 +70,7 @@ class SnapshotReceiptTest {
 
     @ParameterizedTest
     @ValueSource(doubles = {0, 0.2, 0.7, 0.99, 1})
-    void damageInAnyPieceHasAllSentAgain(double where) throws IOException {
+    void corruptionInAnyChunkRestartsTheTransfer(double where) throws IOException {
         byte[] bytes = snapshot(7, manyValues());
         byte[] damaged = bytes.clone();
         damaged[(int) (where * (bytes.length - 1))] ^= 1;

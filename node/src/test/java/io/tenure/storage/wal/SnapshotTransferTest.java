@@ -85,7 +85,7 @@ final class SnapshotTransferTest {
 
     /** Whichever bit is flipped, only intact bytes are sent before the corruption is reported. */
     @Test
-    void nothingOfADamagedPartIsSent() throws IOException {
+    void noByteOfACorruptPartIsSent() throws IOException {
         journal(10, 8000).close();
         byte[] good = disk.content(SNAPSHOT);
         assertThat(good.length).isGreaterThan(3 * (64 << 10));
@@ -124,7 +124,7 @@ final class SnapshotTransferTest {
 
     /** A peer may resume near the end. Reading everything before that would stall log writes for seconds. */
     @Test
-    void whatAPeerSkipsIsNotRead() throws IOException {
+    void aResumedTransferDoesNotReadTheSkippedBytes() throws IOException {
         try (Journal journal = journal(10, 20_000)) {
             byte[] content = disk.content(SNAPSHOT);
             EntryId of = journal.readSnapshot(PEER, EntryId.NONE, 0, PIECE).last();
