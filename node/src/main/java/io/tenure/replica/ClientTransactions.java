@@ -245,7 +245,8 @@ final class ClientTransactions {
         proposals.add(
                 ticket,
                 evaluator.changes(),
-                SessionTag.judged(request.getSession(), evaluator.verdict().held()),
+                SessionTag.ofTransaction(
+                        request.getSession(), evaluator.verdict().held()),
                 request.getNumber());
     }
 

@@ -128,7 +128,7 @@ final class Proposals {
     void add(long ticket, Write write) {
         if (write.value().capacity() > TurnBudget.STEP_BYTES) {
             byte[] keyValue =
-                    KeyValue.withRoom(write.key().capacity(), write.value().capacity());
+                    KeyValue.allocate(write.key().capacity(), write.value().capacity());
             write.key().getBytes(0, keyValue, KeyValue.keyStart(), write.key().capacity());
             write.value()
                     .getBytes(
@@ -147,7 +147,7 @@ final class Proposals {
 
     /** Adds a compare-and-set whose condition has succeeded. */
     void addJudged(long ticket, Write write, long keyHash) {
-        long sessionTag = SessionTag.judged(write.session(), true);
+        long sessionTag = SessionTag.ofTransaction(write.session(), true);
         encoder.append(write.operation(), write.key(), write.value(), sessionTag, write.number(), raft.currentTerm());
         hasOtherKeys |= keyHashes.size() == KEYS_MAX;
         if (!hasOtherKeys) {

@@ -54,7 +54,7 @@ public final class ReplicaRepair {
                 new DirectoryIdentity(settings.clusterId(), settings.nodeId()),
                 new LostMetadata(
                         dependencies.random().nextLong(1, Long.MAX_VALUE), forgotten, members.othersLead(), lastIndex));
-        if (isAlone && !repair.isDone() && !repair.isWaitingForRoom()) {
+        if (isAlone && !repair.isDone() && !repair.isWaitingForSpace()) {
             repair.close();
             throw new StorageException("Corrupt data: " + repair.problems().get(0)
                     + ". This node is the only member, so no peer has an intact copy. " + StorageException.RESTORE);

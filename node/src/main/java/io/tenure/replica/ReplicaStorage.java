@@ -322,7 +322,7 @@ final class ReplicaStorage {
             LOGGER.warn(
                     "Corrupt data: {}. The node repairs it from memory. Check the disk, which may be failing",
                     String.join("; ", problems));
-            logAgent.repairNotes(files);
+            logAgent.repairStateFiles(files);
             wakeups.log.wake();
         }
     }

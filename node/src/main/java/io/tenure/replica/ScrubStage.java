@@ -95,7 +95,7 @@ final class ScrubStage implements Stage {
         long tookNanos = now - beginNanos;
         dueNanos = beginNanos
                 + Math.max(TimeUnit.MILLISECONDS.toNanos(settings.everyMillis()), PERIOD_FACTOR * readNanos());
-        if (!scrub.judgedAll()) {
+        if (!scrub.hasVerifiedAll()) {
             return; // An incomplete pass does not count, even though it found no corruption.
         }
         boolean first = passes.getAndIncrement() == 0;

@@ -21,8 +21,8 @@ final class CorruptionHistory {
      * @throws StorageException if repairs lead nowhere
      */
     void add(CorruptionException damage, boolean wasGood) {
-        times = damage.place().equals(place) && !wasGood ? times + 1 : 1;
-        place = damage.place();
+        times = damage.location().equals(place) && !wasGood ? times + 1 : 1;
+        place = damage.location();
         if (times > TIMES_MAX) {
             throw new StorageException(damage.getMessage() + ". The data is corrupt again after " + TIMES_MAX
                     + " repairs in a row, so the disk is unreliable. To recover: replace the"

@@ -196,7 +196,7 @@ final class RangesTest {
         assertThat(JournalCheck.check(
                                 new FileDisk(), folder.resolve("logs_node_0").toString())
                         .problems())
-                .anyMatch(problem -> problem.file().endsWith("time.txt") && problem.isMendedAtStart());
+                .anyMatch(problem -> problem.file().endsWith("time.txt") && problem.isRepairedAtStart());
         start("");
         assertThat(nextChanges(watch))
                 .allMatch(KeyEntry::isDeleted)

@@ -43,7 +43,7 @@ class CorruptionHistoryTest {
         assertThatThrownBy(() -> record.add(damage, false))
                 .isInstanceOf(StorageException.class)
                 .isNotInstanceOf(CorruptionException.class)
-                .hasMessageContaining(damage.place())
+                .hasMessageContaining(damage.location())
                 .hasMessageContaining("after 3 repairs in a row");
     }
 

@@ -104,7 +104,7 @@ class CorruptionWhileRunningTest {
         flip(pathOf(0, "members.txt"), 0);
         assertThat(problems(0))
                 .as("what the verify command reports")
-                .anyMatch(problem -> problem.file().endsWith("members.txt") && problem.isMendedAtStart());
+                .anyMatch(problem -> problem.file().endsWith("members.txt") && problem.isRepairedAtStart());
     }
 
     /** Nobody has a good copy: the node stops, having changed nothing, and says what is wrong and where. */

@@ -61,7 +61,7 @@ final class Committed {
         rosters.onAppend(lastIndex(), entry);
         if (entry != null && entry.kind() == Entry.Kind.WRITE) {
             parser.parse(entry.bytes(), entry.offset(), entry.length());
-            if (!SessionTag.isJudged(entry.session()) && parser.hasChange()) {
+            if (!SessionTag.isTransactional(entry.session()) && parser.hasChange()) {
                 indexByValue.putIfAbsent(parser.value(), lastIndex());
             }
             model.add(lastIndex(), entry);

@@ -245,7 +245,7 @@ final class SimDisk {
         }
 
         @Override
-        public void createFolder(String path) throws IOException {
+        public void createDirectory(String path) throws IOException {
             checkAlive();
             if (node(path) instanceof SimFolder) {
                 return;
@@ -307,7 +307,7 @@ final class SimDisk {
         }
 
         @Override
-        public void forceFolder(String path) throws IOException {
+        public void syncDirectory(String path) throws IOException {
             checkAlive();
             long begin = endNanos();
             cursor = pace.endOfForce(begin);
@@ -392,7 +392,7 @@ final class SimDisk {
         }
 
         @Override
-        public void force() throws IOException {
+        public void sync() throws IOException {
             checkOpen(true);
             long begin = endNanos();
             cursor = pace.endOfForce(begin);

@@ -66,7 +66,7 @@ class SimDiskTest {
         assertThatThrownBy(() -> file.write(2, bytes("DD")))
                 .isInstanceOf(DiskFullException.class)
                 .hasMessageContaining("no room for 1 bytes");
-        file.force();
+        file.sync();
         passTime();
         assertThat(disk.durableContent("f")).isEqualTo("CBD".getBytes(UTF_8));
     }
@@ -76,7 +76,7 @@ class SimDiskTest {
         DiskFile file = createForced("f", "A");
         file.write(1, bytes("B"));
         long begin = timeline.now();
-        file.force();
+        file.sync();
         assertThat(disk.endNanos()).isGreaterThan(begin + FORCE_NANOS / 2);
         assertThat(disk.isDurable("f", 1, "B".getBytes(UTF_8), 0, 1)).isFalse();
         timeline.runUntil(disk.endNanos() - 1);
@@ -93,11 +93,11 @@ class SimDiskTest {
         for (String letter : List.of("B", "C", "D")) {
             DiskFile temporary = process.open("tmp");
             temporary.write(0, bytes(letter));
-            temporary.force();
+            temporary.sync();
             process.rename("tmp", "f");
-            process.forceFolder("");
+            process.syncDirectory("");
             file.write(1, bytes(letter));
-            file.force();
+            file.sync();
         }
         timeline.runUntil(timeline.now() + 500_000_000L);
         assertThat(disk.durableContent("f")).isEqualTo("A".getBytes(UTF_8));
@@ -109,7 +109,7 @@ class SimDiskTest {
     void aProcessThatDiesHasIssuedNothingAfterItsDeath() throws IOException {
         DiskFile file = createForced("f", "A");
         file.write(1, bytes("B"));
-        file.force();
+        file.sync();
         file.write(2, bytes("C"));
         timeline.runUntil(timeline.now() + 20_000);
         disk.onProcessDeath();
@@ -139,7 +139,7 @@ class SimDiskTest {
             createForced("f", "old");
             DiskFile file = process.open("tmp");
             file.write(0, bytes("new"));
-            file.force();
+            file.sync();
             passTime();
             process.rename("tmp", "f");
             process.open("other").close();
@@ -157,9 +157,9 @@ class SimDiskTest {
         createForced("f", "old");
         DiskFile file = process.open("tmp");
         file.write(0, bytes("new"));
-        file.force();
+        file.sync();
         process.rename("tmp", "f");
-        process.forceFolder("");
+        process.syncDirectory("");
         timeline.runUntil(disk.endNanos());
         disk.onPowerLoss(0);
         process = disk.mount();
@@ -169,18 +169,18 @@ class SimDiskTest {
 
     @Test
     void foldersAreNamesToo() throws IOException {
-        process.createFolder("a");
-        process.createFolder("a/b");
+        process.createDirectory("a");
+        process.createDirectory("a/b");
         process.open("a/b/c").close();
-        process.forceFolder("a/b");
-        process.forceFolder("a");
+        process.syncDirectory("a/b");
+        process.syncDirectory("a");
         timeline.runUntil(disk.endNanos());
         assertThat(disk.durableContent("a/b/c")).isNull();
-        process.forceFolder("");
+        process.syncDirectory("");
         timeline.runUntil(disk.endNanos());
         assertThat(disk.durableContent("a/b/c")).isEmpty();
         assertThat(process.list("a")).containsExactly("b");
-        assertThatThrownBy(() -> process.createFolder("x/y")).hasMessageContaining("x: no such folder");
+        assertThatThrownBy(() -> process.createDirectory("x/y")).hasMessageContaining("x: no such folder");
         assertThatThrownBy(() -> process.list("x")).hasMessageContaining("x: no such folder");
         assertThatThrownBy(() -> process.delete("x")).hasMessageContaining("x: no such file");
     }
@@ -190,9 +190,9 @@ class SimDiskTest {
         DiskFile file = createForced("f", "A");
         file.write(1, bytes("B"));
         disk.failForce(1);
-        assertThatThrownBy(file::force).hasMessageContaining("input/output error");
+        assertThatThrownBy(file::sync).hasMessageContaining("input/output error");
         file.write(2, bytes("C"));
-        file.force();
+        file.sync();
         passTime();
         assertThat(content("f")).isEqualTo("ABC");
         disk.onPowerLoss(1);
@@ -204,11 +204,11 @@ class SimDiskTest {
         DiskFile file = createForced("f", "ABCDEF");
         file.truncate(1);
         disk.failForce(1);
-        assertThatThrownBy(file::force).hasMessageContaining("input/output error");
+        assertThatThrownBy(file::sync).hasMessageContaining("input/output error");
         passTime();
         assertThat(disk.durableContent("f")).isEqualTo("ABCDEF".getBytes(UTF_8));
         file.write(1, bytes("b"));
-        file.force();
+        file.sync();
         passTime();
         assertThat(disk.durableContent("f")).isEqualTo("Ab".getBytes(UTF_8));
     }
@@ -221,7 +221,7 @@ class SimDiskTest {
         file.write(1, bytes("B"));
         assertThat(dooms).isEmpty();
         long begin = disk.endNanos();
-        file.force();
+        file.sync();
         assertThat(dooms).hasSize(1);
         assertThat(dooms.get(0)).isBetween(begin, disk.endNanos());
     }
@@ -231,7 +231,7 @@ class SimDiskTest {
         DiskFile file = createForced("f", "A");
         disk.pace().stallUntil(timeline.now() + 5_000_000_000L);
         file.write(1, bytes("B"));
-        file.force();
+        file.sync();
         assertThat(disk.endNanos()).isGreaterThan(5_000_000_000L);
     }
 
@@ -271,8 +271,8 @@ class SimDiskTest {
     private DiskFile createForced(String path, String content) throws IOException {
         DiskFile file = process.open(path);
         file.write(0, bytes(content));
-        file.force();
-        process.forceFolder("");
+        file.sync();
+        process.syncDirectory("");
         passTime();
         return file;
     }

@@ -37,7 +37,7 @@ final class SwitchIsSafe extends Invariant {
         switchIndex[node.id] = from <= switchIndex[node.id] ? 0 : switchIndex[node.id];
         for (long index = from; index <= node.log.lastIndex(); index++) {
             Entry entry = node.log.entry(index);
-            if (entry == null ? index == node.store.switchIndex() : Format.isSwitch(entry)) {
+            if (entry == null ? index == node.store.switchIndex() : Format.isUpgradeToSecond(entry)) {
                 require(switchIndex[node.id] == 0, "{} has a second switch at {}", node, index);
                 require(isAllowed(Format.SECOND), "{} has a switch that a member does not allow", node);
                 switchIndex[node.id] = index;

@@ -30,9 +30,9 @@ final class CountingDisk extends ForwardingDisk {
         }
 
         @Override
-        public void force() throws IOException {
+        public void sync() throws IOException {
             forces++;
-            super.force();
+            super.sync();
         }
     }
 }

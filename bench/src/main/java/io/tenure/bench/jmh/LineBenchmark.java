@@ -117,7 +117,7 @@ public class LineBenchmark extends Forked {
         int position = 0;
         for (Entry entry : entries) {
             record.readFrom(records, position);
-            if (!record.isSealed(checksum, entry.bytes(), entry.offset())) {
+            if (!record.checksumMatches(checksum, entry.bytes(), entry.offset())) {
                 throw new IllegalStateException("not what was written");
             }
             parser.parse(entry.bytes(), entry.offset(), entry.length());

@@ -46,7 +46,7 @@ final class LogOnDisk implements AutoCloseable {
 
     /** Notes that all entries are committed, as at the stop of a node. */
     void noteAllCommitted() {
-        journal.noteCommit(journal.lastIndex());
+        journal.recordCommit(journal.lastIndex());
     }
 
     /** Forces so far. */

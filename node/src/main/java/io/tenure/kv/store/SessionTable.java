@@ -128,7 +128,7 @@ public final class SessionTable {
         }
         Entry before = undoable.peekLast();
         undoable.add(entry);
-        switchIndex = Format.isSwitch(entry) ? index : switchIndex;
+        switchIndex = Format.isUpgradeToSecond(entry) ? index : switchIndex;
         if (entry.session() == SessionTag.LEADER) {
             return;
         }
@@ -151,11 +151,12 @@ public final class SessionTable {
     }
 
     private Receipt receiptOf(Entry entry) {
-        if (switchIndex == 0 || !SessionTag.isJudged(entry.session())) {
+        if (switchIndex == 0 || !SessionTag.isTransactional(entry.session())) {
             return Receipt.CHANGED;
         }
         if (entry.keyHash() == Entry.NO_KEY) {
-            return new Receipt(SessionTag.hasHeld(entry.session()) ? Receipt.Kind.UNCHANGED : Receipt.Kind.FAILED, 0);
+            return new Receipt(
+                    SessionTag.hasSucceeded(entry.session()) ? Receipt.Kind.UNCHANGED : Receipt.Kind.FAILED, 0);
         }
         if (!Operation.SET.begins(entry)) {
             return Receipt.CHANGED;

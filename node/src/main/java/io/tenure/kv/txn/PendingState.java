@@ -149,7 +149,7 @@ public final class PendingState extends KeySource {
 
     private void readChanges(long index, Entry entry) {
         parser.parse(entry);
-        if (Format.isSwitch(entry)) {
+        if (Format.isUpgradeToSecond(entry)) {
             // No transaction is evaluated until the upgrade is applied, so earlier changes are not needed.
             switchIndex = index;
             pending.forgetUpTo(index);

@@ -380,7 +380,7 @@ public final class TransactionEvaluator {
         Operation operation = draft.operation();
         if (operation != null) {
             ByteString value = operation.hasValue() ? value(key, draft.after) : ByteString.EMPTY;
-            byte[] made = KeyValue.withRoom(key.size(), value.size());
+            byte[] made = KeyValue.allocate(key.size(), value.size());
             key.copyTo(made, KeyValue.keyStart());
             value.copyTo(made, KeyValue.valueStart(made));
             changes.add(new Change(operation, KeyValue.stamp(made, revision(draft.after), deadline(draft.after))));

@@ -147,8 +147,8 @@ public final class Restore {
             try (lock) {
                 requireEmpty();
                 directory.beginRestore();
-                directory.forceNames();
-                directory.forceDataName();
+                directory.syncWithParent();
+                directory.syncDataDirParent();
                 Created created = write(source.get(), random);
                 directory.finishRestore();
                 return created;

@@ -56,7 +56,7 @@ final class StreamWindow implements DiskFile {
     }
 
     @Override
-    public void force() {
+    public void sync() {
         throw new NonWritableChannelException();
     }
 

@@ -138,7 +138,7 @@ public final class Survivor {
             try (DiskFile records = disk.openIfThere(segment.index())) {
                 IndexRecord first = new IndexRecord();
                 return RecordReader.readOne(records, 0, first)
-                        ? first.mark() == segment.start().firstIndex() - 1
+                        ? first.syncedUpTo() == segment.start().firstIndex() - 1
                         : directory.size(segment.text()) == 0;
             } catch (IOException e) {
                 throw StorageException.unusable(directory.path(), e);
@@ -153,7 +153,7 @@ public final class Survivor {
         }
 
         @Override
-        public void damage(long line, long index, String problem) {
+        public void corruption(long line, long index, String problem) {
             followsCorruption = true;
             if (index > loader.last().index()) {
                 throw refusal(segment.text() + ", line " + line + ": " + problem + " (entry " + index + ")");
@@ -163,7 +163,7 @@ public final class Survivor {
         @Override
         public void missing(long line, long first, long last) {
             long needed = Math.min(last, Math.max(first, loader.last().index() + 1));
-            damage(line + needed - first, needed, SegmentScan.MISSING);
+            corruption(line + needed - first, needed, SegmentScan.MISSING);
         }
 
         @Override
@@ -189,6 +189,6 @@ public final class Survivor {
         public void delete(String path) {}
 
         @Override
-        public void forceFolder(String path) {}
+        public void syncDirectory(String path) {}
     }
 }

@@ -40,8 +40,8 @@ public record StoredMembers(Configuration founding, Configuration cached, Sorted
         if (file.exists() || logged.isPresent()) {
             return of(settings, logged.map(Configuration::founders).orElse(noted), null);
         }
-        SortedSet<Integer> empty =
-                files.members().hold(settings.memberIds(), settings.source().fileName());
+        SortedSet<Integer> empty = files.members()
+                .checkOrStore(settings.memberIds(), settings.source().fileName());
         return new StoredMembers(settings.founding(settings.memberIds()), null, empty);
     }
 

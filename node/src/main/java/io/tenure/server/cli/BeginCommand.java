@@ -53,7 +53,7 @@ final class BeginCommand implements Callable<Integer> {
             }
         }
         new MembersFile(new FileDisk(), settings.nodeFolder(), settings.nodeId())
-                .noteEmpty(members, settings.source().fileName(), without);
+                .recordEmpty(members, settings.source().fileName(), without);
         PrintWriter out = spec.commandLine().getOut();
         out.println("Node " + settings.nodeId() + " will no longer wait for members " + without
                 + " before it starts an election. Start the node now.");

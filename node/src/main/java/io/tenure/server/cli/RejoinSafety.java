@@ -156,7 +156,7 @@ final class RejoinSafety {
                 return false;
             }
             disk.lock(folder).close(); // It fails if the node is running.
-            return !JournalCheck.check(disk, folder).isDamaged();
+            return !JournalCheck.check(disk, folder).isCorrupt();
         } catch (IOException e) {
             throw StorageException.unusable(folder, e);
         }

@@ -102,14 +102,14 @@ final class VerifyCommand implements Callable<Integer> {
     private boolean verifyDirectory(String path, PrintWriter out) {
         JournalCheck.Report report = JournalCheck.check(disk, path);
         out.println(path + ": entries " + report.entries() + ", terms " + report.terms() + ", bytes "
-                + report.textBytes() + ", last synced index " + report.mark());
+                + report.textBytes() + ", last synced index " + report.syncedUpTo());
         EntryId last = report.last();
         out.println(
                 last.index() == 0 ? "last entry: none" : "last entry: term " + last.term() + ", index " + last.index());
         if (report.isRejoining()) {
             out.println("note: this node is rejoining, so it may lack writes that it had acknowledged");
         }
-        if (!report.isDamaged() && ConfigurationFile.read(disk, path).isRemoved()) {
+        if (!report.isCorrupt() && ConfigurationFile.read(disk, path).isRemoved()) {
             out.println("note: this node was removed from the cluster, so it lacks all later writes");
         }
         if (new RefusalFile(disk, path).read().isPresent()) {
@@ -117,6 +117,6 @@ final class VerifyCommand implements Callable<Integer> {
         }
         report.notes().forEach(note -> out.println("note: " + note));
         report.problems().forEach(problem -> out.println("corrupt: " + problem));
-        return !report.isDamaged();
+        return !report.isCorrupt();
     }
 }

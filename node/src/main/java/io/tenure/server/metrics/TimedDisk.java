@@ -27,9 +27,9 @@ public final class TimedDisk extends ForwardingDisk {
         }
         return new ForwardingFile(file) {
             @Override
-            public void force() throws IOException {
+            public void sync() throws IOException {
                 long beginNanos = clock.nanoTime();
-                super.force();
+                super.sync();
                 fsyncTimes.add(clock.nanoTime() - beginNanos);
             }
         };

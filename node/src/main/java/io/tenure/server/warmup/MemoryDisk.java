@@ -56,7 +56,7 @@ public final class MemoryDisk implements Disk {
         }
 
         @Override
-        public void force() {
+        public void sync() {
             // As durable as it will ever be.
         }
 
@@ -67,7 +67,7 @@ public final class MemoryDisk implements Disk {
     }
 
     @Override
-    public void createFolder(String path) {
+    public void createDirectory(String path) {
         entries.putIfAbsent(path, new Content());
     }
 
@@ -109,7 +109,7 @@ public final class MemoryDisk implements Disk {
     }
 
     @Override
-    public void forceFolder(String path) {
+    public void syncDirectory(String path) {
         // As the files.
     }
 

@@ -39,13 +39,13 @@ final class DeferredDeletion {
     }
 
     /** Runs a step that deletes or replaces {@code path}. A large file is kept open meanwhile, and closed in the background. */
-    void take(Path path, Step step) throws IOException {
-        FileChannel held = hold(path);
+    void run(Path path, Step step) throws IOException {
+        FileChannel held = openIfLarge(path);
         try {
             step.run();
         } finally {
             if (held != null) {
-                letGo(path, held, isVeryLarge(held) ? waitingVeryLarge : waiting);
+                closeLater(path, held, isVeryLarge(held) ? waitingVeryLarge : waiting);
             }
         }
     }
@@ -53,7 +53,7 @@ final class DeferredDeletion {
     /** Closes a read-only file. This may free its space, as when a snapshot was replaced while it was being sent to a peer. */
     void closeRead(Path path, FileChannel read) throws IOException {
         if (isVeryLarge(read)) {
-            letGo(path, read, waitingVeryLarge);
+            closeLater(path, read, waitingVeryLarge);
         } else {
             read.close();
         }
@@ -68,7 +68,7 @@ final class DeferredDeletion {
         }
     }
 
-    private static FileChannel hold(Path path) {
+    private static FileChannel openIfLarge(Path path) {
         try {
             return path.toFile().length() < LARGE_BYTES ? null : FileChannel.open(path, StandardOpenOption.READ);
         } catch (IOException | UnsupportedOperationException e) {
@@ -77,15 +77,15 @@ final class DeferredDeletion {
         }
     }
 
-    private void letGo(Path path, FileChannel held, Semaphore places) {
-        if (!places.tryAcquire()) {
+    private void closeLater(Path path, FileChannel held, Semaphore permits) {
+        if (!permits.tryAcquire()) {
             release(path, held);
             return;
         }
         try {
             releasing.execute(() -> {
                 release(path, held);
-                places.release();
+                permits.release();
             });
         } catch (RejectedExecutionException e) {
             release(path, held); // The node is shutting down.

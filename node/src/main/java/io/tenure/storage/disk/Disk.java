@@ -8,13 +8,13 @@ import java.util.List;
  * The file system operations that a node needs. Only its implementations touch files, so a simulation can replace it.
  * Paths are strings joined by {@code /}; the directories {@code .} and {@code /} always exist.
  *
- * <p>After a crash, a file's bytes and size are guaranteed as of its last {@link DiskFile#force} (fsync), and a
- * directory's names as of the last {@link #forceFolder}. Each later sector or name may survive or not. A rename is
+ * <p>After a crash, a file's bytes and size are guaranteed as of its last {@link DiskFile#sync} (fsync), and a
+ * directory's names as of the last {@link #syncDirectory}. Each later sector or name may survive or not. A rename is
  * atomic: the file has one of the two names, and the file that it replaces is intact or gone.
  */
 public interface Disk {
     /** Creates a directory unless it exists. Its parent must exist. */
-    void createFolder(String path) throws IOException;
+    void createDirectory(String path) throws IOException;
 
     boolean exists(String path) throws IOException;
 
@@ -24,7 +24,7 @@ public interface Disk {
     }
 
     /** Returns the sorted names in a directory. */
-    List<String> list(String folder) throws IOException;
+    List<String> list(String directory) throws IOException;
 
     /**
      * Opens a file for reading and writing, and creates it if it is missing.
@@ -58,17 +58,17 @@ public interface Disk {
     void delete(String path) throws IOException;
 
     /** Fsyncs a directory, which makes the creation, renaming and deletion of its files durable. */
-    void forceFolder(String path) throws IOException;
+    void syncDirectory(String path) throws IOException;
 
     /** Returns the free space that this process may use on the disk of an existing directory. */
-    long usableBytes(String folder) throws IOException;
+    long usableBytes(String directory) throws IOException;
 
     /**
      * Locks the directory until the result is closed or the process exits.
      *
      * @throws IOException if it is already locked; the message names the owning process if that is known
      */
-    Closeable lock(String folder) throws IOException;
+    Closeable lock(String directory) throws IOException;
 
     static String parent(String path) {
         int slash = path.lastIndexOf('/');

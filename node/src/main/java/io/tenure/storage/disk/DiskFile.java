@@ -50,7 +50,7 @@ public interface DiskFile extends AutoCloseable {
     void truncate(long size) throws IOException;
 
     /** Fsyncs the contents and the size. Never retry after an error: the state on disk is then unknown. */
-    void force() throws IOException;
+    void sync() throws IOException;
 
     @Override
     void close() throws IOException;

@@ -34,19 +34,19 @@ public final class FileDisk implements Disk {
     private static final int PID_BYTES_MAX = 32;
 
     /** A write may fail with less free space than this, because the file system needs some for its own metadata. */
-    private static final long ROOM_BYTES_MIN = 64 << 10;
+    private static final long FREE_BYTES_MIN = 64 << 10;
 
     /** What is needed to recognize a full disk. Java reports only the text of a system error, not its errno. */
-    interface Room {
+    interface FreeSpace {
         /** The operating system's error messages for a full disk, in the locale of this process. */
-        List<String> fullWords();
+        List<String> fullMessages();
 
         /** Returns the free space on the disk of {@code path}, which need not exist. */
         long usableBytes(Path path) throws IOException;
     }
 
-    private final Room room;
-    private final DeferredDeletion unnamed;
+    private final FreeSpace freeSpace;
+    private final DeferredDeletion deletions;
 
     /** The files in which a read has failed, so that each is logged only once. */
     private final Set<Path> unreadable = ConcurrentHashMap.newKeySet();
@@ -57,21 +57,21 @@ public final class FileDisk implements Disk {
 
     /** Frees the space of large deleted or replaced files on {@code releasing}, so that the caller does not wait. */
     public FileDisk(Executor releasing) {
-        this(MachineRoom.INSTANCE, releasing);
+        this(SystemFreeSpace.INSTANCE, releasing);
     }
 
     /** Lets tests fake the free space and the error messages. */
-    FileDisk(Room room) {
-        this(room, Runnable::run);
+    FileDisk(FreeSpace freeSpace) {
+        this(freeSpace, Runnable::run);
     }
 
-    private FileDisk(Room room, Executor releasing) {
-        this.room = room;
-        this.unnamed = new DeferredDeletion(releasing);
+    private FileDisk(FreeSpace freeSpace, Executor releasing) {
+        this.freeSpace = freeSpace;
+        this.deletions = new DeferredDeletion(releasing);
     }
 
     @Override
-    public void createFolder(String path) throws IOException {
+    public void createDirectory(String path) throws IOException {
         try {
             Files.createDirectory(FileNames.path(path));
         } catch (FileAlreadyExistsException e) {
@@ -110,9 +110,9 @@ public final class FileDisk implements Disk {
     }
 
     @Override
-    public List<String> list(String folder) throws IOException {
+    public List<String> list(String directory) throws IOException {
         List<String> names = new ArrayList<>();
-        try (var paths = Files.newDirectoryStream(FileNames.path(folder))) {
+        try (var paths = Files.newDirectoryStream(FileNames.path(directory))) {
             paths.forEach(path -> names.add(String.valueOf(path.getFileName())));
         }
         Collections.sort(names);
@@ -146,12 +146,12 @@ public final class FileDisk implements Disk {
             return new MissingFile();
         }
         FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
-        return opened(file, channel, () -> unnamed.closeRead(file, channel));
+        return opened(file, channel, () -> deletions.closeRead(file, channel));
     }
 
     private DiskFile opened(Path path, FileChannel channel, Closeable closing) {
         DiskFile file = new OpenFile(path, channel, closing);
-        return new FileWithBadBlocks(file, SystemErrors.OF_MACHINE::tellUnreadable, position -> {
+        return new FileWithBadBlocks(file, SystemErrors.OF_MACHINE::meansUnreadable, position -> {
             if (unreadable.add(path)) {
                 LOGGER.warn(
                         "the disk can't read {} at byte {}; the data at that offset is treated as corrupt",
@@ -164,7 +164,7 @@ public final class FileDisk implements Disk {
     @Override
     public void rename(String from, String to) throws IOException {
         Path target = FileNames.path(to);
-        unnamed.take(
+        deletions.run(
                 target,
                 () -> Files.move(
                         FileNames.path(from),
@@ -176,30 +176,32 @@ public final class FileDisk implements Disk {
     @Override
     public void delete(String path) throws IOException {
         Path file = FileNames.path(path);
-        unnamed.take(file, () -> Files.delete(file));
+        deletions.run(file, () -> Files.delete(file));
     }
 
     @Override
-    public void forceFolder(String path) throws IOException {
-        try (FileChannel folder = FileChannel.open(FileNames.path(path), StandardOpenOption.READ)) {
-            folder.force(true);
+    public void syncDirectory(String path) throws IOException {
+        try (FileChannel directory = FileChannel.open(FileNames.path(path), StandardOpenOption.READ)) {
+            directory.force(true);
         }
     }
 
     @Override
-    public long usableBytes(String folder) throws IOException {
+    public long usableBytes(String directory) throws IOException {
         // File is fast, but returns 0 on an error. FileStore reports errors, but reads the mount table first.
-        long usable = new File(folder).getUsableSpace();
-        return usable > 0 ? usable : Files.getFileStore(FileNames.path(folder)).getUsableSpace();
+        long usable = new File(directory).getUsableSpace();
+        return usable > 0
+                ? usable
+                : Files.getFileStore(FileNames.path(directory)).getUsableSpace();
     }
 
-    private boolean tellsFull(IOException error) {
+    private boolean meansFull(IOException error) {
         String message = String.valueOf(error.getMessage());
-        return room.fullWords().stream().anyMatch(message::contains);
+        return freeSpace.fullMessages().stream().anyMatch(message::contains);
     }
 
     private IOException explained(Path path, IOException error) {
-        return tellsFull(error) ? full(path, error) : error;
+        return meansFull(error) ? full(path, error) : error;
     }
 
     private static DiskFullException full(Path path, IOException error) {
@@ -215,18 +217,18 @@ public final class FileDisk implements Disk {
             return false; // The exception's type gives another cause, such as a missing file or denied access.
         }
         try {
-            return room.usableBytes(path) < lackingBytes + ROOM_BYTES_MIN;
+            return freeSpace.usableBytes(path) < lackingBytes + FREE_BYTES_MIN;
         } catch (IOException e) {
             error.addSuppressed(e);
             return false;
         }
     }
 
-    private static final class MachineRoom implements Room {
-        private static final MachineRoom INSTANCE = new MachineRoom();
+    private static final class SystemFreeSpace implements FreeSpace {
+        private static final SystemFreeSpace INSTANCE = new SystemFreeSpace();
 
         @Override
-        public List<String> fullWords() {
+        public List<String> fullMessages() {
             return SystemErrors.OF_MACHINE.full();
         }
 
@@ -238,14 +240,14 @@ public final class FileDisk implements Disk {
     }
 
     @Override
-    public Closeable lock(String folder) throws IOException {
-        Path file = FileNames.path(folder + "/" + LOCK_FILE);
+    public Closeable lock(String directory) throws IOException {
+        Path file = FileNames.path(directory + "/" + LOCK_FILE);
         FileChannel channel = channel(file);
         boolean held = false;
         try {
             FileLock lock = tryLock(channel, false);
             if (lock == null) {
-                throw new IOException(folder + " is in use by " + holder(channel)
+                throw new IOException(directory + " is in use by " + holder(channel)
                         + ": only one node can use a data directory. Stop that process, or set another dataDir");
             }
             channel.truncate(0);
@@ -272,14 +274,14 @@ public final class FileDisk implements Disk {
      *
      * @throws IOException if a node is running in it
      */
-    public Closeable lockForReading(String folder) throws IOException {
-        if (!exists(folder + "/" + LOCK_FILE)) {
+    public Closeable lockForReading(String directory) throws IOException {
+        if (!exists(directory + "/" + LOCK_FILE)) {
             return () -> {};
         }
-        FileChannel channel = FileChannel.open(FileNames.path(folder + "/" + LOCK_FILE), StandardOpenOption.READ);
+        FileChannel channel = FileChannel.open(FileNames.path(directory + "/" + LOCK_FILE), StandardOpenOption.READ);
         if (tryLock(channel, true) == null) {
             try (channel) {
-                throw new IOException(folder + " is in use by " + holder(channel) + ". Stop that node first");
+                throw new IOException(directory + " is in use by " + holder(channel) + ". Stop that node first");
             }
         }
         return channel;
@@ -308,7 +310,7 @@ public final class FileDisk implements Disk {
                 at += channel.write(source, at);
             }
         } catch (IOException e) {
-            throw tellsFull(e) || isShort(path, source.remaining(), e) ? full(path, e) : e;
+            throw meansFull(e) || isShort(path, source.remaining(), e) ? full(path, e) : e;
         }
     }
 
@@ -345,7 +347,7 @@ public final class FileDisk implements Disk {
         }
 
         @Override
-        public void force() throws IOException {
+        public void sync() throws IOException {
             // Syncs the contents and the size. The modification time need not be durable.
             channel.force(false);
         }

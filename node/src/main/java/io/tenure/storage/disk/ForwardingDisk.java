@@ -14,8 +14,8 @@ public class ForwardingDisk implements Disk {
     }
 
     @Override
-    public void createFolder(String path) throws IOException {
-        disk.createFolder(path);
+    public void createDirectory(String path) throws IOException {
+        disk.createDirectory(path);
     }
 
     @Override
@@ -29,8 +29,8 @@ public class ForwardingDisk implements Disk {
     }
 
     @Override
-    public List<String> list(String folder) throws IOException {
-        return disk.list(folder);
+    public List<String> list(String directory) throws IOException {
+        return disk.list(directory);
     }
 
     @Override
@@ -54,18 +54,18 @@ public class ForwardingDisk implements Disk {
     }
 
     @Override
-    public void forceFolder(String path) throws IOException {
-        disk.forceFolder(path);
+    public void syncDirectory(String path) throws IOException {
+        disk.syncDirectory(path);
     }
 
     @Override
-    public long usableBytes(String folder) throws IOException {
-        return disk.usableBytes(folder);
+    public long usableBytes(String directory) throws IOException {
+        return disk.usableBytes(directory);
     }
 
     @Override
-    public Closeable lock(String folder) throws IOException {
-        return disk.lock(folder);
+    public Closeable lock(String directory) throws IOException {
+        return disk.lock(directory);
     }
 
     /** Delegates everything to another file. */
@@ -102,8 +102,8 @@ public class ForwardingDisk implements Disk {
         }
 
         @Override
-        public void force() throws IOException {
-            file.force();
+        public void sync() throws IOException {
+            file.sync();
         }
 
         @Override

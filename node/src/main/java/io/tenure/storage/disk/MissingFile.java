@@ -24,7 +24,7 @@ final class MissingFile implements DiskFile {
     public void truncate(long size) {}
 
     @Override
-    public void force() {}
+    public void sync() {}
 
     @Override
     public void close() {}

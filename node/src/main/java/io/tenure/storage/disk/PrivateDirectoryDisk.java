@@ -25,8 +25,8 @@ public final class PrivateDirectoryDisk extends ForwardingDisk {
     }
 
     @Override
-    public void createFolder(String path) throws IOException {
-        super.createFolder(path);
+    public void createDirectory(String path) throws IOException {
+        super.createDirectory(path);
         if (path.equals(directory)) {
             restrict();
         }

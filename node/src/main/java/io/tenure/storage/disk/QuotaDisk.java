@@ -9,18 +9,18 @@ import java.nio.ByteBuffer;
  * programs' changes count too. Thread-safe, but concurrent writes may exceed the quota by their own size.
  */
 public final class QuotaDisk extends ForwardingDisk {
-    private final File folder;
+    private final File directory;
     private final long bytesMax;
 
-    /** Limits the total size of the files directly in {@code folder}, which need not exist yet. */
-    public QuotaDisk(Disk disk, String folder, long bytesMax) {
+    /** Limits the total size of the files directly in {@code directory}, which need not exist yet. */
+    public QuotaDisk(Disk disk, String directory, long bytesMax) {
         super(disk);
-        this.folder = new File(folder);
+        this.directory = new File(directory);
         this.bytesMax = bytesMax;
     }
 
     private long leftBytes() {
-        File[] files = folder.listFiles(File::isFile);
+        File[] files = directory.listFiles(File::isFile);
         long left = bytesMax;
         for (File file : files == null ? new File[0] : files) {
             left -= file.length();
@@ -36,7 +36,7 @@ public final class QuotaDisk extends ForwardingDisk {
     @Override
     public DiskFile open(String path) throws IOException {
         DiskFile file = super.open(path);
-        return folder.equals(new File(path).getParentFile()) ? new LimitedFile(path, file) : file;
+        return directory.equals(new File(path).getParentFile()) ? new LimitedFile(path, file) : file;
     }
 
     private final class LimitedFile extends ForwardingFile {

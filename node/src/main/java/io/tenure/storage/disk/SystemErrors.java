@@ -35,7 +35,7 @@ record SystemErrors(List<String> full, List<String> unreadable) {
             learn(UNREADABLE, NEVER_READABLE, StandardOpenOption.READ, FileChannel::read));
 
     /** Whether the error means an unreadable block. Errors for an interrupt or a closed file have no message. */
-    boolean tellUnreadable(IOException error) {
+    boolean meansUnreadable(IOException error) {
         String message = error.getMessage();
         return message != null && unreadable.stream().anyMatch(message::contains);
     }

@@ -6,8 +6,8 @@ import net.openhft.chronicle.bytes.Bytes;
 final class ChronicleBytes extends GrowingBytes {
     private final Bytes<byte[]> bytes;
 
-    ChronicleBytes(int room) {
-        bytes = Bytes.allocateElasticOnHeap(room);
+    ChronicleBytes(int capacity) {
+        bytes = Bytes.allocateElasticOnHeap(capacity);
         // The startup thread creates the buffer, and the Raft thread then uses it.
         bytes.singleThreadedCheckDisabled(true);
     }
@@ -18,7 +18,7 @@ final class ChronicleBytes extends GrowingBytes {
     }
 
     @Override
-    void cutTo(int size) {
+    void truncate(int size) {
         bytes.writePosition(size);
     }
 

@@ -162,9 +162,9 @@ final class FieldDecoder {
         return (byte) (0x80 | (bits & 0x3f));
     }
 
-    private void reserve(int room) {
-        if (room > bytes.length - size) {
-            bytes = Arrays.copyOf(bytes, Math.max(size + room, bytes.length + bytes.length / 2));
+    private void reserve(int extraBytes) {
+        if (extraBytes > bytes.length - size) {
+            bytes = Arrays.copyOf(bytes, Math.max(size + extraBytes, bytes.length + bytes.length / 2));
         }
     }
 }

@@ -31,7 +31,7 @@ public final class Format {
     private Format() {}
 
     /** Whether the entry is the upgrade to format 2, whose index is the lowest of all revisions. */
-    public static boolean isSwitch(Entry entry) {
+    public static boolean isUpgradeToSecond(Entry entry) {
         return upgradeOf(entry) == SECOND;
     }
 
@@ -57,13 +57,13 @@ public final class Format {
         if (entry.keyHash() == Entry.NO_KEY) {
             return entry.session() == Entry.NO_SESSION ? FIRST : SECOND;
         }
-        if (entry.session() != Entry.NO_SESSION && !SessionTag.isJudged(entry.session())) {
+        if (entry.session() != Entry.NO_SESSION && !SessionTag.isTransactional(entry.session())) {
             return FIRST;
         }
         if (isThird(entry)) {
             return THIRD;
         }
-        if (SessionTag.isJudged(entry.session()) && entry.length() > LineParser.STEP_BYTES) {
+        if (SessionTag.isTransactional(entry.session()) && entry.length() > LineParser.STEP_BYTES) {
             return SECOND; // Too long to parse for each message. Transactions only ever follow the format upgrade.
         }
         LineParser parser = new LineParser();

@@ -13,7 +13,7 @@ abstract class GrowingBytes {
 
     abstract int size();
 
-    abstract void cutTo(int size);
+    abstract void truncate(int size);
 
     abstract void write(byte[] source, int start, int length);
 

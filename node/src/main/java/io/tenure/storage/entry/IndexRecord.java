@@ -10,13 +10,13 @@ import java.util.zip.CRC32C;
  * The record of one log entry in {@code logs.idx}. It has {@value #LENGTH} bytes, little-endian:
  *
  * <pre>
- *  0  offset    8  of the line's first byte, counted through all segments
- *  8  length    4  of the line, line feed included
- * 12  checksum  4  CRC32C over the previous record's checksum, the other fields of this one and the line
- * 16  session   8  client session, 0 if none
- * 24  number    8  request number in the session
- * 32  keyHash   8  {@link KeyHash} of the key, 0 for a NO-OP
- * 40  syncedUpTo 8  last synced index of logs.txt when this was written; at most the entry's own index
+ *  0  offset      8  of the line's first byte, counted through all segments
+ *  8  length      4  of the line, line feed included
+ * 12  checksum    4  CRC32C over the previous record's checksum, the other fields of this one and the line
+ * 16  session     8  client session, 0 if none
+ * 24  number      8  request number in the session
+ * 32  keyHash     8  {@link KeyHash} of the key, 0 for a NO-OP
+ * 40  syncedUpTo  8  last synced index of logs.txt when this was written; at most the entry's own index
  * </pre>
  *
  * <p>An instance is reusable and confined to one thread.
@@ -30,7 +30,7 @@ public final class IndexRecord {
     private static final int SESSION = 16;
     private static final int NUMBER = 24;
     private static final int KEY_HASH = 32;
-    private static final int MARK = 40;
+    private static final int SYNCED_UP_TO = 40;
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -39,13 +39,13 @@ public final class IndexRecord {
     private final CRC32C crc = new CRC32C();
 
     /** Sets every field but the checksum, which {@link #seal} sets. */
-    public void set(long offset, int length, long session, long number, long keyHash, long mark) {
+    public void set(long offset, int length, long session, long number, long keyHash, long syncedUpTo) {
         LONGS.set(bytes, OFFSET, offset);
         INTS.set(bytes, LINE_LENGTH, length);
         LONGS.set(bytes, SESSION, session);
         LONGS.set(bytes, NUMBER, number);
         LONGS.set(bytes, KEY_HASH, keyHash);
-        LONGS.set(bytes, MARK, mark);
+        LONGS.set(bytes, SYNCED_UP_TO, syncedUpTo);
     }
 
     /** Sets the checksum for a line of {@link #length} bytes and returns it. */
@@ -56,7 +56,7 @@ public final class IndexRecord {
     }
 
     /** Whether the stored checksum matches the previous record's checksum and this line of {@link #length} bytes. */
-    public boolean isSealed(int previousChecksum, byte[] line, int lineOffset) {
+    public boolean checksumMatches(int previousChecksum, byte[] line, int lineOffset) {
         int stored = checksum();
         boolean sealed = stored == checksumAfter(previousChecksum, line, lineOffset);
         INTS.set(bytes, CHECKSUM, stored);
@@ -66,30 +66,30 @@ public final class IndexRecord {
     /**
      * Whether a checksum mismatch is due to a torn write of this record, rather than to a corrupt line. A lost sector reads as
      * zeros. Sector sizes are multiples of 16, so a record can tear only after byte 16 or 32. It then loses either
-     * {@link #length}, which is never 0, or both {@link #keyHash} and {@link #mark}.
+     * {@link #length}, which is never 0, or both {@link #keyHash} and {@link #syncedUpTo}.
      *
      * @param isWrite whether the line is a write, whose key hash is never 0
-     * @param index the entry's index, which is the upper bound of {@link #mark}
+     * @param index the entry's index, which is the upper bound of {@link #syncedUpTo}
      */
     public boolean isTorn(
-            int previousChecksum, long previousMark, byte[] line, int lineOffset, boolean isWrite, long index) {
+            int previousChecksum, long syncedBefore, byte[] line, int lineOffset, boolean isWrite, long index) {
         if (length() == 0) {
             return true;
         }
-        if (keyHash() != KeyHash.NONE || mark() != 0) {
+        if (keyHash() != KeyHash.NONE || syncedUpTo() != 0) {
             return false;
         }
-        return isWrite || previousMark > 0 || isSealedBySomeMark(previousChecksum, line, lineOffset, index);
+        return isWrite || syncedBefore > 0 || matchesAnotherSyncedIndex(previousChecksum, line, lineOffset, index);
     }
 
     /** Both fields may really be 0 for a NO-OP at the start of the log. The record is torn only if another synced index fits its checksum. */
-    private boolean isSealedBySomeMark(int previousChecksum, byte[] line, int lineOffset, long index) {
+    private boolean matchesAnotherSyncedIndex(int previousChecksum, byte[] line, int lineOffset, long index) {
         boolean sealed = false;
-        for (long mark = 1; mark <= index && !sealed; mark++) {
-            LONGS.set(bytes, MARK, mark);
-            sealed = isSealed(previousChecksum, line, lineOffset);
+        for (long syncedUpTo = 1; syncedUpTo <= index && !sealed; syncedUpTo++) {
+            LONGS.set(bytes, SYNCED_UP_TO, syncedUpTo);
+            sealed = checksumMatches(previousChecksum, line, lineOffset);
         }
-        LONGS.set(bytes, MARK, 0L);
+        LONGS.set(bytes, SYNCED_UP_TO, 0L);
         return sealed;
     }
 
@@ -128,8 +128,8 @@ public final class IndexRecord {
         return (long) LONGS.get(bytes, KEY_HASH);
     }
 
-    public long mark() {
-        return (long) LONGS.get(bytes, MARK);
+    public long syncedUpTo() {
+        return (long) LONGS.get(bytes, SYNCED_UP_TO);
     }
 
     /** Computes the checksum. As a side effect, the checksum field is overwritten with {@code previousChecksum}. */

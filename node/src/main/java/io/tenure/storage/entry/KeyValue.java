@@ -27,7 +27,7 @@ public final class KeyValue {
     public static byte[] of(String key, String value) {
         byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
         byte[] valueBytes = value.getBytes(StandardCharsets.UTF_8);
-        byte[] made = withRoom(keyBytes.length, valueBytes.length);
+        byte[] made = allocate(keyBytes.length, valueBytes.length);
         System.arraycopy(keyBytes, 0, made, KEY_START, keyBytes.length);
         System.arraycopy(valueBytes, 0, made, KEY_START + keyBytes.length, valueBytes.length);
         return made;
@@ -35,13 +35,13 @@ public final class KeyValue {
 
     /** Copies a key and a value that are adjacent in {@code bytes}. */
     public static byte[] copyOf(byte[] bytes, int from, int keyLength, int valueLength) {
-        byte[] made = withRoom(keyLength, valueLength);
+        byte[] made = allocate(keyLength, valueLength);
         System.arraycopy(bytes, from, made, KEY_START, keyLength + valueLength);
         return made;
     }
 
     /** Allocates the array and stores the key length. The caller fills in the key and the value. */
-    public static byte[] withRoom(int keyLength, int valueLength) {
+    public static byte[] allocate(int keyLength, int valueLength) {
         byte[] made = new byte[KEY_START + keyLength + valueLength];
         INTS.set(made, 0, keyLength);
         return made;

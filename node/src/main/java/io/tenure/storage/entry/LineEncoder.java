@@ -84,7 +84,7 @@ public final class LineEncoder {
 
     /** Starts a new batch, and discards any unfinished one. */
     public void begin() {
-        text.cutTo(0);
+        text.truncate(0);
         count = 0;
     }
 
@@ -117,7 +117,7 @@ public final class LineEncoder {
                 appendText(value, false);
             }
         } catch (IllegalArgumentException e) {
-            text.cutTo(start);
+            text.truncate(start);
             throw e;
         }
         endLine(keyHash, session, number, term);

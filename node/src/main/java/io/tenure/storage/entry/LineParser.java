@@ -209,7 +209,7 @@ public final class LineParser {
         }
         operationEnd = valueEnd;
         deadlineMillis = found == Operation.EXPIRE ? parseNextNumber("deadline") : 0;
-        if (found == Operation.SET && standsAt(valueEnd + 1, Operation.UNTIL)) {
+        if (found == Operation.SET && appearsAt(valueEnd + 1, Operation.UNTIL)) {
             format = Math.max(format, Format.SECOND);
             operationEnd += Operation.UNTIL.length();
             deadlineMillis = parseNextNumber("deadline");
@@ -255,7 +255,7 @@ public final class LineParser {
 
     private Operation operationAt(int from) {
         for (Operation each : OPERATIONS) {
-            if (standsAt(from, each.start())) {
+            if (appearsAt(from, each.start())) {
                 return each;
             }
         }
@@ -265,7 +265,7 @@ public final class LineParser {
 
     /** Returns the last parsed line as an entry, which shares the line's array. */
     public Entry entry(long session, long number) {
-        boolean isTagged = operation != Operation.NO_OP || SessionTag.isJudged(session);
+        boolean isTagged = operation != Operation.NO_OP || SessionTag.isTransactional(session);
         return TaggedLines.one(
                 term, keyHash(), isTagged ? session : 0, isTagged ? number : 0, line, start, lineFeedAt + 1 - start);
     }
@@ -327,7 +327,7 @@ public final class LineParser {
 
     /** Key and value of a write as a {@link KeyValue}. */
     public byte[] keyValue() {
-        byte[] made = KeyValue.withRoom(keyLength, valueLength);
+        byte[] made = KeyValue.allocate(keyLength, valueLength);
         System.arraycopy(fields(), keyOffset(), made, KeyValue.keyStart(), keyLength);
         System.arraycopy(fields(), valueOffset(), made, KeyValue.valueStart(made), valueLength);
         return KeyValue.stamp(made, 0, deadlineMillis);
@@ -382,7 +382,7 @@ public final class LineParser {
         return new String(decoder.bytes(), 0, decoder.size(), StandardCharsets.UTF_8);
     }
 
-    private boolean standsAt(int from, String word) {
+    private boolean appearsAt(int from, String word) {
         if (lineFeedAt - from < word.length()) {
             return false;
         }

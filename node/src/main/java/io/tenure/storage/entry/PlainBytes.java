@@ -10,8 +10,8 @@ final class PlainBytes extends GrowingBytes {
     private byte[] bytes;
     private int size;
 
-    PlainBytes(int room) {
-        bytes = new byte[room];
+    PlainBytes(int capacity) {
+        bytes = new byte[capacity];
     }
 
     @Override
@@ -20,7 +20,7 @@ final class PlainBytes extends GrowingBytes {
     }
 
     @Override
-    void cutTo(int newSize) {
+    void truncate(int newSize) {
         size = newSize;
     }
 
@@ -59,8 +59,8 @@ final class PlainBytes extends GrowingBytes {
         System.arraycopy(bytes, 0, target, start, size);
     }
 
-    private void reserve(int room) {
-        int needed = Math.addExact(size, room);
+    private void reserve(int capacity) {
+        int needed = Math.addExact(size, capacity);
         if (needed > bytes.length) {
             bytes = Arrays.copyOf(bytes, (int) Math.max(needed, Math.min(2L * bytes.length, Integer.MAX_VALUE - 8)));
         }

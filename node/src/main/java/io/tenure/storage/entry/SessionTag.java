@@ -6,31 +6,31 @@ package io.tenure.storage.entry;
  * SET has neither bit.
  */
 public final class SessionTag {
-    private static final long JUDGED = 1L << 63;
+    private static final long TRANSACTIONAL = 1L << 63;
     private static final long FAILED = 1L << 62;
 
     /** The tag of entries that the leader appends without a client. A tag of 0 would look as if it had been lost in a power failure. */
-    public static final long LEADER = JUDGED;
+    public static final long LEADER = TRANSACTIONAL;
 
     private SessionTag() {}
 
     /** Returns the tag for a transaction of that session, given whether its conditions succeeded. */
-    public static long judged(long session, boolean held) {
-        return session | JUDGED | (held ? 0 : FAILED);
+    public static long ofTransaction(long session, boolean succeeded) {
+        return session | TRANSACTIONAL | (succeeded ? 0 : FAILED);
     }
 
     /** Whether the entry came from a transaction or from the leader itself, rather than from a plain SET. */
-    public static boolean isJudged(long tag) {
-        return (tag & JUDGED) != 0;
+    public static boolean isTransactional(long tag) {
+        return (tag & TRANSACTIONAL) != 0;
     }
 
     /** Whether the transaction's conditions succeeded. */
-    public static boolean hasHeld(long tag) {
+    public static boolean hasSucceeded(long tag) {
         return (tag & FAILED) == 0;
     }
 
     /** Returns the session ID without the two flag bits, or 0 if no client requested the entry. */
     public static long session(long tag) {
-        return isJudged(tag) ? tag & ~(JUDGED | FAILED) : tag;
+        return isTransactional(tag) ? tag & ~(TRANSACTIONAL | FAILED) : tag;
     }
 }

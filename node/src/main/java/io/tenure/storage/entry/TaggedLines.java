@@ -51,18 +51,18 @@ public final class TaggedLines implements EntryBatch {
         return new Entry(new TaggedLines(term, bytes, offset, tag, 0), 0);
     }
 
-    /** Writes the tag of the batch's entry at {@code place}, counted from 0. The first tag is at the start of the array. */
-    public static void putTag(byte[] tags, int place, int lineEnd, long keyHash, long session, long number) {
-        int at = place * TAG_BYTES;
+    /** Writes the tag of the batch's entry at {@code position}, counted from 0. The first tag is at the start of the array. */
+    public static void putTag(byte[] tags, int position, int lineEnd, long keyHash, long session, long number) {
+        int at = position * TAG_BYTES;
         INTS.set(tags, at, lineEnd);
         LONGS.set(tags, at + KEY_HASH, keyHash);
         LONGS.set(tags, at + SESSION, session);
         LONGS.set(tags, at + NUMBER, number);
     }
 
-    /** Where the line at {@code place} ends, exclusive, counted from the first line's start. */
-    public int lineEnd(int place) {
-        return (int) INTS.get(tags, tag(place));
+    /** Where the line at {@code position} ends, exclusive, counted from the first line's start. */
+    public int lineEnd(int position) {
+        return (int) INTS.get(tags, tag(position));
     }
 
     @Override
@@ -76,25 +76,25 @@ public final class TaggedLines implements EntryBatch {
     }
 
     @Override
-    public int lineOffset(int place) {
-        return place == 0 ? textOffset : textOffset + lineEnd(place - 1);
+    public int lineOffset(int position) {
+        return position == 0 ? textOffset : textOffset + lineEnd(position - 1);
     }
 
     @Override
-    public int lineLength(int place) {
-        return place == 0 ? lineEnd(0) : lineEnd(place) - lineEnd(place - 1);
+    public int lineLength(int position) {
+        return position == 0 ? lineEnd(0) : lineEnd(position) - lineEnd(position - 1);
     }
 
     @Override
-    public long keyHash(int place) {
-        return (long) LONGS.get(tags, tag(place) + KEY_HASH);
+    public long keyHash(int position) {
+        return (long) LONGS.get(tags, tag(position) + KEY_HASH);
     }
 
     @Override
-    public long[] keyHashes(int place) {
+    public long[] keyHashes(int position) {
         LineParser parser = new LineParser();
         LongStream.Builder hashes = LongStream.builder();
-        if (parser.tryParse(new Entry(this, place))) {
+        if (parser.tryParse(new Entry(this, position))) {
             for (boolean more = parser.hasChange(); more; more = parser.nextChange()) {
                 hashes.add(parser.changedKeyHash());
             }
@@ -103,14 +103,14 @@ public final class TaggedLines implements EntryBatch {
     }
 
     @Override
-    public int changeCount(int place) {
-        if (isAdministrative(place)) {
+    public int changeCount(int position) {
+        if (isAdministrative(position)) {
             return 0;
         }
         int count = 0;
         int fieldsLeft = 0;
-        int last = lineOffset(place) + lineLength(place) - 1;
-        for (int at = lineOffset(place); at < last; at++) {
+        int last = lineOffset(position) + lineLength(position) - 1;
+        for (int at = lineOffset(position); at < last; at++) {
             if (text[at] == ' ' && fieldsLeft-- == 0) {
                 // The next word is SET or EXPIRE with two fields, DEL or UNTIL with one, or the term.
                 byte letter = text[at + 1];
@@ -122,8 +122,8 @@ public final class TaggedLines implements EntryBatch {
     }
 
     @Override
-    public Configuration configuration(int place) {
-        Entry entry = new Entry(this, place);
+    public Configuration configuration(int position) {
+        Entry entry = new Entry(this, position);
         if (!Operation.MEMBERS.begins(entry)) {
             return null;
         }
@@ -132,21 +132,21 @@ public final class TaggedLines implements EntryBatch {
     }
 
     @Override
-    public boolean isAdministrative(int place) {
-        return !Operation.TXN.begins(new Entry(this, place));
+    public boolean isAdministrative(int position) {
+        return !Operation.TXN.begins(new Entry(this, position));
     }
 
     @Override
-    public long session(int place) {
-        return (long) LONGS.get(tags, tag(place) + SESSION);
+    public long session(int position) {
+        return (long) LONGS.get(tags, tag(position) + SESSION);
     }
 
     @Override
-    public long number(int place) {
-        return (long) LONGS.get(tags, tag(place) + NUMBER);
+    public long number(int position) {
+        return (long) LONGS.get(tags, tag(position) + NUMBER);
     }
 
-    private int tag(int place) {
-        return tagsOffset + place * TAG_BYTES;
+    private int tag(int position) {
+        return tagsOffset + position * TAG_BYTES;
     }
 }

@@ -15,7 +15,7 @@ public final class UnescapedLength {
     private static final long LOW_BITS = 0x7f * EACH;
 
     /** Each 8-byte word is examined together with the four bytes after it. */
-    private static final int LOOK_BYTES = Long.BYTES + 4;
+    private static final int LOOKAHEAD_BYTES = Long.BYTES + 4;
 
     /** Input is processed in chunks, because the JIT compiles many short calls sooner than one long loop. */
     private static final int CHUNK_BYTES = 1024;
@@ -64,7 +64,7 @@ public final class UnescapedLength {
      * backslash differ in single bits, which are shifted to the high bit of their byte.
      */
     private void skipWords() {
-        int last = Math.min(end - LOOK_BYTES, at + CHUNK_BYTES);
+        int last = Math.min(end - LOOKAHEAD_BYTES, at + CHUNK_BYTES);
         int saved = 0;
         int next = at;
         for (; next <= last; next += Long.BYTES) {

@@ -18,7 +18,7 @@ final class ChecksummedFile {
     private static final int BYTES_MAX = 64 << 10;
 
     private final Disk disk;
-    private final String folder;
+    private final String directory;
     private final String name;
 
     /** The lines that were last read or written; null if there should be no file. */
@@ -26,9 +26,9 @@ final class ChecksummedFile {
 
     private volatile boolean needsRepair;
 
-    ChecksummedFile(Disk disk, String folder, String name) {
+    ChecksummedFile(Disk disk, String directory, String name) {
         this.disk = disk;
-        this.folder = folder;
+        this.directory = directory;
         this.name = name;
     }
 
@@ -36,12 +36,12 @@ final class ChecksummedFile {
         return disk;
     }
 
-    String folder() {
-        return folder;
+    String directory() {
+        return directory;
     }
 
     String path() {
-        return folder + '/' + name;
+        return directory + '/' + name;
     }
 
     /** Returns the lines of the file, which must exist, or null if it is corrupt. */
@@ -64,7 +64,7 @@ final class ChecksummedFile {
                 : null;
     }
 
-    boolean isDamaged() throws IOException {
+    boolean isCorrupt() throws IOException {
         return disk.exists(path()) && linesOnDisk() == null;
     }
 
@@ -114,7 +114,7 @@ final class ChecksummedFile {
         expected = null;
         if (disk.exists(path())) {
             disk.delete(path());
-            disk.forceFolder(folder);
+            disk.syncDirectory(directory);
         }
     }
 
@@ -122,11 +122,11 @@ final class ChecksummedFile {
     void write(String lines) throws IOException {
         try (DiskFile file = disk.openNew(path() + TEMPORARY)) {
             file.write(0, ByteBuffer.wrap((lines + checksumLine(lines)).getBytes(StandardCharsets.UTF_8)));
-            file.force();
+            file.sync();
         }
         disk.rename(path() + TEMPORARY, path());
         expected = lines;
-        disk.forceFolder(folder);
+        disk.syncDirectory(directory);
     }
 
     private static String checksumLine(String lines) {

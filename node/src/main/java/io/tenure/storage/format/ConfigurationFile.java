@@ -31,8 +31,8 @@ public final class ConfigurationFile {
     private Configuration configuration;
     private boolean isRemoved;
 
-    private ConfigurationFile(Disk disk, String folder) {
-        file = new ChecksummedFile(disk, folder, LogDirectory.CONFIGURATION);
+    private ConfigurationFile(Disk disk, String directory) {
+        file = new ChecksummedFile(disk, directory, LogDirectory.CONFIGURATION);
     }
 
     /**
@@ -40,8 +40,8 @@ public final class ConfigurationFile {
      *
      * @throws StorageException if the disk fails
      */
-    public static ConfigurationFile read(Disk disk, String folder) {
-        ConfigurationFile read = new ConfigurationFile(disk, folder);
+    public static ConfigurationFile read(Disk disk, String directory) {
+        ConfigurationFile read = new ConfigurationFile(disk, directory);
         try {
             read.exists = disk.exists(read.file.path());
             if (read.exists && !read.parse(read.file.read())) {
@@ -50,7 +50,7 @@ public final class ConfigurationFile {
                         read.file.path());
             }
         } catch (IOException e) {
-            throw StorageException.unusable(folder, e);
+            throw StorageException.unusable(directory, e);
         }
         return read;
     }

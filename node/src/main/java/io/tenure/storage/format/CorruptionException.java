@@ -9,15 +9,15 @@ import io.tenure.storage.snapshot.CorruptSnapshotException;
 public final class CorruptionException extends StorageException {
     private static final long serialVersionUID = 1L;
 
-    private final String place;
+    private final String location;
 
     public CorruptionException(String message) {
         this(message, message);
     }
 
-    private CorruptionException(String message, String place) {
+    private CorruptionException(String message, String location) {
         super(message);
-        this.place = place;
+        this.location = location;
     }
 
     /**
@@ -37,12 +37,12 @@ public final class CorruptionException extends StorageException {
     }
 
     /** Reports corruption in the node's own snapshot. */
-    public static CorruptionException found(CorruptSnapshotException damage) {
-        return found(damage.file(), damage.line(), 0, damage.problem());
+    public static CorruptionException found(CorruptSnapshotException corruption) {
+        return found(corruption.file(), corruption.line(), 0, corruption.problem());
     }
 
     /** Returns the file and the line, if known. Repeated reports of the same corruption return the same text. */
-    public String place() {
-        return place;
+    public String location() {
+        return location;
     }
 }

@@ -20,11 +20,11 @@ import java.util.function.Function;
  */
 public final class DirectoryScan {
     private final Disk disk;
-    private final LogDirectory folder;
+    private final LogDirectory directory;
 
-    public DirectoryScan(Disk disk, LogDirectory folder) {
+    public DirectoryScan(Disk disk, LogDirectory directory) {
         this.disk = disk;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     /**
@@ -34,29 +34,29 @@ public final class DirectoryScan {
      * @throws io.tenure.storage.snapshot.CorruptSnapshotException if it is corrupt
      */
     public SnapshotHeader readSnapshot(EntryId install, SnapshotVisitor visitor) throws IOException {
-        String file = folder.snapshotOf(install);
+        String file = directory.snapshotOf(install);
         return disk.exists(file) ? new SnapshotReader(disk, file).read(visitor) : null;
     }
 
     /** Returns the paths of the corrupt files among the small state files, which a node can start without. */
-    public List<String> damagedNotes() throws IOException {
-        List<String> damaged = new ArrayList<>();
+    public List<String> corruptStateFiles() throws IOException {
+        List<String> corrupt = new ArrayList<>();
         for (String name : List.of(LogDirectory.MEMBERS, LogDirectory.FORMATS, LogDirectory.TIME)) {
-            ChecksummedFile note = new ChecksummedFile(disk, folder.path(), name);
-            if (note.isDamaged()) {
-                damaged.add(note.path());
+            ChecksummedFile file = new ChecksummedFile(disk, directory.path(), name);
+            if (file.isCorrupt()) {
+                corrupt.add(file.path());
             }
         }
-        return damaged;
+        return corrupt;
     }
 
     /**
      * Reads the log, unless a snapshot is being installed to replace it.
      *
-     * @param forced the last index known to be synced; the active segment's index records may prove a higher one
+     * @param synced the last index known to be synced; the active segment's index records may prove a higher one
      * @param visitor is called for each segment in order, and returns the receiver of its findings, or null to stop
      */
-    public void readLog(Metadata metadata, long forced, Function<SegmentFiles, SegmentScan.Findings> visitor)
+    public void readLog(Metadata metadata, long synced, Function<SegmentFiles, SegmentScan.Findings> visitor)
             throws IOException {
         if (metadata.install() != null) {
             return;
@@ -64,28 +64,28 @@ public final class DirectoryScan {
         Segment start = metadata.logStart().segment();
         long term = metadata.logStart().base().term();
         SegmentScan.Result before = null;
-        for (LogDirectory.Pair files : folder.pairsFrom(start.firstIndex())) {
+        for (LogDirectory.SegmentPaths files : directory.segmentsFrom(start.firstIndex())) {
             if (before != null) {
-                start = before.isDamaged()
-                        ? startAfterDamage(before.good(), files)
+                start = before.isCorrupt()
+                        ? startAfterCorruption(before.good(), files)
                         : before.good().next();
                 term = before.lastTerm();
             }
-            SegmentFiles pair = new SegmentFiles(
+            SegmentFiles segment = new SegmentFiles(
                     disk,
                     files.text(),
                     files.index(),
                     files.isRolled(),
                     missing(files, before == null),
                     start,
-                    before != null && before.endsDamaged(),
-                    files.isRolled() ? files.last() : mark(files, start, forced),
+                    before != null && before.endsCorrupt(),
+                    files.isRolled() ? files.last() : syncedUpTo(files, start, synced),
                     metadata.committed());
-            SegmentScan.Findings findings = visitor.apply(pair);
+            SegmentScan.Findings findings = visitor.apply(segment);
             if (findings == null) {
                 return;
             }
-            before = pair.read(term, findings);
+            before = segment.read(term, findings);
             findings.end(before);
         }
     }
@@ -99,18 +99,19 @@ public final class DirectoryScan {
      * @return null if the first line or its record is corrupt
      */
     public LogStart findLogStart(EntryId snapshot) throws IOException {
-        List<Long> rolled = folder.rolled();
+        List<Long> rolled = directory.rolled();
         if (rolled.contains(1L)) {
             return LogStart.FIRST;
         }
-        try (DiskFile lines = disk.openIfThere(rolled.isEmpty() ? folder.text() : folder.rolledText(rolled.get(0)));
+        try (DiskFile lines =
+                        disk.openIfThere(rolled.isEmpty() ? directory.text() : directory.rolledText(rolled.get(0)));
                 DiskFile records =
-                        disk.openIfThere(rolled.isEmpty() ? folder.index() : folder.rolledIndex(rolled.get(0)))) {
+                        disk.openIfThere(rolled.isEmpty() ? directory.index() : directory.rolledIndex(rolled.get(0)))) {
             IndexRecord first = new IndexRecord();
             if (!new RecordReader(records).read(0, first)) {
                 return rolled.isEmpty() && lines.size() == 0 ? LogStart.after(snapshot) : LogStart.FIRST;
             }
-            long base = rolled.isEmpty() ? first.mark() : rolled.get(0) - 1;
+            long base = rolled.isEmpty() ? first.syncedUpTo() : rolled.get(0) - 1;
             if (base == 0 && first.offset() == 0) {
                 return LogStart.FIRST;
             }
@@ -132,31 +133,31 @@ public final class DirectoryScan {
     }
 
     /** Returns the first required file of the segment that is missing, or null. */
-    private String missing(LogDirectory.Pair files, boolean isFirst) throws IOException {
+    private String missing(LogDirectory.SegmentPaths files, boolean isFirst) throws IOException {
         boolean hasText = disk.exists(files.text());
         boolean hasIndex = disk.exists(files.index());
         // A crash during a roll may leave one of the active files, or none. If both files of a rolled segment are gone,
         // that shows up as a gap between its neighbours.
-        boolean isDue = files.isRolled() ? hasText || hasIndex : isFirst || folder.size(files.text()) > 0;
+        boolean isDue = files.isRolled() ? hasText || hasIndex : isFirst || directory.size(files.text()) > 0;
         return !isDue || (hasText && hasIndex) ? null : hasText ? files.index() : files.text();
     }
 
     /** Returns the last index of the active segment that is proven to have been synced. */
-    private long mark(LogDirectory.Pair files, Segment start, long forced) throws IOException {
+    private long syncedUpTo(LogDirectory.SegmentPaths files, Segment start, long synced) throws IOException {
         try (DiskFile lines = disk.openIfThere(files.text());
                 DiskFile records = disk.openIfThere(files.index())) {
-            long proven = new SegmentScan(start, lines, records).provenMark();
-            return Math.max(Math.max(forced, start.firstIndex() - 1), proven);
+            long proven = new SegmentScan(start, lines, records).provenSyncedUpTo();
+            return Math.max(Math.max(synced, start.firstIndex() - 1), proven);
         }
     }
 
     /** A corrupt segment's size is unreliable, so the next segment's offset is taken from its own first index record if possible. */
-    private Segment startAfterDamage(Segment damaged, LogDirectory.Pair files) throws IOException {
-        Segment next = damaged.next();
+    private Segment startAfterCorruption(Segment corrupt, LogDirectory.SegmentPaths files) throws IOException {
+        Segment next = corrupt.next();
         try (DiskFile records = disk.openIfThere(files.index())) {
             IndexRecord first = new IndexRecord();
-            boolean tells = new RecordReader(records).read(0, first) && first.offset() > damaged.baseOffset();
-            return tells
+            boolean isPlausible = new RecordReader(records).read(0, first) && first.offset() > corrupt.baseOffset();
+            return isPlausible
                     ? new Segment(next.firstIndex(), first.offset(), next.baseChecksum(), 0, 0, next.baseChecksum())
                     : next;
         }

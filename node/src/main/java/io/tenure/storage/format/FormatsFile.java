@@ -18,10 +18,10 @@ public final class FormatsFile {
     private static final Pattern LINE = Pattern.compile("node (\\d{1,9}) allows (\\d{1,9})\n");
 
     private final ChecksummedFile file;
-    private Map<Integer, Integer> noted = Map.of();
+    private Map<Integer, Integer> stored = Map.of();
 
-    public FormatsFile(Disk disk, String folder) {
-        file = new ChecksummedFile(disk, folder, LogDirectory.FORMATS);
+    public FormatsFile(Disk disk, String directory) {
+        file = new ChecksummedFile(disk, directory, LogDirectory.FORMATS);
     }
 
     /**
@@ -34,25 +34,25 @@ public final class FormatsFile {
         try {
             text = file.disk().exists(file.path()) ? file.read() : "";
         } catch (IOException e) {
-            throw StorageException.unusable(file.folder(), e);
+            throw StorageException.unusable(file.directory(), e);
         }
         if (text == null) {
             LOGGER.warn(
                     "Corrupt data: {}. The node rebuilds the file as its peers"
                             + " connect. Check the disk, which may be failing",
                     file.path());
-            return noted;
+            return stored;
         }
-        noted = new TreeMap<>();
+        stored = new TreeMap<>();
         for (Matcher line = LINE.matcher(text); line.find(); ) {
-            noted.put(Integer.valueOf(line.group(1)), Integer.valueOf(line.group(2)));
+            stored.put(Integer.valueOf(line.group(1)), Integer.valueOf(line.group(2)));
         }
-        return noted;
+        return stored;
     }
 
     /** Returns the formats that were last read or written, by node ID. */
-    public Map<Integer, Integer> noted() {
-        return noted;
+    public Map<Integer, Integer> stored() {
+        return stored;
     }
 
     ChecksummedFile file() {
@@ -64,6 +64,6 @@ public final class FormatsFile {
         StringBuilder lines = new StringBuilder();
         allowed.forEach((node, format) -> lines.append("node " + node + " allows " + format + '\n'));
         file.write(lines.toString());
-        noted = allowed;
+        stored = allowed;
     }
 }

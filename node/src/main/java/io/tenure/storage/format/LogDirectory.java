@@ -71,7 +71,7 @@ public final class LogDirectory {
     private static final String REWRITTEN = ".rewritten";
 
     /** The commit marker of a rewrite. Once it exists, all rewritten files are complete, and replace the originals even after a crash. */
-    private static final String REWRITE_IS_WHOLE = "/rewrite-is-whole";
+    private static final String REWRITE_COMMITTED = "/rewrite-is-whole";
 
     /** While it exists, the directory has only a part of a restored cluster, and no node may start from it. */
     private static final String RESTORE_UNFINISHED = "/restore-unfinished";
@@ -110,10 +110,10 @@ public final class LogDirectory {
      */
     public void create() throws IOException {
         for (int at = path.indexOf('/', 1); at >= 0; at = path.indexOf('/', at + 1)) {
-            createFolder(path.substring(0, at));
+            createDirectory(path.substring(0, at));
         }
-        createFolder(path);
-        disk.forceFolder(path);
+        createDirectory(path);
+        disk.syncDirectory(path);
     }
 
     public long usableBytes() throws IOException {
@@ -121,14 +121,14 @@ public final class LogDirectory {
     }
 
     /** Fsyncs this directory and its parent, {@code dataDir}. */
-    public void forceNames() throws IOException {
-        disk.forceFolder(path);
-        disk.forceFolder(Disk.parent(path));
+    public void syncWithParent() throws IOException {
+        disk.syncDirectory(path);
+        disk.syncDirectory(Disk.parent(path));
     }
 
     /** Fsyncs the parent of {@code dataDir}, which makes the creation of {@code dataDir} durable. */
-    public void forceDataName() throws IOException {
-        disk.forceFolder(Disk.parent(Disk.parent(path)));
+    public void syncDataDirParent() throws IOException {
+        disk.syncDirectory(Disk.parent(Disk.parent(path)));
     }
 
     /** Returns the first index of each rolled segment that has at least one of its two files, in ascending order. */
@@ -172,29 +172,30 @@ public final class LogDirectory {
      * @param last the last entry that a rolled segment must hold, given where the next one begins; 0 if there is no
      *     next
      */
-    public record Pair(String text, String index, boolean isRolled, long last) {}
+    public record SegmentPaths(String text, String index, boolean isRolled, long last) {}
 
     /**
      * Lists the segments from {@code firstIndex} on: the rolled ones, then the active one, unless a roll is half done. Their
      * files may be missing.
      */
-    public List<Pair> pairsFrom(long firstIndex) throws IOException {
+    public List<SegmentPaths> segmentsFrom(long firstIndex) throws IOException {
         List<Long> firsts = new ArrayList<>(rolled());
         firsts.removeIf(first -> first < firstIndex);
         boolean isHalfRolled = !firsts.isEmpty() && isHalfRolled(firsts.get(firsts.size() - 1));
         if (!firsts.isEmpty() && firsts.get(0) != firstIndex) {
             firsts.add(0, firstIndex);
         }
-        List<Pair> pairs = new ArrayList<>();
+        List<SegmentPaths> segments = new ArrayList<>();
         for (int i = 0; i < firsts.size(); i++) {
             boolean isNewest = i + 1 == firsts.size();
             String index = isNewest && isHalfRolled ? index() : rolledIndex(firsts.get(i));
-            pairs.add(new Pair(rolledText(firsts.get(i)), index, true, isNewest ? 0 : firsts.get(i + 1) - 1));
+            segments.add(
+                    new SegmentPaths(rolledText(firsts.get(i)), index, true, isNewest ? 0 : firsts.get(i + 1) - 1));
         }
         if (!isHalfRolled) {
-            pairs.add(new Pair(text(), index(), false, 0));
+            segments.add(new SegmentPaths(text(), index(), false, 0));
         }
-        return pairs;
+        return segments;
     }
 
     /** Creates the next segment's files under temporary names, so that the roll itself needs no disk space. It can be repeated. */
@@ -240,7 +241,7 @@ public final class LogDirectory {
             }
         }
         if (changed) {
-            disk.forceFolder(path);
+            disk.syncDirectory(path);
         }
     }
 
@@ -251,7 +252,7 @@ public final class LogDirectory {
                 disk.delete(path + '/' + name);
             }
         }
-        disk.forceFolder(path);
+        disk.syncDirectory(path);
     }
 
     /** Whether a file of that name holds a part of the log. */
@@ -275,14 +276,14 @@ public final class LogDirectory {
 
     /** Replaces the originals with the rewritten files, which must be synced and closed. After a crash, all or none take effect. */
     public void commitRewrite() throws IOException {
-        disk.forceFolder(path);
-        createFile(path + REWRITE_IS_WHOLE);
+        disk.syncDirectory(path);
+        createFile(path + REWRITE_COMMITTED);
         finishRewrite();
     }
 
     /** Completes an interrupted {@link #commitRewrite}, or deletes the rewritten files if they were never committed. */
     public void finishRewrite() throws IOException {
-        boolean isWhole = disk.exists(path + REWRITE_IS_WHOLE);
+        boolean isWhole = disk.exists(path + REWRITE_COMMITTED);
         for (String name : disk.list(path)) {
             String file = path + '/' + name;
             if (name.endsWith(REWRITTEN) && isWhole) {
@@ -292,15 +293,15 @@ public final class LogDirectory {
             }
         }
         if (isWhole) {
-            disk.forceFolder(path);
-            delete(path + REWRITE_IS_WHOLE);
+            disk.syncDirectory(path);
+            delete(path + REWRITE_COMMITTED);
         }
     }
 
     /** Durably marks the directory as incomplete, and deletes what an earlier restore has left in it. */
     public void beginRestore() throws IOException {
         createFile(path + RESTORE_UNFINISHED);
-        disk.forceFolder(path);
+        disk.syncDirectory(path);
         List<String> others =
                 List.of(SNAPSHOT, MEMBERS, CONFIGURATION, FORMATS, TIME, MetadataFiles.NAME, MetadataFiles.COPY_NAME);
         for (String name : disk.list(path)) {
@@ -380,27 +381,27 @@ public final class LogDirectory {
     /** Renames a file in this directory durably. */
     public void rename(String from, String to) throws IOException {
         disk.rename(from, to);
-        disk.forceFolder(path);
+        disk.syncDirectory(path);
     }
 
     private void delete(String file) throws IOException {
         disk.delete(file);
-        disk.forceFolder(path);
+        disk.syncDirectory(path);
     }
 
-    private void createFolder(String folder) throws IOException {
-        if (!disk.exists(folder)) {
-            disk.createFolder(folder);
-            disk.forceFolder(Disk.parent(folder));
+    private void createDirectory(String directory) throws IOException {
+        if (!disk.exists(directory)) {
+            disk.createDirectory(directory);
+            disk.syncDirectory(Disk.parent(directory));
         }
     }
 
     private void createFile(String file) throws IOException {
         if (!disk.exists(file)) {
             try (DiskFile created = disk.open(file)) {
-                created.force();
+                created.sync();
             }
-            disk.forceFolder(path);
+            disk.syncDirectory(path);
         }
     }
 

@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /** Searches the snapshot and the log for the members, when {@code configuration.txt} is lost. It skips whatever is corrupt. */
 public final class LoggedMembers {
-    private static final int PIECE_BYTES = 1 << 20;
+    private static final int CHUNK_BYTES = 1 << 20;
 
     /** Consecutive reads overlap by more than the longest {@code MEMBERS} line, so that none is missed at a boundary. */
     private static final int OVERLAP_BYTES = 64 << 10;
@@ -32,10 +32,10 @@ public final class LoggedMembers {
      *
      * @throws StorageException if the disk fails
      */
-    public static Optional<Configuration> find(Disk disk, String folder) {
-        LogDirectory directory = new LogDirectory(disk, folder);
+    public static Optional<Configuration> find(Disk disk, String path) {
+        LogDirectory directory = new LogDirectory(disk, path);
         try {
-            if (!disk.exists(folder)) {
+            if (!disk.exists(path)) {
                 return Optional.empty();
             }
             Configuration found = inSnapshot(disk, directory);
@@ -44,7 +44,7 @@ public final class LoggedMembers {
             }
             return Optional.ofNullable(lastIn(disk, directory.text(), found));
         } catch (IOException e) {
-            throw StorageException.unusable(folder, e);
+            throw StorageException.unusable(path, e);
         }
     }
 
@@ -64,10 +64,10 @@ public final class LoggedMembers {
     private static Configuration lastIn(Disk disk, String path, Configuration before) throws IOException {
         Configuration found = before;
         try (DiskFile file = disk.openIfThere(path)) {
-            for (long at = 0; at < file.size(); at += PIECE_BYTES - OVERLAP_BYTES) {
-                ByteBuffer piece = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, file.size() - at));
-                file.readFully(at, piece);
-                found = lastIn((at == 0 ? "\n" : "") + new String(piece.array(), StandardCharsets.ISO_8859_1), found);
+            for (long at = 0; at < file.size(); at += CHUNK_BYTES - OVERLAP_BYTES) {
+                ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, file.size() - at));
+                file.readFully(at, chunk);
+                found = lastIn((at == 0 ? "\n" : "") + new String(chunk.array(), StandardCharsets.ISO_8859_1), found);
             }
         }
         return found;

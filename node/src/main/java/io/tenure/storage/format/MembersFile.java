@@ -33,18 +33,18 @@ public final class MembersFile {
     private static final String EMPTY = "empty";
 
     private final Disk disk;
-    private final String folder;
+    private final String directory;
     private final int self;
     private final ChecksummedFile file;
 
     /** The file's contents. {@code empty} lists the members that the operator has declared to have no data. */
-    private record Noted(SortedSet<Integer> members, SortedSet<Integer> empty) {}
+    private record Contents(SortedSet<Integer> members, SortedSet<Integer> empty) {}
 
-    public MembersFile(Disk disk, String folder, int self) {
+    public MembersFile(Disk disk, String directory, int self) {
         this.disk = disk;
-        this.folder = folder;
+        this.directory = directory;
         this.self = self;
-        this.file = new ChecksummedFile(disk, folder, LogDirectory.MEMBERS);
+        this.file = new ChecksummedFile(disk, directory, LogDirectory.MEMBERS);
     }
 
     /**
@@ -55,27 +55,27 @@ public final class MembersFile {
      * @return the members that the operator has declared to have no data
      * @throws StorageException if the lists differ; the message gives both, their files, and how to recover
      */
-    public SortedSet<Integer> hold(Collection<Integer> members, String settingsFile) {
+    public SortedSet<Integer> checkOrStore(Collection<Integer> members, String settingsFile) {
         SortedSet<Integer> listed = new TreeSet<>(members);
         try {
-            Noted noted = check(listed, settingsFile);
-            return noted == null ? note(listed, settingsFile).empty : noted.empty;
+            Contents stored = check(listed, settingsFile);
+            return stored == null ? store(listed, settingsFile).empty : stored.empty;
         } catch (IOException e) {
-            throw StorageException.unusable(folder, e);
+            throw StorageException.unusable(directory, e);
         }
     }
 
     /** Stores the list under the directory's lock, because a running node may rely on the old list. */
-    private Noted note(SortedSet<Integer> listed, String settingsFile) throws IOException {
-        new LogDirectory(disk, folder).create();
-        Closeable lock = disk.lock(folder);
+    private Contents store(SortedSet<Integer> listed, String settingsFile) throws IOException {
+        new LogDirectory(disk, directory).create();
+        Closeable lock = disk.lock(directory);
         try {
-            Noted noted = check(listed, settingsFile);
-            if (noted == null) {
-                noted = new Noted(listed, new TreeSet<>());
-                write(noted);
+            Contents stored = check(listed, settingsFile);
+            if (stored == null) {
+                stored = new Contents(listed, new TreeSet<>());
+                write(stored);
             }
-            return noted;
+            return stored;
         } finally {
             lock.close();
         }
@@ -84,9 +84,9 @@ public final class MembersFile {
     /** The founding members; empty if the file is missing or corrupt. */
     public Optional<List<Integer>> founders() {
         try {
-            return Optional.ofNullable(read()).map(noted -> List.copyOf(noted.members));
+            return Optional.ofNullable(read()).map(stored -> List.copyOf(stored.members));
         } catch (IOException e) {
-            throw StorageException.unusable(folder, e);
+            throw StorageException.unusable(directory, e);
         }
     }
 
@@ -94,34 +94,34 @@ public final class MembersFile {
     public void learn(List<Integer> founders) {
         try {
             if (!founders().equals(Optional.of(founders))) {
-                write(new Noted(new TreeSet<>(founders), new TreeSet<>()));
+                write(new Contents(new TreeSet<>(founders), new TreeSet<>()));
             }
         } catch (IOException e) {
-            throw StorageException.unusable(folder, e);
+            throw StorageException.unusable(directory, e);
         }
     }
 
-    /** Validates like {@link #hold}, but never writes. */
+    /** Validates like {@link #checkOrStore}, but never writes. */
     public void check(Collection<Integer> members, String settingsFile) {
         try {
             check(new TreeSet<>(members), settingsFile);
         } catch (IOException e) {
-            throw StorageException.unusable(folder, e);
+            throw StorageException.unusable(directory, e);
         }
     }
 
-    private Noted check(SortedSet<Integer> listed, String settingsFile) throws IOException {
-        Noted noted = read();
-        if (noted != null && !noted.members.equals(listed) && hasTakenNoPart()) {
+    private Contents check(SortedSet<Integer> listed, String settingsFile) throws IOException {
+        Contents stored = read();
+        if (stored != null && !stored.members.equals(listed) && hasNeverParticipated()) {
             return null;
         }
-        if (noted != null && !noted.members.equals(listed)) {
-            throw other(listed, settingsFile, words(noted.members), folder + '/' + LogDirectory.MEMBERS);
+        if (stored != null && !stored.members.equals(listed)) {
+            throw mismatch(listed, settingsFile, words(stored.members), directory + '/' + LogDirectory.MEMBERS);
         }
-        if (noted == null) {
-            holdAgainstMetadata(listed, settingsFile);
+        if (stored == null) {
+            checkAgainstMetadata(listed, settingsFile);
         }
-        return noted;
+        return stored;
     }
 
     /**
@@ -129,32 +129,32 @@ public final class MembersFile {
      *
      * @throws StorageException if this node is running
      */
-    public void noteEmpty(Collection<Integer> members, String settingsFile, Collection<Integer> empty) {
-        SortedSet<Integer> known = hold(members, settingsFile);
+    public void recordEmpty(Collection<Integer> members, String settingsFile, Collection<Integer> empty) {
+        SortedSet<Integer> known = checkOrStore(members, settingsFile);
         try {
-            Closeable lock = disk.lock(folder);
+            Closeable lock = disk.lock(directory);
             try {
                 known.addAll(empty);
-                write(new Noted(new TreeSet<>(members), known));
+                write(new Contents(new TreeSet<>(members), known));
             } finally {
                 lock.close();
             }
         } catch (IOException e) {
-            throw StorageException.unusable(folder, e);
+            throw StorageException.unusable(directory, e);
         }
     }
 
     /** Whether the node has no entries, known peers or term. Nothing can depend on its list then, so a wrong one may be corrected. */
-    private boolean hasTakenNoPart() throws IOException {
-        LogDirectory files = new LogDirectory(disk, folder);
-        for (String name : disk.list(folder)) {
-            boolean isOfData = LogDirectory.isOfLog(name) || (folder + '/' + name).equals(files.snapshot());
-            if (isOfData && size(folder + '/' + name) > 0) {
+    private boolean hasNeverParticipated() throws IOException {
+        LogDirectory files = new LogDirectory(disk, directory);
+        for (String name : disk.list(directory)) {
+            boolean isOfData = LogDirectory.isOfLog(name) || (directory + '/' + name).equals(files.snapshot());
+            if (isOfData && size(directory + '/' + name) > 0) {
                 return false;
             }
         }
         try {
-            Metadata metadata = new MetadataFiles(disk, folder).read();
+            Metadata metadata = new MetadataFiles(disk, directory).read();
             return metadata != null
                     && metadata.peers().isEmpty()
                     && metadata.hardState().equals(HardState.INITIAL);
@@ -171,13 +171,13 @@ public final class MembersFile {
     }
 
     /** Without this file, the list must include every peer in the metadata. Commits without any peer imply a cluster of one. */
-    private void holdAgainstMetadata(SortedSet<Integer> listed, String settingsFile) throws IOException {
-        if (!disk.exists(folder)) {
+    private void checkAgainstMetadata(SortedSet<Integer> listed, String settingsFile) throws IOException {
+        if (!disk.exists(directory)) {
             return;
         }
         Metadata metadata;
         try {
-            metadata = new MetadataFiles(disk, folder).read();
+            metadata = new MetadataFiles(disk, directory).read();
         } catch (CorruptionException e) {
             LOGGER.debug("can't read the members from the metadata: {}", e.getMessage());
             return; // The repair reports the corruption.
@@ -193,11 +193,11 @@ public final class MembersFile {
             String whom = wasAlone
                     ? words(met) + " (this node has never connected to another member)"
                     : words(met) + " at least";
-            throw other(listed, settingsFile, whom, folder + '/' + MetadataFiles.NAME);
+            throw mismatch(listed, settingsFile, whom, directory + '/' + MetadataFiles.NAME);
         }
     }
 
-    private static StorageException other(
+    private static StorageException mismatch(
             SortedSet<Integer> listed, String settingsFile, String known, String knownFrom) {
         return new StorageException(
                 "The members are " + words(listed) + " in " + settingsFile + ", but " + known + " according to "
@@ -211,8 +211,8 @@ public final class MembersFile {
     }
 
     /** Returns null if the file is missing or corrupt. */
-    private Noted read() throws IOException {
-        String path = folder + '/' + LogDirectory.MEMBERS;
+    private Contents read() throws IOException {
+        String path = directory + '/' + LogDirectory.MEMBERS;
         if (!disk.exists(path)) {
             return null;
         }
@@ -233,15 +233,15 @@ public final class MembersFile {
                 ids.add(Integer.parseInt(words[i]));
             }
         });
-        return new Noted(members, empty);
+        return new Contents(members, empty);
     }
 
-    private void write(Noted noted) throws IOException {
+    private void write(Contents stored) throws IOException {
         String lines = MEMBERS
                 + ' '
-                + words(noted.members)
+                + words(stored.members)
                 + '\n'
-                + (noted.empty.isEmpty() ? "" : EMPTY + ' ' + words(noted.empty) + '\n');
+                + (stored.empty.isEmpty() ? "" : EMPTY + ' ' + words(stored.empty) + '\n');
         file.write(lines);
     }
 

@@ -24,15 +24,15 @@ public final class MetadataFiles {
     private static final int BYTES_MAX = 64 << 10;
 
     private final Disk disk;
-    private final String folder;
+    private final String directory;
     private boolean copyIsNewer;
 
     /** Copies that the disk could not read completely the last time. */
     private final Set<String> unreadable = new HashSet<>();
 
-    public MetadataFiles(Disk disk, String folder) {
+    public MetadataFiles(Disk disk, String directory) {
         this.disk = disk;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     /**
@@ -92,9 +92,9 @@ public final class MetadataFiles {
      */
     public void requireReadable() {
         if (unreadable.containsAll(NAMES)) {
-            throw new StorageException(
-                    "Can't use " + folder + ": neither copy of the metadata is readable, so the whole disk may"
-                            + " have failed. Nothing was changed. Check the disk first. " + StorageException.WAY_OUT);
+            throw new StorageException("Can't use " + directory
+                    + ": neither copy of the metadata is readable, so the whole disk may"
+                    + " have failed. Nothing was changed. Check the disk first. " + StorageException.HOW_TO_RECOVER);
         }
     }
 
@@ -117,7 +117,7 @@ public final class MetadataFiles {
     }
 
     /** Writes only the older copy, for updates that are safe to lose. Returns what it wrote. */
-    public Metadata note(Metadata metadata) throws IOException {
+    public Metadata writeOneCopy(Metadata metadata) throws IOException {
         Metadata next = metadata.next();
         String name = copyIsNewer ? NAME : COPY_NAME;
         prepare(name, next);
@@ -160,11 +160,11 @@ public final class MetadataFiles {
         for (String name : names) {
             disk.rename(temporary(name), path(name));
         }
-        disk.forceFolder(folder);
+        disk.syncDirectory(directory);
     }
 
     private String path(String name) {
-        return folder + '/' + name;
+        return directory + '/' + name;
     }
 
     private String temporary(String name) {
@@ -176,7 +176,7 @@ public final class MetadataFiles {
         String temporary = temporary(name);
         try (DiskFile file = disk.openNew(temporary)) {
             file.write(0, ByteBuffer.wrap(metadata.toBytes()));
-            file.force();
+            file.sync();
         } catch (DiskFullException e) {
             // The disk may have been too full even to create the file.
             if (disk.exists(temporary)) {

@@ -31,12 +31,12 @@ public final class PendingJoin {
     }
 
     /** Whether a node has been started from that directory, or it was prepared for one. */
-    public static boolean isOfMember(Disk disk, String folder) throws IOException {
-        LogDirectory directory = new LogDirectory(disk, folder);
-        return disk.exists(folder)
+    public static boolean isOfMember(Disk disk, String path) throws IOException {
+        LogDirectory directory = new LogDirectory(disk, path);
+        return disk.exists(path)
                 && (directory.isUsed()
                         || directory.hasUnfinishedRestore()
-                        || disk.list(folder).stream().anyMatch(MetadataFiles.NAMES::contains));
+                        || disk.list(path).stream().anyMatch(MetadataFiles.NAMES::contains));
     }
 
     /** Whether an earlier attempt may have registered this node. */
@@ -51,25 +51,25 @@ public final class PendingJoin {
             return Long.parseUnsignedLong(earlier.group(1));
         }
         long incarnation = random.nextLong(1, Long.MAX_VALUE);
-        disk.createFolder(dataDir);
+        disk.createDirectory(dataDir);
         file.write("incarnation " + incarnation + '\n');
-        disk.forceFolder(Disk.parent(dataDir));
+        disk.syncDirectory(Disk.parent(dataDir));
         return incarnation;
     }
 
     /** Creates the data directory of a member of {@code configuration}. The metadata is written last, so this can be repeated. */
-    public void complete(String folder, DirectoryIdentity identity, Configuration configuration) throws IOException {
-        LogDirectory directory = new LogDirectory(disk, folder);
+    public void complete(String path, DirectoryIdentity identity, Configuration configuration) throws IOException {
+        LogDirectory directory = new LogDirectory(disk, path);
         directory.create();
-        Closeable lock = disk.lock(folder);
+        Closeable lock = disk.lock(path);
         try (lock) {
-            ConfigurationFile.read(disk, folder).write(MemberView.of(configuration));
-            new MembersFile(disk, folder, identity.nodeId()).learn(configuration.founders());
+            ConfigurationFile.read(disk, path).write(MemberView.of(configuration));
+            new MembersFile(disk, path, identity.nodeId()).learn(configuration.founders());
             directory.createFiles();
-            directory.forceNames();
-            directory.forceDataName();
+            directory.syncWithParent();
+            directory.syncDataDirParent();
             long incarnation = configuration.member(identity.nodeId()).incarnation();
-            new MetadataFiles(disk, folder).write(Metadata.first(identity, incarnation));
+            new MetadataFiles(disk, path).write(Metadata.first(identity, incarnation));
         }
         end();
     }

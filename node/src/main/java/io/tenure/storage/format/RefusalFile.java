@@ -25,8 +25,8 @@ public final class RefusalFile {
 
     private final ChecksummedFile file;
 
-    public RefusalFile(Disk disk, String folder) {
-        file = new ChecksummedFile(disk, folder, NAME);
+    public RefusalFile(Disk disk, String directory) {
+        file = new ChecksummedFile(disk, directory, NAME);
     }
 
     /**
@@ -47,13 +47,13 @@ public final class RefusalFile {
                                 file.path()
                                         + " had the reason, but is corrupt. To recover: stop the node, and run \"tenure rejoin --conf FILE\""));
             }
-            Metadata metadata = new MetadataFiles(file.disk(), file.folder()).readIfValid();
+            Metadata metadata = new MetadataFiles(file.disk(), file.directory()).readIfValid();
             boolean hasRejoined = metadata != null && !text.group(2).equals(Long.toString(metadata.incarnation()));
             return hasRejoined
                     ? Optional.empty()
                     : Optional.of(new Quarantine.Cause(text.group(1).equals("duplicate"), text.group(3)));
         } catch (IOException e) {
-            throw StorageException.unusable(file.folder(), e);
+            throw StorageException.unusable(file.directory(), e);
         }
     }
 
@@ -68,7 +68,7 @@ public final class RefusalFile {
 
     /** The exception that stops a node for this cause. */
     public StorageException failure(Quarantine.Cause cause, int node) {
-        return new StorageException(file.folder() + ": " + cause.describe(node));
+        return new StorageException(file.directory() + ": " + cause.describe(node));
     }
 
     /** Writes the file durably. */

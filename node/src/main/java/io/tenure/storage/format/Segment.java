@@ -24,7 +24,7 @@ public record Segment(long firstIndex, long baseOffset, int baseChecksum, long c
         return new Segment(firstIndex, baseOffset, baseChecksum, count + entries, textBytes + bytes, lastChecksum);
     }
 
-    public Segment cutTo(long entries, long bytes, int lastChecksum) {
+    public Segment truncatedTo(long entries, long bytes, int lastChecksum) {
         return new Segment(firstIndex, baseOffset, baseChecksum, entries, bytes, lastChecksum);
     }
 

@@ -9,10 +9,10 @@ import java.io.IOException;
  *
  * @param missing a file that should exist but does not, or null
  * @param start where the segment starts; its counts are ignored
- * @param afterDamage whether the preceding entry is corrupt, so that the checksum before the first record is unknown
+ * @param afterCorruption whether the preceding entry is corrupt, so that the checksum before the first record is unknown
  * @param last the last entry that must exist: the last synced index for the active segment; for a rolled one, the entry
  *     before the next segment, or 0 if there is none
- * @param recordsForced the index up to which the active segment's index records were synced too
+ * @param recordsSynced the index up to which the active segment's index records were synced too
  */
 public record SegmentFiles(
         Disk disk,
@@ -21,20 +21,20 @@ public record SegmentFiles(
         boolean isRolled,
         String missing,
         Segment start,
-        boolean afterDamage,
+        boolean afterCorruption,
         long last,
-        long recordsForced) {
+        long recordsSynced) {
     /** Scans the whole segment. A missing file is treated as empty. */
     public SegmentScan.Result read(long termBefore, SegmentScan.Findings findings) throws IOException {
         try (DiskFile lines = disk.openIfThere(text);
                 DiskFile records = disk.openIfThere(index)) {
             SegmentScan scan = new SegmentScan(start, lines, records);
-            if (afterDamage) {
-                scan.afterDamage();
+            if (afterCorruption) {
+                scan.afterCorruption();
             }
             return isRolled
                     ? scan.readRolled(last, termBefore, findings)
-                    : scan.readCurrent(last, recordsForced, termBefore, findings);
+                    : scan.readActive(last, recordsSynced, termBefore, findings);
         }
     }
 }

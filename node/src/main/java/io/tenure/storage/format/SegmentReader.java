@@ -45,7 +45,7 @@ public final class SegmentReader {
         try {
             return readSome(firstIndex, bytesMax, bytesBefore, entries);
         } catch (EOFException e) {
-            throw damaged(firstIndex, e.getMessage());
+            throw corrupt(firstIndex, e.getMessage());
         }
     }
 
@@ -66,7 +66,7 @@ public final class SegmentReader {
             }
             return count;
         } catch (EOFException e) {
-            throw damaged(firstIndex, e.getMessage());
+            throw corrupt(firstIndex, e.getMessage());
         }
     }
 
@@ -102,7 +102,7 @@ public final class SegmentReader {
                 break;
             }
             if (record.length() <= 0 || record.length() > LineFormat.LINE_BYTES_MAX) {
-                throw damaged(firstIndex + count, "its record in the index says it has " + record.length() + " bytes");
+                throw corrupt(firstIndex + count, "its record in the index says it has " + record.length() + " bytes");
             }
             lineBytes += record.length();
             count++;
@@ -117,7 +117,7 @@ public final class SegmentReader {
         record.readFrom(records, 0);
         long position = record.offset() - segment.baseOffset();
         if (position < 0 || position > text.size()) {
-            throw damaged(firstIndex, "its record in the index points to byte " + position);
+            throw corrupt(firstIndex, "its record in the index points to byte " + position);
         }
         if (lines.length < lineBytes) {
             lines = new byte[Math.toIntExact(lineBytes)];
@@ -138,13 +138,13 @@ public final class SegmentReader {
     /** Verifies the i-th loaded line and returns its checksum. {@link #record} and {@link #parser} then describe that line. */
     private int parsedAfter(int previous, long firstIndex, int i, int start) throws CorruptionException {
         record.readFrom(records, i * IndexRecord.LENGTH);
-        if (!record.isSealed(previous, lines, start)) {
-            throw damaged(firstIndex + i, "the line does not match its record in the index");
+        if (!record.checksumMatches(previous, lines, start)) {
+            throw corrupt(firstIndex + i, "the line does not match its record in the index");
         }
         try {
             parser.parse(lines, start, record.length());
         } catch (MalformedLineException e) {
-            throw damaged(firstIndex + i, e.getMessage());
+            throw corrupt(firstIndex + i, e.getMessage());
         }
         return record.checksum();
     }
@@ -160,7 +160,7 @@ public final class SegmentReader {
         return last.checksum();
     }
 
-    private CorruptionException damaged(long entryIndex, String problem) {
+    private CorruptionException corrupt(long entryIndex, String problem) {
         return CorruptionException.found(file, entryIndex - segment.firstIndex() + 1, entryIndex, problem);
     }
 }

@@ -33,15 +33,15 @@ public final class SegmentScan {
         void entry(long index, Entry entry, boolean recordLost) throws IOException;
 
         /** Reports a corrupt entry. Unless this throws, the scan continues at the next entry that it can verify. */
-        void damage(long line, long index, String problem) throws IOException;
+        void corruption(long line, long index, String problem) throws IOException;
 
         /**
          * The text ends before these entries; {@code line} is that of the first. In a restored cluster the range can have 10^15 entries,
-         * so an implementation whose {@link #damage} does not throw must override this.
+         * so an implementation whose {@link #corruption} does not throw must override this.
          */
         default void missing(long line, long first, long last) throws IOException {
             for (long index = first; index <= last; index++) {
-                damage(line + index - first, index, MISSING);
+                corruption(line + index - first, index, MISSING);
             }
         }
 
@@ -64,8 +64,8 @@ public final class SegmentScan {
      * @param torn why the text is truncated, or null if it is not
      * @param readable if the end is lost, the entries before it, and otherwise null; an unknown number of acknowledged
      *     entries may have followed
-     * @param isCutShort whether the end is lost because the file is too short, rather than unreadable
-     * @param lastDamaged the last corrupt entry, or 0
+     * @param isTruncated whether the end is lost because the file is too short, rather than unreadable
+     * @param lastCorrupt the last corrupt entry, or 0
      */
     public record Result(
             Segment good,
@@ -74,20 +74,20 @@ public final class SegmentScan {
             long provenBytes,
             String torn,
             Segment readable,
-            boolean isCutShort,
-            long lastDamaged) {
+            boolean isTruncated,
+            long lastCorrupt) {
         /** Whether an unknown number of entries may be missing at the end. */
         public boolean isEndLost() {
             return readable != null;
         }
 
-        public boolean isDamaged() {
-            return lastDamaged > 0;
+        public boolean isCorrupt() {
+            return lastCorrupt > 0;
         }
 
         /** Whether the last entry is corrupt. If so, the checksum that the next segment's chain starts from is unknown. */
-        public boolean endsDamaged() {
-            return isDamaged() && lastDamaged == good.lastIndex();
+        public boolean endsCorrupt() {
+            return isCorrupt() && lastCorrupt == good.lastIndex();
         }
     }
 
@@ -102,8 +102,8 @@ public final class SegmentScan {
     private long keyHash;
     private boolean chainKnown = true;
     private boolean nothingProven;
-    private long recordsForcedUpTo;
-    private long lastDamaged;
+    private long recordsSyncedUpTo;
+    private long lastCorrupt;
 
     /** Only the starting position of {@code start} is used, not its counts. */
     public SegmentScan(Segment start, DiskFile text, DiskFile index) throws IOException {
@@ -114,7 +114,7 @@ public final class SegmentScan {
     }
 
     /** Declares that the entry before this segment is corrupt, so the first record's checksum cannot be verified. */
-    SegmentScan afterDamage() {
+    SegmentScan afterCorruption() {
         chainKnown = false;
         return this;
     }
@@ -126,87 +126,87 @@ public final class SegmentScan {
 
     /**
      * Returns the highest index that the records prove to have been synced, or 0. A record with a valid checksum proves its own
-     * {@link IndexRecord#mark}. Two adjacent records with contiguous offsets prove the lower of their two values, even if their
+     * {@link IndexRecord#syncedUpTo}. Two adjacent records with contiguous offsets prove the lower of their two values, even if their
      * lines are lost or corrupt: the value was true when it was written, and a torn part reads as zeros, which claim nothing. So
      * neither a crash nor a single corrupt record can make the result too high.
      */
-    long provenMark() throws IOException {
+    long provenSyncedUpTo() throws IOException {
         long textSize = text.size();
         long proven = 0;
         long base = start.baseOffset();
         int previous = start.baseChecksum();
-        long markBefore = 0;
+        long syncedBefore = 0;
         long endBefore = 0;
         for (long slot = 0; records.read(slot, record); slot++) {
             if (slot == 0 && record.length() > 0) {
                 // Use the first record's own offset, so that the proof works even if an older segment is lost.
                 base = record.offset();
             }
-            boolean goesOn = slot > 0 && record.offset() == endBefore;
-            long claimed = claimedMark(start.firstIndex() + slot);
-            if (record.mark() > proven && isSealed(previous, record.offset() - base, textSize)) {
-                proven = record.mark();
-            } else if (goesOn) {
-                proven = Math.max(proven, Math.min(markBefore, claimed));
+            boolean continues = slot > 0 && record.offset() == endBefore;
+            long claimed = claimedSyncedUpTo(start.firstIndex() + slot);
+            if (record.syncedUpTo() > proven && checksumMatches(previous, record.offset() - base, textSize)) {
+                proven = record.syncedUpTo();
+            } else if (continues) {
+                proven = Math.max(proven, Math.min(syncedBefore, claimed));
             }
             previous = record.checksum();
-            markBefore = claimed;
+            syncedBefore = claimed;
             endBefore = record.offset() + record.length();
         }
         return proven;
     }
 
     /** Returns the last synced index that {@link #record} claims, or 0 if the record is implausible for this entry. */
-    private long claimedMark(long entryIndex) {
+    private long claimedSyncedUpTo(long entryIndex) {
         boolean canBe = record.length() > 0
                 && record.length() <= LineFormat.LINE_BYTES_MAX
                 && record.offset() >= start.baseOffset()
-                && record.mark() <= entryIndex;
-        return canBe ? record.mark() : 0;
+                && record.syncedUpTo() <= entryIndex;
+        return canBe ? record.syncedUpTo() : 0;
     }
 
     /** Reads a rolled segment, which must reach {@code last}. Both files were synced, so any defect is corruption, not a torn write. */
     Result readRolled(long last, long termBefore, Findings findings) throws IOException {
-        recordsForcedUpTo = Long.MAX_VALUE;
+        recordsSyncedUpTo = Long.MAX_VALUE;
         return read(last, true, termBefore, findings);
     }
 
     /**
      * Reads the active segment.
      *
-     * @param mark the index up to which the text was synced
-     * @param indexForced the index up to which the index records were synced too
+     * @param syncedUpTo the index up to which the text was synced
+     * @param indexSynced the index up to which the index records were synced too
      * @param termBefore the term of the entry before the first
      */
-    public Result readCurrent(long mark, long indexForced, long termBefore, Findings findings) throws IOException {
-        recordsForcedUpTo = indexForced;
-        return read(mark, false, termBefore, findings);
+    public Result readActive(long syncedUpTo, long indexSynced, long termBefore, Findings findings) throws IOException {
+        recordsSyncedUpTo = indexSynced;
+        return read(syncedUpTo, false, termBefore, findings);
     }
 
-    private Result read(long mark, boolean rolled, long termBefore, Findings findings) throws IOException {
-        Segment good = start.cutTo(0, 0, start.baseChecksum());
+    private Result read(long syncedUpTo, boolean rolled, long termBefore, Findings findings) throws IOException {
+        Segment good = start.truncatedTo(0, 0, start.baseChecksum());
         long term = termBefore;
         long firstLost = Long.MAX_VALUE;
         long provenBytes = 0;
         boolean chained = chainKnown;
-        long markBefore = start.firstIndex() - 1;
+        long syncedBefore = start.firstIndex() - 1;
         String problem = null;
         Segment readable = null;
         boolean isEndLost = false;
-        boolean isCutShort = false;
+        boolean isTruncated = false;
         LineReader.Found found = lines.next();
         while (found != LineReader.Found.END) {
             long slot = good.count();
             long index = start.firstIndex() + slot;
             boolean isUnreadable = isUnreadable(found);
             boolean isLine = !isUnreadable && found == LineReader.Found.LINE;
-            readable = isLine ? null : readable != null ? readable : start.cutTo(slot, lines.position(), 0);
+            readable = isLine ? null : readable != null ? readable : start.truncatedTo(slot, lines.position(), 0);
             problem = isUnreadable
                     ? "the disk can't read it"
                     : found == LineReader.Found.BROKEN ? lines.problem() : parse(term);
-            Fit fit = problem == null ? fit(slot, index, chained, good.checksum(), markBefore) : Fit.CONTRADICTS;
-            problem = problem != null ? problem : problemOf(fit, index <= recordsForcedUpTo);
-            if (problem != null && index > mark && !rolled) {
+            Fit fit = problem == null ? fit(slot, index, chained, good.checksum(), syncedBefore) : Fit.CONTRADICTS;
+            problem = problem != null ? problem : problemOf(fit, index <= recordsSyncedUpTo);
+            if (problem != null && index > syncedUpTo && !rolled) {
                 isEndLost = isUnreadable;
                 break;
             }
@@ -214,19 +214,19 @@ public final class SegmentScan {
                 term = parser.term();
                 findings.entry(index, entry(fit), fit == Fit.LOST);
             } else {
-                damage(slot, problem, findings);
+                corruption(slot, problem, findings);
                 problem = null;
                 long proven = nextProven(slot + 1);
                 firstLost = Math.min(firstLost, slot);
                 if (proven > 0) {
                     good = skipTo(proven, good, findings);
-                    markBefore = record.mark();
+                    syncedBefore = record.syncedUpTo();
                 } else {
-                    boolean endIsTold = hasRecordThatTellsEnd(slot);
-                    isCutShort = !endIsTold && !isUnreadable && found == LineReader.Found.BROKEN && !rolled;
-                    isEndLost = isCutShort || (isUnreadable && !endIsTold);
-                    long end = isEndLost ? text.size() : endOfDamaged(endIsTold, found);
-                    good = start.cutTo(slot + 1, end, checksumOf(slot));
+                    boolean isEndKnown = hasPlausibleRecord(slot);
+                    isTruncated = !isEndKnown && !isUnreadable && found == LineReader.Found.BROKEN && !rolled;
+                    isEndLost = isTruncated || (isUnreadable && !isEndKnown);
+                    long end = isEndLost ? text.size() : endOfCorrupt(isEndKnown, found);
+                    good = start.truncatedTo(slot + 1, end, checksumOf(slot));
                     lines.seek(good.textBytes());
                 }
                 chained = proven > 0;
@@ -235,23 +235,30 @@ public final class SegmentScan {
             }
             chained = records.read(slot, record) && record.length() != 0 && !records.isUnreadable(slot);
             if (fit == Fit.GOOD) {
-                markBefore = record.mark();
+                syncedBefore = record.syncedUpTo();
             } else {
                 firstLost = Math.min(firstLost, slot);
             }
             good = good.grownBy(1, lines.length(), chained ? record.checksum() : 0);
-            provenBytes = index <= mark ? good.textBytes() : provenBytes;
+            provenBytes = index <= syncedUpTo ? good.textBytes() : provenBytes;
             found = lines.next();
         }
-        if (!rolled && !isEndLost && good.lastIndex() < mark) {
-            isCutShort = true;
+        if (!rolled && !isEndLost && good.lastIndex() < syncedUpTo) {
+            isTruncated = true;
             readable = good;
         }
-        good = damageRest(rolled ? start.firstIndex() + slots() - 1 : mark, good, findings);
-        good = rolled ? tellGap(mark, good, findings) : good;
-        readable = isEndLost || isCutShort ? readable : null;
+        good = reportMissing(rolled ? start.firstIndex() + slots() - 1 : syncedUpTo, good, findings);
+        good = rolled ? reportGap(syncedUpTo, good, findings) : good;
+        readable = isEndLost || isTruncated ? readable : null;
         return new Result(
-                good, term, Math.min(firstLost, good.count()), provenBytes, problem, readable, isCutShort, lastDamaged);
+                good,
+                term,
+                Math.min(firstLost, good.count()),
+                provenBytes,
+                problem,
+                readable,
+                isTruncated,
+                lastCorrupt);
     }
 
     /** Whether the current line overlaps a bad block. For a broken line, the whole rest of the file is checked. */
@@ -265,7 +272,7 @@ public final class SegmentScan {
         long textSize = text.size();
         for (long at = slot; !nothingProven && records.read(at - 1, record); at++) {
             int previous = record.checksum();
-            if (records.read(at, record) && isSealed(previous, record.offset() - start.baseOffset(), textSize)) {
+            if (records.read(at, record) && checksumMatches(previous, record.offset() - start.baseOffset(), textSize)) {
                 return at;
             }
         }
@@ -274,7 +281,7 @@ public final class SegmentScan {
     }
 
     /** Whether the index record of a corrupt line is plausible enough to give that line's length. */
-    private boolean hasRecordThatTellsEnd(long slot) throws IOException {
+    private boolean hasPlausibleRecord(long slot) throws IOException {
         return records.read(slot, record)
                 && !records.isUnreadable(slot)
                 && record.offset() == start.baseOffset() + lines.position()
@@ -286,9 +293,9 @@ public final class SegmentScan {
      * Finds the end of a corrupt entry when no later record is valid. Acknowledged lines without records may follow, and must be
      * kept. A line that parses ends at its line feed; otherwise a plausible record gives the length.
      */
-    private long endOfDamaged(boolean isToldByRecord, LineReader.Found found) throws IOException {
+    private long endOfCorrupt(boolean hasPlausibleRecord, LineReader.Found found) throws IOException {
         boolean isLine = found == LineReader.Found.LINE;
-        if (isToldByRecord && !(isLine && parse(EntryId.NONE.term()) == null)) {
+        if (hasPlausibleRecord && !(isLine && parse(EntryId.NONE.term()) == null)) {
             return lines.position() + record.length();
         }
         return isLine ? lines.position() + lines.length() : text.size();
@@ -301,45 +308,45 @@ public final class SegmentScan {
     /** Skips to a valid slot, and reports the entries in between as corrupt. {@link #record} then holds the record before that slot. */
     private Segment skipTo(long slot, Segment good, Findings findings) throws IOException {
         for (long between = good.count() + 1; between < slot; between++) {
-            damage(between, "it is in the same corrupt range as the previous line", findings);
+            corruption(between, "it is in the same corrupt range as the previous line", findings);
         }
         records.read(slot, record);
         long position = record.offset() - start.baseOffset();
         lines.seek(position);
         records.read(slot - 1, record);
-        return start.cutTo(slot, position, record.checksum());
+        return start.truncatedTo(slot, position, record.checksum());
     }
 
     /** At the end of the text file, reports the remaining entries up to {@code last} as missing. */
-    private Segment damageRest(long last, Segment good, Findings findings) throws IOException {
+    private Segment reportMissing(long last, Segment good, Findings findings) throws IOException {
         if (good.lastIndex() >= last) {
             return good;
         }
         findings.missing(good.count() + 1, good.lastIndex() + 1, last);
-        lastDamaged = last;
+        lastCorrupt = last;
         long count = last - good.firstIndex() + 1;
-        return good.cutTo(count, good.textBytes(), checksumOf(count - 1));
+        return good.truncatedTo(count, good.textBytes(), checksumOf(count - 1));
     }
 
     /** At the end of both files, reports any gap before the next segment, which begins after {@code last}. */
-    private Segment tellGap(long last, Segment good, Findings findings) throws IOException {
+    private Segment reportGap(long last, Segment good, Findings findings) throws IOException {
         if (good.lastIndex() >= last) {
             return good;
         }
         findings.gap(good.count() + 1, good.lastIndex() + 1, last);
-        lastDamaged = last;
-        return good.cutTo(last - good.firstIndex() + 1, good.textBytes(), 0);
+        lastCorrupt = last;
+        return good.truncatedTo(last - good.firstIndex() + 1, good.textBytes(), 0);
     }
 
-    private void damage(long slot, String problem, Findings findings) throws IOException {
-        lastDamaged = start.firstIndex() + slot;
-        findings.damage(slot + 1, lastDamaged, problem);
+    private void corruption(long slot, String problem, Findings findings) throws IOException {
+        lastCorrupt = start.firstIndex() + slot;
+        findings.corruption(slot + 1, lastCorrupt, problem);
     }
 
-    private static String problemOf(Fit fit, boolean recordForced) {
+    private static String problemOf(Fit fit, boolean recordSynced) {
         return switch (fit) {
             case GOOD -> null;
-            case LOST -> recordForced ? "its record in the index is missing" : null;
+            case LOST -> recordSynced ? "its record in the index is missing" : null;
             case CONTRADICTS -> "the line does not match its record in the index";
         };
     }
@@ -372,15 +379,15 @@ public final class SegmentScan {
         return TaggedLines.one(parser.term(), keyHash, session, number, lines.bytes(), lines.start(), lines.length());
     }
 
-    private Fit fit(long slot, long index, boolean chained, int previous, long markBefore) throws IOException {
+    private Fit fit(long slot, long index, boolean chained, int previous, long syncedBefore) throws IOException {
         if (!records.read(slot, record) || records.isUnreadable(slot)) {
             return Fit.LOST;
         }
         boolean fits = record.offset() == start.baseOffset() + lines.position()
                 && record.length() == lines.length()
                 && record.keyHash() == keyHash
-                && record.mark() <= index;
-        if (fits && chained && record.isSealed(previous, lines.bytes(), lines.start())) {
+                && record.syncedUpTo() <= index;
+        if (fits && chained && record.checksumMatches(previous, lines.bytes(), lines.start())) {
             return Fit.GOOD;
         }
         if (fits && !chained) {
@@ -389,12 +396,12 @@ public final class SegmentScan {
         boolean isWrite = parser.kind() == Entry.Kind.WRITE;
         boolean sameLine = record.length() == lines.length();
         boolean torn = record.length() == 0
-                || (sameLine && record.isTorn(previous, markBefore, lines.bytes(), lines.start(), isWrite, index));
+                || (sameLine && record.isTorn(previous, syncedBefore, lines.bytes(), lines.start(), isWrite, index));
         return torn ? Fit.LOST : Fit.CONTRADICTS;
     }
 
     /** Whether the checksum of {@link #record} matches the line at {@code position}. */
-    private boolean isSealed(int previous, long position, long textSize) throws IOException {
+    private boolean checksumMatches(int previous, long position, long textSize) throws IOException {
         int length = record.length();
         if (length <= 0 || length > LineFormat.LINE_BYTES_MAX || position < 0 || position > textSize - length) {
             return false;
@@ -403,6 +410,6 @@ public final class SegmentScan {
             proofLine = new byte[length * 2];
         }
         text.readFully(position, ByteBuffer.wrap(proofLine, 0, length));
-        return record.isSealed(previous, proofLine, 0);
+        return record.checksumMatches(previous, proofLine, 0);
     }
 }

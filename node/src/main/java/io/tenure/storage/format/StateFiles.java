@@ -11,12 +11,12 @@ import java.util.List;
  */
 public record StateFiles(MembersFile members, ConfigurationFile configuration, FormatsFile formats, TimeFile time) {
     /** The files in the data directory of node {@code self}. Only {@code configuration.txt} is read. */
-    public static StateFiles of(Disk disk, String folder, int self) {
+    public static StateFiles of(Disk disk, String directory, int self) {
         return new StateFiles(
-                new MembersFile(disk, folder, self),
-                ConfigurationFile.read(disk, folder),
-                new FormatsFile(disk, folder),
-                new TimeFile(disk, folder));
+                new MembersFile(disk, directory, self),
+                ConfigurationFile.read(disk, directory),
+                new FormatsFile(disk, directory),
+                new TimeFile(disk, directory));
     }
 
     /** Returns the path and the problem of each file that is corrupt, unreadable or missing. Any thread may call it. */

@@ -8,7 +8,7 @@ import java.io.IOException;
  */
 public class StorageException extends RuntimeException {
     /** Advice for corruption that the node cannot repair by itself. Leave it out while an automatic repair may still succeed. */
-    public static final String WAY_OUT =
+    public static final String HOW_TO_RECOVER =
             "To recover: restore an intact copy of the corrupt file. If there is none and all"
                     + " other members are healthy, run \"tenure rejoin --conf FILE\" and start the"
                     + " node. It comes back empty, and votes only after it has caught up. If the majority is lost, see docs/backup.md";
@@ -27,13 +27,13 @@ public class StorageException extends RuntimeException {
     }
 
     /** Reports that the directory belongs to another node or cluster. */
-    public static StorageException foreign(String folder, DirectoryIdentity owner, DirectoryIdentity identity) {
-        return new StorageException(folder + " belongs to " + owner.plain() + ", not to " + identity
+    public static StorageException foreign(String directory, DirectoryIdentity owner, DirectoryIdentity identity) {
+        return new StorageException(directory + " belongs to " + owner.plain() + ", not to " + identity
                 + ". Correct nodeId and clusterId in the settings, or set dataDir to another directory");
     }
 
-    public static StorageException unusable(String folder, IOException cause) {
-        return new StorageException("Can't use " + folder + ": " + describe(cause), cause);
+    public static StorageException unusable(String directory, IOException cause) {
+        return new StorageException("Can't use " + directory + ": " + describe(cause), cause);
     }
 
     /** Formats an error for the operator. File system exceptions often give only the path, so their type is added. */

@@ -22,10 +22,10 @@ public final class TimeFile {
     private static final long LOST_MILLIS_MIN = 10_000;
 
     private final ChecksummedFile file;
-    private TimeReading noted = TimeReading.ZERO;
+    private TimeReading stored = TimeReading.ZERO;
 
-    public TimeFile(Disk disk, String folder) {
-        file = new ChecksummedFile(disk, folder, LogDirectory.TIME);
+    public TimeFile(Disk disk, String directory) {
+        file = new ChecksummedFile(disk, directory, LogDirectory.TIME);
     }
 
     /**
@@ -34,12 +34,12 @@ public final class TimeFile {
      * @throws StorageException if the disk fails
      */
     public TimeReading read(TimeReading otherwise) {
-        noted = otherwise;
+        stored = otherwise;
         try {
             if (file.disk().exists(file.path())) {
                 Matcher line = LINE.matcher(Objects.requireNonNullElse(file.read(), ""));
                 if (line.matches()) {
-                    noted = TimeReading.of(Long.parseLong(line.group(2)), Long.parseLong(line.group(1)));
+                    stored = TimeReading.of(Long.parseLong(line.group(2)), Long.parseLong(line.group(1)));
                 } else {
                     LOGGER.warn(
                             "Corrupt data: {}. Keys will expire late unless a peer knows the"
@@ -49,31 +49,31 @@ public final class TimeFile {
                 }
             }
         } catch (IOException e) {
-            throw StorageException.unusable(file.folder(), e);
+            throw StorageException.unusable(file.directory(), e);
         }
-        return noted;
+        return stored;
     }
 
     /** Returns the time last read or written. The stored time may be lower, but never higher. */
-    public TimeReading noted() {
-        return noted;
+    public TimeReading stored() {
+        return stored;
     }
 
     /** Replaces the file durably. On a full disk, the old file is deleted if its time is higher, and otherwise kept. */
     public void write(TimeReading time) throws IOException {
-        if (noted.millis() - time.millis() >= LOST_MILLIS_MIN) {
+        if (stored.millis() - time.millis() >= LOST_MILLIS_MIN) {
             LOGGER.warn(
                     "cluster time goes back by {} ms, because the leader has lost it; keys will expire that much later",
-                    noted.millis() - time.millis());
+                    stored.millis() - time.millis());
         }
         try {
             file.write("time " + time.millis() + " term " + time.term() + '\n');
         } catch (DiskFullException e) {
-            if (time.millis() < noted.millis()) {
+            if (time.millis() < stored.millis()) {
                 delete();
             }
         }
-        noted = time;
+        stored = time;
     }
 
     public void delete() throws IOException {

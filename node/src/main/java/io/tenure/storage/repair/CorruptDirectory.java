@@ -22,7 +22,7 @@ import java.util.List;
  */
 final class CorruptDirectory {
     final Disk disk;
-    final LogDirectory folder;
+    final LogDirectory directory;
     private final DirectoryScan walk;
     private final long lastKnown;
 
@@ -38,7 +38,7 @@ final class CorruptDirectory {
     String snapshotProblem;
 
     /** The segments in log order, ending with the active one. Empty if the log was not examined. */
-    final List<CorruptSegment> pairs = new ArrayList<>();
+    final List<CorruptSegment> segments = new ArrayList<>();
 
     /**
      * Scans the directory. Interrupted renames must have been completed first.
@@ -47,11 +47,11 @@ final class CorruptDirectory {
      * @param metadataLost whether the directory once had metadata, but has no valid copy left
      * @param lastKnown the last index that the log is known to have had, or 0 if unknown
      */
-    CorruptDirectory(Disk disk, LogDirectory folder, Metadata metadata, boolean metadataLost, long lastKnown)
+    CorruptDirectory(Disk disk, LogDirectory directory, Metadata metadata, boolean metadataLost, long lastKnown)
             throws IOException {
         this.disk = disk;
-        this.folder = folder;
-        this.walk = new DirectoryScan(disk, folder);
+        this.directory = directory;
+        this.walk = new DirectoryScan(disk, directory);
         this.lastKnown = lastKnown;
         this.metadataLost = metadataLost;
         try {
@@ -67,18 +67,18 @@ final class CorruptDirectory {
     /** Scans the log using this metadata, which may be an unwritten substitute for lost metadata. */
     void readLog(Metadata found) throws IOException {
         metadata = found;
-        walk.readLog(metadata, Math.max(committed(), lastKnown), pair -> {
-            pairs.add(new CorruptSegment(disk, pair));
-            return pairs.get(pairs.size() - 1);
+        walk.readLog(metadata, Math.max(committed(), lastKnown), segment -> {
+            segments.add(new CorruptSegment(disk, segment));
+            return segments.get(segments.size() - 1);
         });
         if (metadataLost) {
             FormatUpgrades inSnapshot = snapshot == null ? FormatUpgrades.NONE : FormatUpgrades.of(snapshot);
             metadata = metadata.withUpgrades(
-                    pairs.stream().map(pair -> pair.upgrades).reduce(inSnapshot, FormatUpgrades::and));
+                    segments.stream().map(segment -> segment.upgrades).reduce(inSnapshot, FormatUpgrades::and));
         }
         if (snapshotProblem == null && snapshotNeeded() > 0 && snapshot == null) {
             snapshotProblem =
-                    folder.snapshot() + ": the file is missing; the log begins after entry " + snapshotNeeded();
+                    directory.snapshot() + ": the file is missing; the log begins after entry " + snapshotNeeded();
         }
     }
 
@@ -86,29 +86,29 @@ final class CorruptDirectory {
     List<String> problems() {
         List<String> problems = new ArrayList<>();
         if (metadataLost) {
-            problems.add(folder.path() + '/' + MetadataFiles.NAME + ": no intact copy is left");
+            problems.add(directory.path() + '/' + MetadataFiles.NAME + ": no intact copy is left");
         }
         if (snapshotProblem != null) {
             problems.add(snapshotProblem);
         }
-        pairs.forEach(pair -> problems.addAll(pair.problems));
+        segments.forEach(segment -> problems.addAll(segment.problems));
         return problems;
     }
 
     /** Returns the segment of this entry if the entry is corrupt, and otherwise null. */
-    CorruptSegment damagedPair(long index) {
-        for (CorruptSegment pair : pairs) {
-            if (pair.damage.contains(index)) {
-                return pair;
+    CorruptSegment corruptSegment(long index) {
+        for (CorruptSegment segment : segments) {
+            if (segment.corruptEntries.contains(index)) {
+                return segment;
             }
         }
         return null;
     }
 
     /** Returns the next segment, or null after the last. */
-    CorruptSegment after(CorruptSegment pair) {
-        int next = pairs.indexOf(pair) + 1;
-        return next < pairs.size() ? pairs.get(next) : null;
+    CorruptSegment after(CorruptSegment segment) {
+        int next = segments.indexOf(segment) + 1;
+        return next < segments.size() ? segments.get(next) : null;
     }
 
     /** Lowest index that a snapshot must reach, 0 if none is needed. */
@@ -129,17 +129,17 @@ final class CorruptDirectory {
         }
         long first = 0;
         long last = 0;
-        for (CorruptSegment pair : pairs) {
-            long next = nextLacking(pair, 0, replaced);
+        for (CorruptSegment segment : segments) {
+            long next = nextLacking(segment, 0, replaced);
             while (next < Long.MAX_VALUE) {
-                long end = Math.min(pair.damage.nextGap(next), replaced.next(next));
+                long end = Math.min(segment.corruptEntries.nextGap(next), replaced.next(next));
                 if (first > 0 && next != last + 1) {
                     found.add(new MissingData.Entries(first, last));
                     first = 0;
                 }
                 first = first > 0 ? first : next;
                 last = end - 1;
-                next = nextLacking(pair, end, replaced);
+                next = nextLacking(segment, end, replaced);
             }
         }
         if (first > 0) {
@@ -148,45 +148,45 @@ final class CorruptDirectory {
         return found;
     }
 
-    private static long nextLacking(CorruptSegment pair, long from, EntryRanges replaced) {
-        long next = pair.damage.next(from);
+    private static long nextLacking(CorruptSegment segment, long from, EntryRanges replaced) {
+        long next = segment.corruptEntries.next(from);
         while (next < Long.MAX_VALUE && replaced.contains(next)) {
-            next = pair.damage.next(replaced.nextGap(next));
+            next = segment.corruptEntries.next(replaced.nextGap(next));
         }
         return next;
     }
 
     /** Returns the highest index that is known to be committed. */
     long committed() {
-        long noted = metadata == null ? 0 : metadata.committed();
-        return Math.max(noted, snapshot == null ? 0 : snapshot.last().index());
+        long stored = metadata == null ? 0 : metadata.committed();
+        return Math.max(stored, snapshot == null ? 0 : snapshot.last().index());
     }
 
     /** Returns the active segment if it has lost an unknown number of entries at its end, and otherwise null. */
-    CorruptSegment pairWithLostEnd() {
-        CorruptSegment current = pairs.isEmpty() ? null : pairs.get(pairs.size() - 1);
-        boolean isKnown = lastKnown > 0 && current != null && current.result.isCutShort();
+    CorruptSegment segmentWithLostEnd() {
+        CorruptSegment current = segments.isEmpty() ? null : segments.get(segments.size() - 1);
+        boolean isKnown = lastKnown > 0 && current != null && current.result.isTruncated();
         return current != null && current.result.isEndLost() && !isKnown ? current : null;
     }
 
     /** Returns the last known index of the log, including corrupt entries, or 0 if the log was not examined. */
     long lastIndex() {
-        return pairs.isEmpty() ? 0 : pairs.get(pairs.size() - 1).end();
+        return segments.isEmpty() ? 0 : segments.get(segments.size() - 1).end();
     }
 
     /**
      * Returns where the log would begin after dropping all segments up to the last corrupt one that the snapshot covers. Returns
      * null if there is no such segment, or if its last entry is corrupt, which leaves the position unknown.
      */
-    LogStart startAfterCoveredDamage() throws IOException {
+    LogStart startAfterCoveredCorruption() throws IOException {
         CorruptSegment covered = null;
-        for (CorruptSegment pair : pairs) {
-            boolean isCovered = pair.rolled
+        for (CorruptSegment segment : segments) {
+            boolean isCovered = segment.rolled
                     && snapshot != null
-                    && pair.end() <= snapshot.last().index();
-            covered = isCovered && !pair.damage.isEmpty() ? pair : covered;
+                    && segment.end() <= snapshot.last().index();
+            covered = isCovered && !segment.corruptEntries.isEmpty() ? segment : covered;
         }
-        if (covered == null || covered.result.endsDamaged()) {
+        if (covered == null || covered.result.endsCorrupt()) {
             return null;
         }
         Segment whole = covered.whole();
@@ -194,15 +194,15 @@ final class CorruptDirectory {
         return new LogStart(last, whole.endOffset(), whole.checksum());
     }
 
-    boolean isLogDamaged() {
-        return pairs.stream().anyMatch(pair -> !pair.damage.isEmpty());
+    boolean isLogCorrupt() {
+        return segments.stream().anyMatch(segment -> !segment.corruptEntries.isEmpty());
     }
 
     /** Returns the entry's term, or that of {@link EntryId#NONE} if the entry is corrupt or missing. */
     long termAt(long index) throws IOException {
-        for (CorruptSegment pair : pairs) {
-            if (pair.holds(index)) {
-                return pair.termAt(index);
+        for (CorruptSegment segment : segments) {
+            if (segment.holds(index)) {
+                return segment.termAt(index);
             }
         }
         return EntryId.NONE.term();

@@ -24,33 +24,33 @@ final class CorruptSegment implements SegmentScan.Findings {
     final boolean rolled;
     final Segment start;
 
-    final EntryRanges damage = new EntryRanges();
+    final EntryRanges corruptEntries = new EntryRanges();
 
     /** Descriptions of the first {@value #PROBLEMS_MAX} corrupt entries. */
     final List<String> problems = new ArrayList<>();
 
-    long damaged;
+    long corruptCount;
 
     FormatUpgrades upgrades = FormatUpgrades.NONE;
 
     SegmentScan.Result result;
 
     private final Disk disk;
-    private final SegmentFiles pair;
+    private final SegmentFiles files;
     private long tagsLostUpTo;
 
-    CorruptSegment(Disk disk, SegmentFiles pair) {
+    CorruptSegment(Disk disk, SegmentFiles files) {
         this.disk = disk;
-        this.pair = pair;
-        this.text = pair.text();
-        this.index = pair.index();
-        this.rolled = pair.isRolled();
-        this.start = pair.start();
+        this.files = files;
+        this.text = files.text();
+        this.index = files.index();
+        this.rolled = files.isRolled();
+        this.start = files.start();
     }
 
     /** Scans the segment again. The findings are the same unless the files have changed. */
     SegmentScan.Result readAgain(SegmentScan.Findings findings, long termBefore) throws IOException {
-        return pair.read(termBefore, findings);
+        return files.read(termBefore, findings);
     }
 
     /** Returns the extent of the segment, including its corrupt entries. */
@@ -60,7 +60,7 @@ final class CorruptSegment implements SegmentScan.Findings {
 
     /** Returns the last index that the segment has, or should have. */
     long end() {
-        return Math.max(pair.last(), whole().lastIndex());
+        return Math.max(files.last(), whole().lastIndex());
     }
 
     /** Returns the last index whose request ID is lost, or 0. */
@@ -96,7 +96,7 @@ final class CorruptSegment implements SegmentScan.Findings {
             }
 
             @Override
-            public void damage(long line, long each, String problem) {}
+            public void corruption(long line, long each, String problem) {}
 
             @Override
             public void missing(long line, long first, long last) {}
@@ -114,9 +114,9 @@ final class CorruptSegment implements SegmentScan.Findings {
     }
 
     @Override
-    public void damage(long line, long entryIndex, String problem) {
-        damage.add(entryIndex);
-        damaged++;
+    public void corruption(long line, long entryIndex, String problem) {
+        corruptEntries.add(entryIndex);
+        corruptCount++;
         if (problems.size() < PROBLEMS_MAX) {
             problems.add(text + ", line " + line + " (entry " + entryIndex + "): " + problem);
         }
@@ -126,11 +126,11 @@ final class CorruptSegment implements SegmentScan.Findings {
     public void missing(long line, long first, long last) {
         long listed = Math.min(last, first + PROBLEMS_MAX - 1);
         for (long each = first; each <= listed; each++) {
-            damage(line + each - first, each, SegmentScan.MISSING);
+            corruption(line + each - first, each, SegmentScan.MISSING);
         }
         if (listed < last) {
-            damage.append(listed + 1, last);
-            damaged += last - listed;
+            corruptEntries.append(listed + 1, last);
+            corruptCount += last - listed;
         }
     }
 
@@ -138,15 +138,16 @@ final class CorruptSegment implements SegmentScan.Findings {
     @Override
     public void end(SegmentScan.Result found) {
         result = found;
-        long last = pair.last();
+        long last = files.last();
         if (rolled && last > 0 && whole().lastIndex() != last) {
             throw new StorageException("Corrupt data: " + text + " contains entries up to " + whole().lastIndex()
                     + ", though the next file begins with entry " + (last + 1) + ". Nothing was changed. "
-                    + StorageException.WAY_OUT);
+                    + StorageException.HOW_TO_RECOVER);
         }
         if (rolled && last == 0 && result.isEndLost()) {
             throw new StorageException("Corrupt data: the disk can't read all of " + text
-                    + ", and its number of entries is unknown. Nothing was changed. " + StorageException.WAY_OUT);
+                    + ", and its number of entries is unknown. Nothing was changed. "
+                    + StorageException.HOW_TO_RECOVER);
         }
     }
 }

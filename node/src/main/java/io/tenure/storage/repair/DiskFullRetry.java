@@ -12,20 +12,20 @@ final class DiskFullRetry {
         boolean run() throws IOException;
     }
 
-    private final String folder;
+    private final String directory;
 
     /** The step to retry, or null. */
     private Step waiting;
 
-    DiskFullRetry(String folder) {
-        this.folder = folder;
+    DiskFullRetry(String directory) {
+        this.directory = directory;
     }
 
     boolean isWaiting() {
         return waiting != null;
     }
 
-    void waitToDo(Step step) {
+    void defer(Step step) {
         waiting = step;
     }
 
@@ -37,12 +37,12 @@ final class DiskFullRetry {
             waiting = step;
             return true;
         } catch (IOException e) {
-            throw JournalFailure.of(what, folder, e);
+            throw JournalFailure.of(what, directory, e);
         }
     }
 
     /** Retries the saved step. Returns false if the disk is still full. */
-    boolean goOn() {
+    boolean retry() {
         Step step = waiting;
         waiting = null;
         attempt("repair", step);

@@ -28,16 +28,16 @@ enum LogAgreement {
         if (index <= scan.committed()) {
             return AGREES;
         }
-        boolean canCut = scan.damagedPair(index - 1) == null;
+        boolean canTruncate = scan.corruptSegment(index - 1) == null;
         long nextTerm = termAt(index + 1, scan, replaced);
         if (nextTerm == EntryId.NONE.term()) {
-            return before(index, canCut, scan, replaced, peer);
+            return before(index, canTruncate, scan, replaced, peer);
         }
         long term = peer.at(index).term();
         Entry peerNext = peer.at(index + 1);
         if (nextTerm < term) {
             // The next local entry is older than the committed one. If it is kept, the next scan reports it as corrupt.
-            return canCut ? CONTRADICTS : before(index, false, scan, replaced, peer);
+            return canTruncate ? CONTRADICTS : before(index, false, scan, replaced, peer);
         }
         // The logs match if one leader wrote both this entry and the next, or if they agree on the next entry's term.
         boolean sameNext = nextTerm == term || (peerNext != null && peerNext.term() == nextTerm);
@@ -48,7 +48,7 @@ enum LogAgreement {
     static boolean isNeverCommitted(long index, CorruptDirectory scan, RepairMessage.Entries peer, long peerCommitIndex)
             throws IOException {
         Entry committed = index <= peerCommitIndex ? peer.at(index) : null;
-        if (committed == null || index <= scan.committed() || scan.damagedPair(index) != null) {
+        if (committed == null || index <= scan.committed() || scan.corruptSegment(index) != null) {
             return false;
         }
         long own = scan.termAt(index);
@@ -56,7 +56,7 @@ enum LogAgreement {
     }
 
     private static LogAgreement before(
-            long index, boolean canCut, CorruptDirectory scan, Replacements replaced, RepairMessage.Entries peer)
+            long index, boolean canTruncate, CorruptDirectory scan, Replacements replaced, RepairMessage.Entries peer)
             throws IOException {
         if (index - 1 <= scan.committed()) {
             return AGREES;
@@ -66,7 +66,7 @@ enum LogAgreement {
         if (own == EntryId.NONE.term() || peers == EntryId.NONE.term()) {
             return UNKNOWN;
         }
-        return own == peers ? AGREES : canCut ? CONTRADICTS : UNKNOWN;
+        return own == peers ? AGREES : canTruncate ? CONTRADICTS : UNKNOWN;
     }
 
     private static long termAt(long index, CorruptDirectory scan, Replacements replaced) throws IOException {
@@ -75,7 +75,7 @@ enum LogAgreement {
             return replacement.entry().term();
         }
         EntryId base = scan.metadata.logStart().base();
-        boolean isDamaged = scan.damagedPair(index) != null;
-        return index == base.index() ? base.term() : isDamaged ? EntryId.NONE.term() : scan.termAt(index);
+        boolean isCorrupt = scan.corruptSegment(index) != null;
+        return index == base.index() ? base.term() : isCorrupt ? EntryId.NONE.term() : scan.termAt(index);
     }
 }

@@ -29,7 +29,7 @@ import java.util.List;
  *     has lost; 0 if unknown
  */
 public record LostMetadata(long incarnation, HardState hardState, boolean othersLead, long lastIndex) {
-    private static final int PIECE_BYTES = 1 << 16;
+    private static final int CHUNK_BYTES = 1 << 16;
     private static final String NO_LEADER =
             "with fewer than three voters, the others can't elect a leader to restore it. Nothing"
                     + " was changed. " + StorageException.RESTORE + ". The log and"
@@ -41,38 +41,38 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
     }
 
     /** Scans a directory, with substitute metadata if both copies are lost. The substitute is written now only if no rejoin is needed. */
-    CorruptDirectory scan(Disk disk, LogDirectory folder, DirectoryIdentity identity) throws IOException {
+    CorruptDirectory scan(Disk disk, LogDirectory directory, DirectoryIdentity identity) throws IOException {
         // With two members, do not insist on the last index: the peer may lack an uncommitted entry, and cannot commit
         // a replacement without this node.
         long lastKnown = othersLead ? lastIndex : 0;
-        MetadataFiles copies = new MetadataFiles(disk, folder.path());
+        MetadataFiles copies = new MetadataFiles(disk, directory.path());
         Metadata metadata = null;
         boolean areLost;
         try {
             metadata = copies.read();
-            areLost = metadata == null && folder.isUsed();
+            areLost = metadata == null && directory.isUsed();
         } catch (CorruptionException e) {
             copies.requireReadable();
             areLost = true;
         }
         if (metadata != null) {
-            folder.finishSteps(metadata);
+            directory.finishSteps(metadata);
         }
-        CorruptDirectory scan = new CorruptDirectory(disk, folder, metadata, areLost, lastKnown);
+        CorruptDirectory scan = new CorruptDirectory(disk, directory, metadata, areLost, lastKnown);
         if (!areLost) {
             return scan;
         }
         Metadata made = newMetadata(identity, scan);
         if (made.hardState().rejoining()) {
             if (made.install() == null) {
-                folder.finishSteps(made);
+                directory.finishSteps(made);
             }
             scan.readLog(made);
             return scan;
         }
         requireIntactLog(scan, made);
         copies.write(made);
-        return scan(disk, folder, identity);
+        return scan(disk, directory, identity);
     }
 
     /** A node that seems to be the only member needs an intact log: a corrupt entry may have added members that it has voted for. */
@@ -80,10 +80,10 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
         if (made.install() != null) {
             return;
         }
-        scan.folder.finishSteps(made);
+        scan.directory.finishSteps(made);
         scan.readLog(made);
-        if (scan.isLogDamaged()) {
-            throw new StorageException("Corrupt data: both copies of the metadata in " + scan.folder.path()
+        if (scan.isLogCorrupt()) {
+            throw new StorageException("Corrupt data: both copies of the metadata in " + scan.directory.path()
                     + ", and the log, so this node can't tell whether it is the only member. Nothing was changed. "
                     + StorageException.RESTORE);
         }
@@ -98,7 +98,7 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
      */
     private Metadata newMetadata(DirectoryIdentity identity, CorruptDirectory scan) throws IOException {
         if (hardState.rejoining() && !othersLead) {
-            throw new StorageException("Corrupt data: both copies of the metadata in " + scan.folder.path()
+            throw new StorageException("Corrupt data: both copies of the metadata in " + scan.directory.path()
                     + ". This node's vote is lost, and " + NO_LEADER);
         }
         Metadata metadata = Metadata.first(identity, incarnation)
@@ -111,13 +111,13 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
 
     /** Returns an upper bound on the last index, based on each line having at least one byte. */
     private static long lastIndexAtMost(CorruptDirectory scan) throws IOException {
-        LogDirectory folder = scan.folder;
-        List<Long> rolled = folder.rolled();
-        long bytes = folder.size(folder.text());
+        LogDirectory directory = scan.directory;
+        List<Long> rolled = directory.rolled();
+        long bytes = directory.size(directory.text());
         long first = 1;
         if (!rolled.isEmpty()) {
             first = rolled.get(rolled.size() - 1);
-            bytes += folder.size(folder.rolledText(first));
+            bytes += directory.size(directory.rolledText(first));
         }
         return Math.max(first, scan.committed()) + bytes;
     }
@@ -131,7 +131,7 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
             return LogStart.FIRST;
         }
         EntryId snapshotLast = scan.snapshot == null ? EntryId.NONE : scan.snapshot.last();
-        LogStart start = new DirectoryScan(scan.disk, scan.folder).findLogStart(snapshotLast);
+        LogStart start = new DirectoryScan(scan.disk, scan.directory).findLogStart(snapshotLast);
         if (start != null && (start.equals(LogStart.FIRST) || start.base().equals(snapshotLast))) {
             return start;
         }
@@ -141,13 +141,13 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
         if (start != null && start.base().index() < snapshotLast.index()) {
             return start;
         }
-        throw new StorageException("Corrupt data: both copies of the metadata in " + scan.folder.path()
+        throw new StorageException("Corrupt data: both copies of the metadata in " + scan.directory.path()
                 + ", and the snapshot or the start of the log. Nothing was changed. "
-                + (othersLead ? StorageException.WAY_OUT : StorageException.RESTORE));
+                + (othersLead ? StorageException.HOW_TO_RECOVER : StorageException.RESTORE));
     }
 
     /**
-     * Whether the node must {@link #forget} and rejoin, once the others have shown that they can continue without it. That is so
+     * Whether the node must {@link #discardLostState} and rejoin, once the others have shown that they can continue without it. That is so
      * if all metadata is lost, or if the end of the log, which may have been acknowledged, is unreadable or truncated.
      *
      * <p>With two members, a truncated log needs no rejoin and is restored from the peer. The peer has every acknowledged write,
@@ -156,63 +156,63 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
      * @throws StorageException if the node must rejoin, but the others cannot elect a leader without it
      */
     boolean hasLost(CorruptDirectory scan) throws IOException {
-        CorruptSegment pair = scan.pairWithLostEnd();
-        if (scan.metadataLost || pair == null) {
+        CorruptSegment segment = scan.segmentWithLostEnd();
+        if (scan.metadataLost || segment == null) {
             return scan.metadataLost;
         }
-        Segment kept = pair.result.readable();
+        Segment kept = segment.result.readable();
         // If the lost end was already discarded, whatever is still missing is committed, so the peers have it.
         boolean isDone =
-                scan.metadata.hardState().rejoining() && !pair.readRecord(kept.lastIndex() + 1, new IndexRecord());
-        if (pair.result.isCutShort() && (!othersLead || isDone)) {
+                scan.metadata.hardState().rejoining() && !segment.readRecord(kept.lastIndex() + 1, new IndexRecord());
+        if (segment.result.isTruncated() && (!othersLead || isDone)) {
             return false;
         }
         if (!othersLead) {
-            throw new StorageException("Corrupt data: the disk can't read " + pair.text + " from byte "
+            throw new StorageException("Corrupt data: the disk can't read " + segment.text + " from byte "
                     + kept.textBytes() + " on. That part may contain acknowledged writes, and " + NO_LEADER);
         }
         return true;
     }
 
     /** Whether the end of the log was only temporarily unreadable. It is read again after a write has shown that the disk responds. */
-    boolean isBack(CorruptDirectory scan) throws IOException {
-        CorruptSegment pair = scan.pairWithLostEnd();
-        if (scan.metadataLost || pair.result.isCutShort()) {
+    boolean isReadableAgain(CorruptDirectory scan) throws IOException {
+        CorruptSegment segment = scan.segmentWithLostEnd();
+        if (scan.metadataLost || segment.result.isTruncated()) {
             return false;
         }
         write(scan.metadata, scan);
-        return !isStillLost(scan.disk, pair);
+        return !isStillLost(scan.disk, segment);
     }
 
     /**
      * Persists that the node is rejoining, and only then truncates the lost end of the log, if any. The index file is truncated
      * first: leftover records would make the node wait for entries that perhaps no peer ever received.
      */
-    void forget(CorruptDirectory scan) throws IOException {
+    void discardLostState(CorruptDirectory scan) throws IOException {
         if (scan.metadataLost) {
             write(scan.metadata, scan);
             return;
         }
-        CorruptSegment pair = scan.pairWithLostEnd();
-        Segment kept = pair.result.readable();
+        CorruptSegment segment = scan.segmentWithLostEnd();
+        Segment kept = segment.result.readable();
         write(scan.metadata.rejoiningAs(incarnation), scan);
-        scan.folder.createFiles();
-        cut(scan.disk, pair.index, kept.count() * IndexRecord.LENGTH);
-        cut(scan.disk, pair.text, kept.textBytes());
+        scan.directory.createFiles();
+        truncate(scan.disk, segment.index, kept.count() * IndexRecord.LENGTH);
+        truncate(scan.disk, segment.text, kept.textBytes());
     }
 
     private static void write(Metadata metadata, CorruptDirectory scan) throws IOException {
-        new MetadataFiles(scan.disk, scan.folder.path()).write(metadata);
+        new MetadataFiles(scan.disk, scan.directory.path()).write(metadata);
     }
 
     /** Reopens the text file, and checks whether its end is still unreadable. */
-    private static boolean isStillLost(Disk disk, CorruptSegment pair) throws IOException {
-        try (DiskFile text = disk.openForReading(pair.text)) {
-            ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
-            for (long at = pair.result.readable().textBytes(); at < text.size(); at += piece.limit()) {
-                piece.clear().limit((int) Math.min(PIECE_BYTES, text.size() - at));
-                text.readFully(at, piece);
-                if (text.isUnreadable(at, at + piece.limit())) {
+    private static boolean isStillLost(Disk disk, CorruptSegment segment) throws IOException {
+        try (DiskFile text = disk.openForReading(segment.text)) {
+            ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+            for (long at = segment.result.readable().textBytes(); at < text.size(); at += chunk.limit()) {
+                chunk.clear().limit((int) Math.min(CHUNK_BYTES, text.size() - at));
+                text.readFully(at, chunk);
+                if (text.isUnreadable(at, at + chunk.limit())) {
                     return true;
                 }
             }
@@ -221,13 +221,13 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
     }
 
     /** Truncates a file. An unreadable block is removed entirely, because a file system may refuse to keep a part of it. */
-    private static void cut(Disk disk, String path, long bytes) throws IOException {
+    private static void truncate(Disk disk, String path, long bytes) throws IOException {
         try (DiskFile file = disk.open(path)) {
             if (file.size() > bytes) {
                 file.readFully(bytes, ByteBuffer.allocate(1));
                 boolean isUnreadable = file.isUnreadable(bytes, bytes + 1);
                 file.truncate(isUnreadable ? bytes - bytes % DiskFile.BLOCK_BYTES : bytes);
-                file.force();
+                file.sync();
             }
         }
     }

@@ -42,7 +42,7 @@ public final class Repair implements AutoCloseable {
     private static final int GUESSED_TERMS = 1000;
 
     private final Disk disk;
-    private final LogDirectory folder;
+    private final LogDirectory directory;
     private final DirectoryIdentity identity;
     private LostMetadata lost;
     private final Closeable lock;
@@ -53,21 +53,21 @@ public final class Repair implements AutoCloseable {
     private List<MissingData> needs;
 
     /** Whether the node must discard its lost state and rejoin before anything else can be repaired. */
-    private boolean mustForget;
+    private boolean mustRejoin;
 
     private SnapshotFiles snapshots;
     private RepairSource source;
-    private final DiskFullRetry room;
+    private final DiskFullRetry diskFull;
 
-    private Repair(Disk disk, LogDirectory folder, DirectoryIdentity identity, LostMetadata lost, Closeable lock)
+    private Repair(Disk disk, LogDirectory directory, DirectoryIdentity identity, LostMetadata lost, Closeable lock)
             throws IOException {
         this.lost = lost;
         this.disk = disk;
-        this.folder = folder;
+        this.directory = directory;
         this.identity = identity;
         this.lock = lock;
-        this.room = new DiskFullRetry(folder.path());
-        this.replacements = new Replacements(disk, folder.path());
+        this.diskFull = new DiskFullRetry(directory.path());
+        this.replacements = new Replacements(disk, directory.path());
         rescan();
     }
 
@@ -76,12 +76,12 @@ public final class Repair implements AutoCloseable {
      *
      * @throws StorageException with a message for the operator, if the directory is unusable or peers cannot repair it
      */
-    public static Repair open(Disk disk, String folder, DirectoryIdentity identity, LostMetadata lost) {
+    public static Repair open(Disk disk, String directory, DirectoryIdentity identity, LostMetadata lost) {
         Closeable lock = null;
         try {
-            LogDirectory files = new LogDirectory(disk, folder);
+            LogDirectory files = new LogDirectory(disk, directory);
             files.create();
-            lock = disk.lock(folder);
+            lock = disk.lock(directory);
             files.finishRewrite();
             Repair repair = new Repair(disk, files, identity, lost, lock);
             repair.takeFromCopies();
@@ -89,7 +89,7 @@ public final class Repair implements AutoCloseable {
             return repair;
         } catch (IOException e) {
             StorageException.closeAfter(e, lock);
-            throw StorageException.unusable(folder, e);
+            throw StorageException.unusable(directory, e);
         } catch (RuntimeException e) {
             StorageException.closeAfter(e, lock);
             throw e;
@@ -99,7 +99,7 @@ public final class Repair implements AutoCloseable {
     /** Returns the data that is still missing, in log order. */
     public List<MissingData> needs() {
         if (needs == null) {
-            needs = mustForget
+            needs = mustRejoin
                     ? List.of(new MissingData.Majority(Math.max(1, scan.lastIndex())))
                     : scan.needs(replacements.indexes());
         }
@@ -115,22 +115,24 @@ public final class Repair implements AutoCloseable {
     public long problemCount() {
         return (scan.snapshotProblem != null ? 1 : 0)
                 + (scan.metadataLost ? 1 : 0)
-                + scan.pairs.stream().mapToLong(pair -> pair.damaged).sum();
+                + scan.segments.stream()
+                        .mapToLong(segment -> segment.corruptCount)
+                        .sum();
     }
 
     /** Whether the journal can be opened. */
     public boolean isDone() {
-        return needs().isEmpty() && !scan.isLogDamaged() && !room.isWaiting();
+        return needs().isEmpty() && !scan.isLogCorrupt() && !diskFull.isWaiting();
     }
 
-    /** Whether a write has failed on a full disk. Offer nothing more until {@link #goOn} returns true. */
-    public boolean isWaitingForRoom() {
-        return room.isWaiting();
+    /** Whether a write has failed on a full disk. Offer nothing more until {@link #retry} returns true. */
+    public boolean isWaitingForSpace() {
+        return diskFull.isWaiting();
     }
 
     /** Retries the step that failed on a full disk. Returns false if the disk is still full. */
-    public boolean goOn() {
-        return room.goOn();
+    public boolean retry() {
+        return diskFull.retry();
     }
 
     /** Returns the intact data that can be served to peers, valid until the files next change. */
@@ -160,7 +162,7 @@ public final class Repair implements AutoCloseable {
      * @return whether the repair made progress
      */
     public boolean offer(RepairMessage.Entries log, long peerCommitIndex) {
-        return room.attempt("repair", () -> take(log, peerCommitIndex));
+        return diskFull.attempt("repair", () -> take(log, peerCommitIndex));
     }
 
     /**
@@ -170,7 +172,7 @@ public final class Repair implements AutoCloseable {
     private void takeFromCopies() throws IOException {
         for (String name : source.copies()) {
             long taken = 0;
-            while (!isWaitingForRoom() && !needs().isEmpty() && needs().get(0) instanceof MissingData.Entries wanted) {
+            while (!isWaitingForSpace() && !needs().isEmpty() && needs().get(0) instanceof MissingData.Entries wanted) {
                 List<Entry> entries = readCopy(name, wanted);
                 RepairMessage.Entries found =
                         new RepairMessage.Entries(wanted.firstIndex(), EntryId.NONE.term(), entries);
@@ -190,7 +192,7 @@ public final class Repair implements AutoCloseable {
      * when an operator puts back an older copy of {@code logs.txt} after further elections.
      */
     private void takeNoOps() throws IOException {
-        if (isWaitingForRoom()
+        if (isWaitingForSpace()
                 || needs().isEmpty()
                 || !(needs().get(0) instanceof MissingData.Entries wanted)
                 || wanted.lastIndex() != scan.lastIndex()) {
@@ -198,9 +200,10 @@ public final class Repair implements AutoCloseable {
         }
         long latest = scan.metadata.hardState().term();
         long index = wanted.firstIndex();
-        CorruptSegment pair = damagedPair(index);
-        while (pair != null) {
-            Replacement noOp = new Replacement.Place(pair, scan.after(pair), index, replacements.get(index - 1))
+        CorruptSegment segment = corruptSegment(index);
+        while (segment != null) {
+            Replacement noOp = new Replacement.Evidence(
+                            segment, scan.after(segment), index, replacements.get(index - 1))
                     .proveNoOp(Math.max(0, latest - GUESSED_TERMS), latest);
             if (noOp == null) {
                 break;
@@ -208,10 +211,10 @@ public final class Repair implements AutoCloseable {
             replacements.put(index, noOp);
             needs = null;
             index++;
-            pair = damagedPair(index);
+            segment = corruptSegment(index);
         }
         if (index > wanted.firstIndex()) {
-            room.attempt("repair", this::rewrite);
+            diskFull.attempt("repair", this::rewrite);
         }
     }
 
@@ -227,29 +230,30 @@ public final class Repair implements AutoCloseable {
 
     private boolean take(RepairMessage.Entries log, long peerCommitIndex) throws IOException {
         boolean accepted = false;
-        if (LogAgreement.isNeverCommitted(log.firstIndex(), scan, log, peerCommitIndex) && cut(log.firstIndex())) {
+        if (LogAgreement.isNeverCommitted(log.firstIndex(), scan, log, peerCommitIndex) && truncate(log.firstIndex())) {
             return true;
         }
         for (long index = log.firstIndex(); log.at(index) != null; index++) {
-            CorruptSegment pair = damagedPair(index);
-            if (pair == null) {
+            CorruptSegment segment = corruptSegment(index);
+            if (segment == null) {
                 continue;
             }
             Entry next = index + 1 <= peerCommitIndex ? log.at(index + 1) : null;
-            Replacement.Place place = new Replacement.Place(pair, scan.after(pair), index, replacements.get(index - 1));
-            Replacement replacement = place.prove(log.at(index));
+            Replacement.Evidence evidence =
+                    new Replacement.Evidence(segment, scan.after(segment), index, replacements.get(index - 1));
+            Replacement replacement = evidence.prove(log.at(index));
             if (replacement == null && index <= peerCommitIndex) {
                 LogAgreement agreement = LogAgreement.at(index, scan, replacements, log);
                 boolean isOther = index > scan.committed()
-                        && scan.damagedPair(index - 1) == null
-                        && place.isOther(log.at(index), next);
-                if ((isOther || agreement == LogAgreement.CONTRADICTS) && cut(index)) {
+                        && scan.corruptSegment(index - 1) == null
+                        && evidence.isOther(log.at(index), next);
+                if ((isOther || agreement == LogAgreement.CONTRADICTS) && truncate(index)) {
                     return true;
                 }
-                replacement = !isOther && agreement == LogAgreement.AGREES ? place.trust(log.at(index)) : null;
+                replacement = !isOther && agreement == LogAgreement.AGREES ? evidence.trust(log.at(index)) : null;
             }
             if (replacement != null) {
-                noteUpgrades(FormatUpgrades.of(index, replacement.entry()));
+                recordUpgrades(FormatUpgrades.of(index, replacement.entry()));
                 replacements.put(index, replacement);
                 needs = null;
                 keepWhatFollows(index + 1);
@@ -257,25 +261,25 @@ public final class Repair implements AutoCloseable {
             }
         }
         if (accepted) {
-            room.attempt("repair", this::rewrite);
+            diskFull.attempt("repair", this::rewrite);
         }
         return accepted;
     }
 
     /** Discards the lost state and marks the node as rejoining. Call it only once {@link MissingData.Majority} is satisfied. */
-    public void forget() {
-        room.attempt("repair", () -> {
-            lost.forget(scan);
+    public void discardLostState() {
+        diskFull.attempt("repair", () -> {
+            lost.discardLostState(scan);
             return rescan();
         });
     }
 
     /** Drops corrupt segments that the snapshot covers, for when no peer has their entries. Returns whether there were any. */
     public boolean dropCovered() {
-        return room.attempt("repair", () -> {
-            LogStart start = mustForget ? null : scan.startAfterCoveredDamage();
+        return diskFull.attempt("repair", () -> {
+            LogStart start = mustRejoin ? null : scan.startAfterCoveredCorruption();
             if (start != null) {
-                new MetadataFiles(disk, folder.path()).write(scan.metadata.withLogStart(start));
+                new MetadataFiles(disk, directory.path()).write(scan.metadata.withLogStart(start));
                 replacements.clear();
             }
             return start != null && rescan();
@@ -302,20 +306,21 @@ public final class Repair implements AutoCloseable {
                 return 0;
             }
             if (snapshots == null) {
-                snapshots = new SnapshotFiles(disk, folder, EntryId.NONE);
+                snapshots = new SnapshotFiles(disk, directory, EntryId.NONE);
             }
             long wanted = snapshots.receive(chunk.last(), chunk.totalBytes(), chunk.offset(), chunk.bytes());
             if (wanted == chunk.offset() && wanted < chunk.totalBytes()) {
-                room.waitToDo(() -> true); // The disk is full, so the chunk is requested again later.
+                diskFull.defer(() -> true); // The disk is full, so the chunk is requested again later.
             }
             if (wanted < chunk.totalBytes()) {
                 return wanted;
             }
             ReceivedSnapshot received = snapshots.verify();
-            boolean helps = received != null && room.attempt("take a snapshot", () -> place(received.header()));
+            boolean helps =
+                    received != null && diskFull.attempt("take a snapshot", () -> installSnapshot(received.header()));
             return helps ? wanted : 0;
         } catch (IOException e) {
-            throw JournalFailure.of("take a snapshot", folder.path(), e);
+            throw JournalFailure.of("take a snapshot", directory.path(), e);
         }
     }
 
@@ -329,7 +334,7 @@ public final class Repair implements AutoCloseable {
             }
             source.close();
         } catch (IOException e) {
-            throw JournalFailure.of("close files", folder.path(), e);
+            throw JournalFailure.of("close files", directory.path(), e);
         }
     }
 
@@ -338,40 +343,40 @@ public final class Repair implements AutoCloseable {
         if (source != null) {
             source.close();
         }
-        scan = lost.scan(disk, folder, identity);
-        source = new RepairSource(disk, folder, scan);
+        scan = lost.scan(disk, directory, identity);
+        source = new RepairSource(disk, directory, scan);
         Metadata metadata = scan.metadata;
         if (metadata != null && !metadata.identity().plain().equals(identity)) {
-            throw StorageException.foreign(folder.path(), metadata.identity(), identity);
+            throw StorageException.foreign(directory.path(), metadata.identity(), identity);
         }
-        mustForget = lost.hasLost(scan);
-        if (mustForget) {
-            return !lost.isBack(scan) || rescan();
+        mustRejoin = lost.hasLost(scan);
+        if (mustRejoin) {
+            return !lost.isReadableAgain(scan) || rescan();
         }
         boolean wholeLog = metadata != null
                 && metadata.install() == null
                 && metadata.logStart().base().equals(EntryId.NONE);
         if (scan.snapshotProblem != null && wholeLog) {
             // The log was never compacted, so once it is repaired it has everything that the snapshot had.
-            if (!scan.isLogDamaged()) {
-                disk.delete(folder.snapshot());
-                disk.forceFolder(folder.path());
+            if (!scan.isLogCorrupt()) {
+                disk.delete(directory.snapshot());
+                disk.syncDirectory(directory.path());
             }
             scan.snapshotProblem = null;
         }
         if (isDone() && metadata != null && metadata.install() == null) {
             try {
-                folder.createFiles();
+                directory.createFiles();
             } catch (DiskFullException e) {
-                room.waitToDo(this::rescan);
+                diskFull.defer(this::rescan);
             }
         }
         return true;
     }
 
     /** Returns the segment of this entry if the entry is corrupt and has no replacement yet, and otherwise null. */
-    private CorruptSegment damagedPair(long index) {
-        return replacements.indexes().contains(index) ? null : scan.damagedPair(index);
+    private CorruptSegment corruptSegment(long index) {
+        return replacements.indexes().contains(index) ? null : scan.corruptSegment(index);
     }
 
     /** Keeps the following entries that failed verification only because the previous record in the checksum chain was corrupt. */
@@ -379,9 +384,11 @@ public final class Repair implements AutoCloseable {
         long index = firstIndex;
         Replacement own = null;
         do {
-            CorruptSegment pair = damagedPair(index);
+            CorruptSegment segment = corruptSegment(index);
             Replacement before = replacements.get(index - 1);
-            own = pair == null ? null : new Replacement.Place(pair, scan.after(pair), index, before).proveOwn();
+            own = segment == null
+                    ? null
+                    : new Replacement.Evidence(segment, scan.after(segment), index, before).proveOwn();
             if (own != null) {
                 replacements.put(index, own);
                 index++;
@@ -394,35 +401,35 @@ public final class Repair implements AutoCloseable {
      * no checksum confirms changes all later checksums, so it waits until every segment can be rewritten.
      */
     private boolean rewrite() throws IOException {
-        boolean complete =
-                scan.pairs.stream().allMatch(pair -> replacements.indexes().containsAll(pair.damage));
+        boolean complete = scan.segments.stream()
+                .allMatch(segment -> replacements.indexes().containsAll(segment.corruptEntries));
         boolean changed = false;
         Segment start = scan.metadata.logStart().segment();
         long term = scan.metadata.logStart().base().term();
         try {
-            for (CorruptSegment pair : scan.pairs) {
-                boolean proven = replacements.areProven(pair.damage);
-                boolean moved = complete && !pair.start.equals(start);
-                if (moved || (!pair.damage.isEmpty() && (complete || proven))) {
-                    noteLostTags(pair);
+            for (CorruptSegment segment : scan.segments) {
+                boolean proven = replacements.areProven(segment.corruptEntries);
+                boolean moved = complete && !segment.start.equals(start);
+                if (moved || (!segment.corruptEntries.isEmpty() && (complete || proven))) {
+                    recordLostTags(segment);
                     SegmentRewrite rewrite =
-                            new SegmentRewrite(disk, folder, pair, moved ? start : pair.start, replacements);
+                            new SegmentRewrite(disk, directory, segment, moved ? start : segment.start, replacements);
                     start = rewrite.run(term).next();
                     changed = true;
-                    if (proven && !moved && pair.result.endsDamaged()) {
+                    if (proven && !moved && segment.result.endsCorrupt()) {
                         // The next segment's starting checksum is known only now, so it must be scanned again.
                         break;
                     }
                 } else {
-                    start = pair.whole().next();
+                    start = segment.whole().next();
                 }
-                term = Math.max(term, pair.result.lastTerm());
+                term = Math.max(term, segment.result.lastTerm());
             }
             if (changed) {
-                folder.commitRewrite();
+                directory.commitRewrite();
             }
         } catch (DiskFullException e) {
-            folder.finishRewrite(); // Deletes the partial files, because other writers need the space.
+            directory.finishRewrite(); // Deletes the partial files, because other writers need the space.
             throw e;
         }
         if (changed) {
@@ -433,35 +440,35 @@ public final class Repair implements AutoCloseable {
     }
 
     /** Records format upgrades in the metadata. This must precede storing any data of the newer format. */
-    private void noteUpgrades(FormatUpgrades more) throws IOException {
+    private void recordUpgrades(FormatUpgrades more) throws IOException {
         if (!more.equals(FormatUpgrades.NONE) && !scan.metadataLost) {
-            scan.metadata = new MetadataFiles(disk, folder.path())
+            scan.metadata = new MetadataFiles(disk, directory.path())
                     .writeUpgrades(
                             scan.metadata, scan.metadata.identity().upgrades().and(more));
         }
     }
 
-    private void noteLostTags(CorruptSegment pair) throws IOException {
-        if (pair.tagsLostUpTo() > scan.metadata.tagsLostUpTo()) {
+    private void recordLostTags(CorruptSegment segment) throws IOException {
+        if (segment.tagsLostUpTo() > scan.metadata.tagsLostUpTo()) {
             scan.metadata =
-                    new MetadataFiles(disk, folder.path()).write(scan.metadata.withTagsLost(pair.tagsLostUpTo()));
+                    new MetadataFiles(disk, directory.path()).write(scan.metadata.withTagsLost(segment.tagsLostUpTo()));
         }
     }
 
     /** Truncates the log from {@code from} on. Returns false without truncating if the entry before it is corrupt. */
-    private boolean cut(long from) throws IOException {
+    private boolean truncate(long from) throws IOException {
         lost = lost.withoutLastIndex();
         try {
-            List<Segment> segments =
-                    scan.pairs.stream().map(CorruptSegment::whole).toList();
+            List<Segment> extents =
+                    scan.segments.stream().map(CorruptSegment::whole).toList();
             long base = scan.metadata.logStart().base().index();
-            if (!LogFiles.cutDamaged(disk, folder, segments, base, from)) {
+            if (!LogFiles.truncateCorruptLog(disk, directory, extents, base, from)) {
                 return false;
             }
         } catch (DiskFullException e) {
             // The files may have changed already, so scan them again once there is space.
             replacements.clear();
-            room.waitToDo(this::rescan);
+            diskFull.defer(this::rescan);
             return true;
         }
         replacements.clear();
@@ -469,10 +476,10 @@ public final class Repair implements AutoCloseable {
     }
 
     /** Installs the verified snapshot. Returns false if it is not known yet whether the local log continues it. */
-    private boolean place(SnapshotHeader header) throws IOException {
+    private boolean installSnapshot(SnapshotHeader header) throws IOException {
         EntryId last = header.last();
-        noteUpgrades(FormatUpgrades.of(header));
-        MetadataFiles files = new MetadataFiles(disk, folder.path());
+        recordUpgrades(FormatUpgrades.of(header));
+        MetadataFiles files = new MetadataFiles(disk, directory.path());
         boolean reached = scan.lastIndex() >= last.index() && scan.snapshotNeeded() > 0;
         boolean isBase = scan.metadata.logStart().base().equals(last);
         if (reached && !isBase && last.index() > scan.metadata.committed()) {

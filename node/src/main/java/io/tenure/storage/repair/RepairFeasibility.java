@@ -15,17 +15,17 @@ import java.util.Set;
  */
 record RepairFeasibility(MissingData need, long lowestSnapshotIndex, List<RepairPeer> peers, RepairMembers members) {
     boolean isHopeless() {
-        Set<Integer> fit = new HashSet<>();
+        Set<Integer> intact = new HashSet<>();
         for (RepairPeer peer : peers) {
             RepairMessage.Reply refusal = peer.refusal();
             if (refusal == null || (!(need instanceof MissingData.Majority) && canSendSnapshot(refusal))) {
                 return false;
             }
             if (!(refusal.copy().damaged() && refusal.copy().repairing())) {
-                fit.add(peer.id);
+                intact.add(peer.id);
             }
         }
-        return !members.areQuorumWithoutSelf(fit::contains);
+        return !members.areQuorumWithoutSelf(intact::contains);
     }
 
     /** Whether the peer has a recent enough snapshot, or has committed enough entries to take one. */
@@ -35,19 +35,19 @@ record RepairFeasibility(MissingData need, long lowestSnapshotIndex, List<Repair
     }
 
     /** Describes each peer's response, for the operator. */
-    String answers() {
+    String responses() {
         StringBuilder text = new StringBuilder();
         for (RepairPeer peer : peers) {
             text.append(text.isEmpty() ? "" : "; ")
                     .append("node ")
                     .append(peer.id)
                     .append(": ")
-                    .append(answer(peer));
+                    .append(response(peer));
         }
         return text.toString();
     }
 
-    private String answer(RepairPeer peer) {
+    private String response(RepairPeer peer) {
         RepairMessage.Reply refusal = peer.refusal();
         if (refusal == null) {
             return peer.unanswered() > 0 ? "no response yet" : "has not been asked yet";
@@ -73,8 +73,8 @@ record RepairFeasibility(MissingData need, long lowestSnapshotIndex, List<Repair
     String reason() {
         return need instanceof MissingData.Majority
                 ? "The lost data may include acknowledged writes, and too few intact members are left to restore them: "
-                        + answers()
-                : "No member can provide " + wanted() + ": " + answers();
+                        + responses()
+                : "No member can provide " + wanted() + ": " + responses();
     }
 
     /** Describes the missing data, for the operator. */

@@ -9,16 +9,16 @@ import java.util.concurrent.TimeUnit;
  */
 final class RepairPeer {
     /** The timeout for a fast peer, and for the first request. */
-    private static final long PATIENCE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long TIMEOUT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** The limit to which the timeout grows while a peer does not respond. */
-    private static final long PATIENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+    private static final long TIMEOUT_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     /** The timeout is this multiple of the last round-trip time. */
     private static final int ROUND_TRIPS = 4;
 
     final int id;
-    private long patienceNanos = PATIENCE_NANOS_MIN;
+    private long timeoutNanos = TIMEOUT_NANOS_MIN;
     private boolean waiting;
     private int unanswered;
     /** The requests sent since the last response. Unlike {@link #unanswered}, this excludes attempts that could not be sent. */
@@ -32,7 +32,7 @@ final class RepairPeer {
     /** The commit index that the peer last reported, or -1. */
     private long committed = -1;
 
-    private boolean goesOn;
+    private boolean isIntact;
 
     RepairPeer(int id) {
         this.id = id;
@@ -53,16 +53,16 @@ final class RepairPeer {
     }
 
     /** Doubles the timeout after it has expired. A late response is still accepted. */
-    void onOverdue() {
+    void onTimeout() {
         waiting = false;
-        patienceNanos = Math.min(2 * patienceNanos, PATIENCE_NANOS_MAX);
+        timeoutNanos = Math.min(2 * timeoutNanos, TIMEOUT_NANOS_MAX);
     }
 
     /** Adapts the timeout to the round-trip time, unless retries make it unclear which request was answered (Karn's algorithm). */
     void onReply(long now) {
         if (sent == 1) {
-            long tookNanos = Math.min(now - askedNanos, PATIENCE_NANOS_MAX);
-            patienceNanos = Math.max(PATIENCE_NANOS_MIN, Math.min(ROUND_TRIPS * tookNanos, PATIENCE_NANOS_MAX));
+            long tookNanos = Math.min(now - askedNanos, TIMEOUT_NANOS_MAX);
+            timeoutNanos = Math.max(TIMEOUT_NANOS_MIN, Math.min(ROUND_TRIPS * tookNanos, TIMEOUT_NANOS_MAX));
         }
         unanswered = 0;
         sent = 0;
@@ -79,11 +79,11 @@ final class RepairPeer {
 
     /** Returns when the current request times out. */
     long dueNanos() {
-        return askedNanos + patienceNanos;
+        return askedNanos + timeoutNanos;
     }
 
-    long patienceNanos() {
-        return patienceNanos;
+    long timeoutNanos() {
+        return timeoutNanos;
     }
 
     /** Returns the number of requests attempted since the last response. */
@@ -102,7 +102,7 @@ final class RepairPeer {
         return refusal != null && refusedNanos - nanos > 0;
     }
 
-    void forgetRefusal() {
+    void clearRefusal() {
         refusal = null;
     }
 
@@ -133,22 +133,22 @@ final class RepairPeer {
      * Evaluates a response to the health check. The peer counts as intact if it is neither repairing nor rejoining, and has just
      * read its last committed entry from disk.
      */
-    void onWord(RepairMessage.Reply reply) {
+    void onHealthReply(RepairMessage.Reply reply) {
         long shown = reply.log().firstIndex();
         boolean isShown = reply.log().at(shown) != null || reply.copy().snapshotIndex() >= shown;
         boolean isLast = shown == committed || shown >= reply.commitIndex();
         boolean takesPart = !reply.copy().repairing() && !reply.copy().damaged();
         committed = reply.commitIndex();
-        goesOn = takesPart && (committed == 0 || (isShown && isLast));
+        isIntact = takesPart && (committed == 0 || (isShown && isLast));
     }
 
     /** Whether the peer has shown, in this round of requests, that its files are intact. */
-    boolean goesOn() {
-        return goesOn;
+    boolean isIntact() {
+        return isIntact;
     }
 
-    void forgetThatItGoesOn() {
-        goesOn = false;
+    void clearIntact() {
+        isIntact = false;
     }
 
     /** Returns the response in which the peer could not provide the missing data, or null. */

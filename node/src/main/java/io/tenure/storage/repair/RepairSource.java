@@ -28,17 +28,17 @@ import java.util.List;
  */
 public final class RepairSource {
     private final Disk disk;
-    private final LogDirectory folder;
+    private final LogDirectory directory;
     private final CorruptDirectory scan;
 
     /** Opened when a peer first requests the snapshot. */
     private SnapshotFiles snapshots;
 
-    private boolean hasRotted;
+    private boolean foundCorruptSnapshot;
 
-    RepairSource(Disk disk, LogDirectory folder, CorruptDirectory scan) {
+    RepairSource(Disk disk, LogDirectory directory, CorruptDirectory scan) {
         this.disk = disk;
-        this.folder = folder;
+        this.directory = directory;
         this.scan = scan;
     }
 
@@ -54,18 +54,20 @@ public final class RepairSource {
     }
 
     /** Whether the entry is corrupt, or was compacted into a snapshot that is now corrupt or missing. */
-    public boolean isDamaged(long index) {
-        return scan.snapshotNeeded() >= index || scan.damagedPair(index) != null;
+    public boolean isCorrupt(long index) {
+        return scan.snapshotNeeded() >= index || scan.corruptSegment(index) != null;
     }
 
     /** Whether this node's own snapshot is corrupt or missing. */
-    public boolean isSnapshotDamaged() {
-        return hasRotted || scan.snapshotNeeded() > 0;
+    public boolean isSnapshotCorrupt() {
+        return foundCorruptSnapshot || scan.snapshotNeeded() > 0;
     }
 
     /** Last index that the snapshot includes; 0 if there is no good one. */
     public long snapshotIndex() {
-        return scan.snapshot == null || hasRotted ? 0 : scan.snapshot.last().index();
+        return scan.snapshot == null || foundCorruptSnapshot
+                ? 0
+                : scan.snapshot.last().index();
     }
 
     /** Reads intact entries, like {@link Journal#read}. Returns none if the first is corrupt. */
@@ -77,23 +79,24 @@ public final class RepairSource {
             EntryReader<IOException> intact = this::readIntact;
             return intact.readForRepair(base, firstIndex, bytesMax);
         } catch (IOException e) {
-            throw JournalFailure.of("read", folder.path(), e);
+            throw JournalFailure.of("read", directory.path(), e);
         }
     }
 
     private List<Entry> readIntact(long firstIndex, int bytesMax) throws IOException {
         List<Entry> entries = new ArrayList<>();
-        for (CorruptSegment pair : scan.pairs) {
-            if (!pair.holds(firstIndex) || pair.damage.contains(firstIndex)) {
+        for (CorruptSegment segment : scan.segments) {
+            if (!segment.holds(firstIndex) || segment.corruptEntries.contains(firstIndex)) {
                 continue;
             }
-            long end = Math.min(pair.whole().lastIndex(), pair.damage.next(firstIndex) - 1);
-            try (DiskFile lines = disk.openIfThere(pair.text);
-                    DiskFile records = disk.openIfThere(pair.index)) {
+            long end = Math.min(segment.whole().lastIndex(), segment.corruptEntries.next(firstIndex) - 1);
+            try (DiskFile lines = disk.openIfThere(segment.text);
+                    DiskFile records = disk.openIfThere(segment.index)) {
                 // The last lines may have no index records.
-                long count = Math.min(end - pair.start.firstIndex() + 1, records.size() / IndexRecord.LENGTH);
-                if (firstIndex - pair.start.firstIndex() < count) {
-                    SegmentReader reader = new SegmentReader(pair.start.cutTo(count, 0, 0), pair.text, lines, records);
+                long count = Math.min(end - segment.start.firstIndex() + 1, records.size() / IndexRecord.LENGTH);
+                if (firstIndex - segment.start.firstIndex() < count) {
+                    SegmentReader reader =
+                            new SegmentReader(segment.start.truncatedTo(count, 0, 0), segment.text, lines, records);
                     readProven(reader, firstIndex, bytesMax, entries);
                 }
             }
@@ -115,16 +118,16 @@ public final class RepairSource {
 
     /** Reads candidates for corrupt entries from a copy of {@code logs.txt}, at the offsets that the remaining index records give. */
     List<Entry> readCopy(String name, long firstIndex, long lastIndex, int bytesMax) throws IOException {
-        CorruptSegment pair = scan.damagedPair(firstIndex);
+        CorruptSegment segment = scan.corruptSegment(firstIndex);
         List<Entry> entries = new ArrayList<>();
         IndexRecord record = new IndexRecord();
         LineParser parser = new LineParser();
         int bytes = 0;
-        try (DiskFile copy = disk.openForReading(folder.path() + '/' + name)) {
+        try (DiskFile copy = disk.openForReading(directory.path() + '/' + name)) {
             for (long index = firstIndex;
-                    index <= lastIndex && pair.holds(index) && bytes < bytesMax && pair.readRecord(index, record);
+                    index <= lastIndex && segment.holds(index) && bytes < bytesMax && segment.readRecord(index, record);
                     index++) {
-                byte[] line = RecordReader.readLine(copy, pair.start.baseOffset(), record);
+                byte[] line = RecordReader.readLine(copy, segment.start.baseOffset(), record);
                 if (line == null) {
                     break;
                 }
@@ -140,7 +143,7 @@ public final class RepairSource {
 
     /** Names of files in the directory that may be copies of the log. */
     public List<String> copies() throws IOException {
-        return disk.list(folder.path()).stream()
+        return disk.list(directory.path()).stream()
                 .filter(name -> name.startsWith("logs") && !LogDirectory.isOfLog(name))
                 .toList();
     }
@@ -152,14 +155,14 @@ public final class RepairSource {
         }
         try {
             if (snapshots == null) {
-                snapshots = new SnapshotFiles(disk, folder, scan.snapshot.last());
+                snapshots = new SnapshotFiles(disk, directory, scan.snapshot.last());
             }
             return snapshots.read(peer, wanted, offset, bytesMax);
         } catch (CorruptionException e) {
-            hasRotted = true; // The next scan of the directory finds it too.
+            foundCorruptSnapshot = true; // The next scan of the directory finds it too.
             return null;
         } catch (IOException e) {
-            throw JournalFailure.of("read the snapshot", folder.path(), e);
+            throw JournalFailure.of("read the snapshot", directory.path(), e);
         }
     }
 

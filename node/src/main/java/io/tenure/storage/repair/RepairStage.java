@@ -31,23 +31,23 @@ public final class RepairStage implements Stage {
     /** The pause between two rounds of requests to the peers. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private static final long ROOM_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long TELL_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long DISK_FULL_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long WARN_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** All peers must keep refusing for this long before the repair fails, because their own repairs may recover the data. */
     private static final long HOPELESS_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final int READ_BYTES = 256 << 10;
-    private static final int MESSAGES_A_TURN = 256;
+    private static final int MESSAGES_PER_TURN = 256;
     private static final int ROUNDS_BEFORE_SNAPSHOT = 5;
 
     /** The rounds before falling back to a snapshot if peers have the entries, but these cannot be verified as the originals. */
     private static final int REFUSED_ROUNDS_BEFORE_SNAPSHOT = 25;
 
     /** After this many unanswered requests for one chunk, the snapshot transfer restarts with another peer. */
-    private static final int PIECE_REQUESTS_MAX = 6;
+    private static final int CHUNK_REQUESTS_MAX = 6;
 
-    private static final int PROBLEMS_TOLD = 3;
+    private static final int PROBLEMS_LOGGED_MAX = 3;
 
     private final Repair repair;
     private final RepairMembers members;
@@ -58,20 +58,20 @@ public final class RepairStage implements Stage {
     private final Runnable done;
 
     /** The position in {@link #peers} of the peer that is being asked. */
-    private int at;
+    private int current;
 
     /** The number of rounds through all peers since the last progress. */
     private int rounds;
 
     private long askAtNanos;
-    private long tellAgainNanos;
+    private long warnAgainNanos;
     private long hopelessSinceNanos = NEVER;
 
     /** The snapshot that the current peer is sending, or {@link EntryId#NONE}. */
     private EntryId snapshot = EntryId.NONE;
 
     private long snapshotOffset;
-    private boolean toldFull;
+    private boolean reportedFull;
     private boolean finished;
 
     /** {@code done} runs on the stage's thread once the repair is complete and the directory is unlocked. */
@@ -85,7 +85,7 @@ public final class RepairStage implements Stage {
         this.sender = sender;
         this.done = done;
         this.askAtNanos = clock.nanoTime();
-        this.tellAgainNanos = askAtNanos;
+        this.warnAgainNanos = askAtNanos;
     }
 
     @Override
@@ -98,16 +98,16 @@ public final class RepairStage implements Stage {
         if (finished) {
             return NEVER;
         }
-        return repair.isWaitingForRoom() ? askAtNanos : Math.min(nextNanos(), tellAgainNanos);
+        return repair.isWaitingForSpace() ? askAtNanos : Math.min(nextNanos(), warnAgainNanos);
     }
 
     /** Returns when the current request times out, or when the next one is due. */
     private long nextNanos() {
-        return isAsking() ? peers.get(at).dueNanos() : askAtNanos;
+        return isAsking() ? peers.get(current).dueNanos() : askAtNanos;
     }
 
     private boolean isAsking() {
-        return !peers.isEmpty() && peers.get(at).isWaiting();
+        return !peers.isEmpty() && peers.get(current).isWaiting();
     }
 
     @Override
@@ -116,7 +116,7 @@ public final class RepairStage implements Stage {
             return 0;
         }
         members.requireNotRemoved();
-        inbox.drain(this::onMessage, MESSAGES_A_TURN);
+        inbox.drain(this::onMessage, MESSAGES_PER_TURN);
         if (repair.isDone()) {
             finished = true;
             repair.close();
@@ -125,10 +125,10 @@ public final class RepairStage implements Stage {
             return 0;
         }
         long now = clock.nanoTime();
-        if (repair.isWaitingForRoom()) {
-            awaitRoom(now);
+        if (repair.isWaitingForSpace()) {
+            awaitSpace(now);
         } else {
-            goOn(now);
+            advance(now);
         }
         sender.flush();
         return inbox.isEmpty() && !repair.isDone() ? 0 : 1;
@@ -141,18 +141,18 @@ public final class RepairStage implements Stage {
         }
     }
 
-    private void goOn(long now) {
-        if (now - tellAgainNanos >= 0) {
-            tellAgainNanos = now + TELL_AGAIN_NANOS;
+    private void advance(long now) {
+        if (now - warnAgainNanos >= 0) {
+            warnAgainNanos = now + WARN_AGAIN_NANOS;
             LOGGER.warn(
                     "this node is repairing its files from its peers, and serves"
                             + " no requests until it is done: {}. It needs {}; {}",
                     problems(),
-                    outlook().wanted(),
-                    outlook().answers());
+                    feasibility().wanted(),
+                    feasibility().responses());
         }
         if (isAsking() && now - nextNanos() >= 0) {
-            peers.get(at).onOverdue();
+            peers.get(current).onTimeout();
             onUnanswered(now, now);
         }
         if (!isAsking() && now - askAtNanos >= 0) {
@@ -164,15 +164,15 @@ public final class RepairStage implements Stage {
     }
 
     /** Retries periodically, because another process may free disk space. Waiting loses no data. */
-    private void awaitRoom(long now) {
-        if (!toldFull) {
-            toldFull = true;
-            askAtNanos = now + ROOM_PAUSE_NANOS;
+    private void awaitSpace(long now) {
+        if (!reportedFull) {
+            reportedFull = true;
+            askAtNanos = now + DISK_FULL_PAUSE_NANOS;
             LOGGER.warn("the repair is waiting for free disk space");
         } else if (now - askAtNanos >= 0) {
-            askAtNanos = now + ROOM_PAUSE_NANOS;
-            toldFull = !repair.goOn();
-            if (!toldFull) {
+            askAtNanos = now + DISK_FULL_PAUSE_NANOS;
+            reportedFull = !repair.retry();
+            if (!reportedFull) {
                 LOGGER.info("the disk has free space again; the repair continues");
                 askAtNanos = now;
             }
@@ -184,7 +184,7 @@ public final class RepairStage implements Stage {
             askAtNanos = now + PAUSE_NANOS;
             return;
         }
-        RepairPeer peer = peers.get(at);
+        RepairPeer peer = peers.get(current);
         if (areGone() && repair.dropCovered()) {
             LOGGER.info("dropped the oldest log segments: one is corrupt and no peer"
                     + " has its entries, but the snapshot covers them");
@@ -193,13 +193,13 @@ public final class RepairStage implements Stage {
             peer.onAsked(now);
         } else {
             peer.onUnreachable(now);
-            onUnanswered(now, now + peer.patienceNanos());
+            onUnanswered(now, now + peer.timeoutNanos());
         }
     }
 
     /** Retries a snapshot chunk with the same peer, to keep the earlier chunks. Any other request goes to the next peer. */
     private void onUnanswered(long now, long againNanos) {
-        boolean again = !snapshot.equals(EntryId.NONE) && peers.get(at).unanswered() < PIECE_REQUESTS_MAX;
+        boolean again = !snapshot.equals(EntryId.NONE) && peers.get(current).unanswered() < CHUNK_REQUESTS_MAX;
         if (again) {
             askAtNanos = againNanos;
         } else {
@@ -210,11 +210,11 @@ public final class RepairStage implements Stage {
     private void askNextPeer(long now) {
         endTransfer();
         askAtNanos = now;
-        at++;
-        if (at == peers.size()) {
-            at = 0;
+        current++;
+        if (current == peers.size()) {
+            current = 0;
             rounds++;
-            peers.forEach(RepairPeer::forgetThatItGoesOn);
+            peers.forEach(RepairPeer::clearIntact);
             askAtNanos = now + PAUSE_NANOS;
         }
     }
@@ -231,11 +231,11 @@ public final class RepairStage implements Stage {
     /** If no peer has the entries, rounds alternate between requesting them and a snapshot, which would replace the local log. */
     private RepairMessage.Request request(MissingData need) {
         if (need instanceof MissingData.Majority majority) {
-            return RepairMessage.Request.entries(peers.get(at).indexToShow(majority.lastIndex()));
+            return RepairMessage.Request.entries(peers.get(current).indexToShow(majority.lastIndex()));
         }
         boolean entriesAreDue = snapshot.equals(EntryId.NONE) && (!areGone() || rounds % 2 == 0);
         return need instanceof MissingData.Entries entries && entriesAreDue
-                ? RepairMessage.Request.entries(peers.get(at).firstIndexToAsk(entries.firstIndex()))
+                ? RepairMessage.Request.entries(peers.get(current).firstIndexToAsk(entries.firstIndex()))
                 : new RepairMessage.Request(0, snapshot, snapshotOffset, repair.lowestSnapshotIndex());
     }
 
@@ -246,19 +246,19 @@ public final class RepairStage implements Stage {
         return needs.get(needs.get(0) instanceof MissingData.Snapshot && needs.size() > 1 && entriesAreDue ? 1 : 0);
     }
 
-    private RepairFeasibility outlook() {
+    private RepairFeasibility feasibility() {
         return new RepairFeasibility(need(), repair.lowestSnapshotIndex(), peers, members);
     }
 
     private void stopIfHopeless(long now) {
-        RepairFeasibility outlook = outlook();
-        if (!outlook.isHopeless()) {
+        RepairFeasibility feasibility = feasibility();
+        if (!feasibility.isHopeless()) {
             hopelessSinceNanos = NEVER;
         } else if (hopelessSinceNanos == NEVER) {
             hopelessSinceNanos = now;
         } else if (now - hopelessSinceNanos >= HOPELESS_NANOS
                 && peers.stream().allMatch(peer -> peer.hasRefusedAfter(hopelessSinceNanos))) {
-            throw new StorageException("Corrupt data: " + problems() + ". " + outlook.reason()
+            throw new StorageException("Corrupt data: " + problems() + ". " + feasibility.reason()
                     + ". Nothing was truncated. To recover: restore an intact copy of the corrupt file" + whereTo()
                     + copiesHere()
                     + " (\"tenure rejoin\" does not help, because it fetches the entries from the same members.) If there is"
@@ -290,21 +290,21 @@ public final class RepairStage implements Stage {
 
     private String problems() {
         List<String> problems = repair.problems();
-        int told = Math.min(PROBLEMS_TOLD, problems.size());
-        long more = repair.problemCount() - told;
-        return String.join("; ", problems.subList(0, told)) + (more > 0 ? "; and " + more + " more" : "");
+        int reported = Math.min(PROBLEMS_LOGGED_MAX, problems.size());
+        long more = repair.problemCount() - reported;
+        return String.join("; ", problems.subList(0, reported)) + (more > 0 ? "; and " + more + " more" : "");
     }
 
     /** Updates the peers after a membership change. The current peer stays current, unless it was removed. */
     private void followMembers() {
         List<Integer> ids = members.others();
-        RepairPeer asked = peers.isEmpty() ? null : peers.get(at);
+        RepairPeer asked = peers.isEmpty() ? null : peers.get(current);
         peers.removeIf(peer -> !ids.contains(peer.id));
         ids.stream()
                 .filter(id -> peers.stream().noneMatch(peer -> peer.id == id))
                 .toList()
                 .forEach(id -> peers.add(new RepairPeer(id)));
-        at = Math.max(0, peers.indexOf(asked));
+        current = Math.max(0, peers.indexOf(asked));
         if (!peers.contains(asked)) {
             endTransfer();
         }
@@ -326,10 +326,10 @@ public final class RepairStage implements Stage {
     private void serve(int peer, RepairMessage.Request request) {
         RepairSource source = repair.source();
         boolean ofLog = request.firstIndex() > 0;
-        boolean isDamaged = ofLog ? source.isDamaged(request.firstIndex()) : source.isSnapshotDamaged();
+        boolean isCorrupt = ofLog ? source.isCorrupt(request.firstIndex()) : source.isSnapshotCorrupt();
         // A node that waits for an intact majority sends valid data, but must not count towards such a majority.
         boolean waits = repair.needs().stream().anyMatch(MissingData.Majority.class::isInstance);
-        RepairMessage.Copy copy = new RepairMessage.Copy(true, isDamaged || waits, source.snapshotIndex());
+        RepairMessage.Copy copy = new RepairMessage.Copy(true, isCorrupt || waits, source.snapshotIndex());
         sender.send(
                 peer,
                 new RepairMessage.Reply(
@@ -341,7 +341,7 @@ public final class RepairStage implements Stage {
     }
 
     private void onReply(RepairPeer peer, RepairMessage.Reply reply) {
-        if (repair.isDone() || repair.isWaitingForRoom()) {
+        if (repair.isDone() || repair.isWaitingForSpace()) {
             return;
         }
         MissingData need = need();
@@ -349,7 +349,7 @@ public final class RepairStage implements Stage {
         if (log.firstIndex() == 0) {
             onSnapshotReply(peer, reply, need);
         } else if (need instanceof MissingData.Majority) {
-            onWord(peer, reply);
+            onHealthReply(peer, reply);
         } else if (need instanceof MissingData.Entries wanted
                 && log.firstIndex() == peer.firstIndexToAsk(wanted.firstIndex())) {
             long now = clock.nanoTime();
@@ -357,7 +357,7 @@ public final class RepairStage implements Stage {
             if (repair.offer(log, reply.commitIndex())) {
                 endTransfer();
                 onProgress(peer, now);
-            } else if (!repair.isWaitingForRoom()) {
+            } else if (!repair.isWaitingForSpace()) {
                 peer.onRefusal(reply, wanted.firstIndex(), now);
                 onNoHelp(peer, now);
             }
@@ -365,16 +365,16 @@ public final class RepairStage implements Stage {
     }
 
     /** Handles a response to the health check. The node discards its lost state only once a majority has shown that it is intact. */
-    private void onWord(RepairPeer peer, RepairMessage.Reply reply) {
+    private void onHealthReply(RepairPeer peer, RepairMessage.Reply reply) {
         long now = clock.nanoTime();
         peer.onReply(now);
         peer.onRefusal(reply, reply.log().firstIndex(), now);
-        peer.onWord(reply);
-        if (members.areQuorumWithoutSelf(id -> peers.stream().anyMatch(each -> each.id == id && each.goesOn()))) {
+        peer.onHealthReply(reply);
+        if (members.areQuorumWithoutSelf(id -> peers.stream().anyMatch(each -> each.id == id && each.isIntact()))) {
             LOGGER.warn(
                     "a majority of the members is intact, so this node discards what it has lost ({}) and rejoins",
                     problems());
-            repair.forget();
+            repair.discardLostState();
             onProgress(peer, now);
         } else {
             onNoHelp(peer, now);
@@ -383,15 +383,15 @@ public final class RepairStage implements Stage {
 
     private void onSnapshotReply(RepairPeer peer, RepairMessage.Reply reply, MissingData need) {
         long now = clock.nanoTime();
-        boolean isUnderWay = !snapshot.equals(EntryId.NONE);
+        boolean isTransferring = !snapshot.equals(EntryId.NONE);
         SnapshotChunk chunk = reply.chunk();
-        if (isUnderWay && (peer != peers.get(at) || (chunk != null && !isNext(chunk)))) {
+        if (isTransferring && (peer != peers.get(current) || (chunk != null && !isNext(chunk)))) {
             return; // The response is a duplicate, or late.
         }
         peer.onReply(now);
         if (chunk != null && chunk.last().index() >= repair.lowestSnapshotIndex() && take(chunk)) {
             onProgress(peer, now);
-        } else if (!repair.isWaitingForRoom()) {
+        } else if (!repair.isWaitingForSpace()) {
             endTransfer();
             if (need instanceof MissingData.Snapshot) {
                 peer.onRefusal(reply, 0, now);
@@ -408,9 +408,9 @@ public final class RepairStage implements Stage {
     /** Stores the chunk, and returns whether it was useful. */
     private boolean take(SnapshotChunk chunk) {
         long wanted = repair.offerSnapshot(chunk);
-        boolean goesOn = wanted > 0 && wanted < chunk.totalBytes();
-        snapshot = goesOn ? chunk.last() : EntryId.NONE;
-        snapshotOffset = goesOn ? wanted : 0;
+        boolean continues = wanted > 0 && wanted < chunk.totalBytes();
+        snapshot = continues ? chunk.last() : EntryId.NONE;
+        snapshotOffset = continues ? wanted : 0;
         return wanted > 0;
     }
 
@@ -424,13 +424,13 @@ public final class RepairStage implements Stage {
         rounds = 0;
         hopelessSinceNanos = NEVER;
         askAtNanos = now;
-        peers.get(at).stopWaiting();
-        at = peers.indexOf(helpful);
-        peers.forEach(RepairPeer::forgetRefusal);
+        peers.get(current).stopWaiting();
+        current = peers.indexOf(helpful);
+        peers.forEach(RepairPeer::clearRefusal);
     }
 
     private void onNoHelp(RepairPeer peer, long now) {
-        if (peer == peers.get(at)) {
+        if (peer == peers.get(current)) {
             askNextPeer(now);
         }
     }

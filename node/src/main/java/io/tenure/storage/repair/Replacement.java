@@ -14,54 +14,55 @@ import java.util.List;
  * An entry from a peer that replaces a corrupt one.
  *
  * @param entry the entry, with the request ID of its original index record if they could be recovered
- * @param mark the last synced index in its record
+ * @param syncedUpTo the last synced index in its record
  * @param checksum the checksum of its record
  * @param endOffset the log-wide offset at which its line ends
  * @param proven whether a local checksum confirms that it equals the original entry
  */
-record Replacement(Entry entry, long mark, int checksum, long endOffset, boolean proven) {
+record Replacement(Entry entry, long syncedUpTo, int checksum, long endOffset, boolean proven) {
     /** The maximum number of values tried for the last synced index when a corrupt index record is reconstructed. */
-    private static final int MARKS_MAX = 4096;
+    private static final int GUESSES_MAX = 4096;
 
     /** The local evidence about a corrupt entry: its own index record and those of its neighbours. */
-    static final class Place {
-        private final CorruptSegment pair;
+    static final class Evidence {
+        private final CorruptSegment segment;
         private final long index;
         private final IndexRecord own = new IndexRecord();
         private final IndexRecord next = new IndexRecord();
         private final boolean hasOwn;
         private final byte[] nextLine;
-        private final boolean nextIsDamaged;
+        private final boolean nextIsCorrupt;
         private final long offset;
         private final int previousChecksum;
-        private final long previousMark;
+        private final long syncedBefore;
 
         /**
          * Reads the records around {@code index}.
          *
-         * @param nextPair the following segment, or null
+         * @param nextSegment the following segment, or null
          * @param before the replacement of the previous entry, or null if it has none
          */
-        Place(CorruptSegment pair, CorruptSegment nextPair, long index, Replacement before) throws IOException {
-            this.pair = pair;
+        Evidence(CorruptSegment segment, CorruptSegment nextSegment, long index, Replacement before)
+                throws IOException {
+            this.segment = segment;
             this.index = index;
-            hasOwn = pair.readRecord(index, own);
-            CorruptSegment holder = pair.holds(index + 1) || nextPair == null ? pair : nextPair;
-            nextIsDamaged = holder.damage.contains(index + 1);
+            hasOwn = segment.readRecord(index, own);
+            CorruptSegment holder = segment.holds(index + 1) || nextSegment == null ? segment : nextSegment;
+            nextIsCorrupt = holder.corruptEntries.contains(index + 1);
             nextLine = holder.readRecord(index + 1, next) ? holder.readLine(next) : null;
             IndexRecord previous = new IndexRecord();
-            boolean isFirst = index == pair.start.firstIndex();
-            boolean hasPrevious = !isFirst && pair.readRecord(index - 1, previous);
+            boolean isFirst = index == segment.start.firstIndex();
+            boolean hasPrevious = !isFirst && segment.readRecord(index - 1, previous);
             if (before != null) {
                 offset = before.endOffset();
                 previousChecksum = before.checksum();
-                previousMark = before.mark();
+                syncedBefore = before.syncedUpTo();
             } else {
                 offset = isFirst
-                        ? pair.start.baseOffset()
+                        ? segment.start.baseOffset()
                         : hasPrevious ? previous.offset() + previous.length() : own.offset();
-                previousChecksum = isFirst ? pair.start.baseChecksum() : previous.checksum();
-                previousMark = isFirst ? index - 1 : Math.max(0, previous.mark());
+                previousChecksum = isFirst ? segment.start.baseChecksum() : previous.checksum();
+                syncedBefore = isFirst ? index - 1 : Math.max(0, previous.syncedUpTo());
             }
         }
 
@@ -69,21 +70,21 @@ record Replacement(Entry entry, long mark, int checksum, long endOffset, boolean
         Replacement prove(Entry offered) {
             if (hasOwn
                     && own.length() == offered.length()
-                    && own.isSealed(previousChecksum, offered.bytes(), offered.offset())) {
+                    && own.checksumMatches(previousChecksum, offered.bytes(), offered.offset())) {
                 Entry entry = tagged(offered, own.session(), own.number());
-                return replacement(entry, own.mark(), own.checksum(), true);
+                return replacement(entry, own.syncedUpTo(), own.checksum(), true);
             }
             if (!hasOwn && nextLine == null) {
                 return null; // No checksum is left to compare with.
             }
-            long markMax = markMax();
+            long syncedMax = syncedMax();
             for (Entry entry : List.of(
                     offered, tagged(offered, Entry.NO_SESSION, 0), tagged(offered, own.session(), own.number()))) {
-                Replacement found = isProven(entry, hasOwn ? own.mark() : previousMark);
-                for (long mark = previousMark;
-                        found == null && mark <= markMax && mark - previousMark < MARKS_MAX;
-                        mark++) {
-                    found = isProven(entry, mark);
+                Replacement found = isProven(entry, hasOwn ? own.syncedUpTo() : syncedBefore);
+                for (long syncedUpTo = syncedBefore;
+                        found == null && syncedUpTo <= syncedMax && syncedUpTo - syncedBefore < GUESSES_MAX;
+                        syncedUpTo++) {
+                    found = isProven(entry, syncedUpTo);
                 }
                 if (found != null) {
                     return found;
@@ -97,8 +98,9 @@ record Replacement(Entry entry, long mark, int checksum, long endOffset, boolean
             boolean isNoOp = hasOwn && own.keyHash() == Entry.NO_KEY && own.session() == Entry.NO_SESSION;
             for (long term = lastTerm; isNoOp && term >= firstTerm; term--) {
                 Entry noOp = LineEncoder.noOp(term);
-                if (own.length() == noOp.length() && own.isSealed(previousChecksum, noOp.bytes(), noOp.offset())) {
-                    return replacement(noOp, own.mark(), own.checksum(), true);
+                if (own.length() == noOp.length()
+                        && own.checksumMatches(previousChecksum, noOp.bytes(), noOp.offset())) {
+                    return replacement(noOp, own.syncedUpTo(), own.checksum(), true);
                 }
             }
             return null;
@@ -106,8 +108,8 @@ record Replacement(Entry entry, long mark, int checksum, long endOffset, boolean
 
         /** Returns the local entry if its checksum is valid now that its predecessor is replaced, and otherwise null. */
         Replacement proveOwn() throws IOException {
-            byte[] line = hasOwn ? pair.readLine(own) : null;
-            if (line == null || !own.isSealed(previousChecksum, line, 0)) {
+            byte[] line = hasOwn ? segment.readLine(own) : null;
+            if (line == null || !own.checksumMatches(previousChecksum, line, 0)) {
                 return null;
             }
             LineParser parser = new LineParser();
@@ -116,13 +118,13 @@ record Replacement(Entry entry, long mark, int checksum, long endOffset, boolean
             } catch (MalformedLineException e) {
                 return null;
             }
-            return replacement(parser.entry(own.session(), own.number()), own.mark(), own.checksum(), true);
+            return replacement(parser.entry(own.session(), own.number()), own.syncedUpTo(), own.checksum(), true);
         }
 
         /** Accepts an entry that no checksum confirms, because the peer reports it as committed. */
         Replacement trust(Entry offered) {
-            long mark = Math.min(previousMark, index);
-            return replacement(offered, mark, seal(offered, mark), false);
+            long syncedUpTo = Math.min(syncedBefore, index);
+            return replacement(offered, syncedUpTo, seal(offered, syncedUpTo), false);
         }
 
         /**
@@ -132,11 +134,11 @@ record Replacement(Entry entry, long mark, int checksum, long endOffset, boolean
         boolean isOther(Entry committed, Entry committedNext) {
             boolean whole = hasOwn
                     && nextLine != null
-                    && !nextIsDamaged
+                    && !nextIsCorrupt
                     && own.offset() == offset
                     && own.offset() + own.length() == next.offset()
-                    && own.mark() >= previousMark
-                    && own.mark() <= next.mark();
+                    && own.syncedUpTo() >= syncedBefore
+                    && own.syncedUpTo() <= next.syncedUpTo();
             if (!whole) {
                 return false;
             }
@@ -146,16 +148,16 @@ record Replacement(Entry entry, long mark, int checksum, long endOffset, boolean
             }
             boolean otherTags = own.session() != committed.session() || own.number() != committed.number();
             boolean otherLine = own.length() != committed.length() || own.keyHash() != committed.keyHash();
-            boolean allMarksTried = markMax() - previousMark < MARKS_MAX;
-            return otherLine || (!otherTags && allMarksTried);
+            boolean allGuessesTried = syncedMax() - syncedBefore < GUESSES_MAX;
+            return otherLine || (!otherTags && allGuessesTried);
         }
 
-        private long markMax() {
-            return nextLine == null ? index : Math.min(index, Math.max(next.mark(), previousMark));
+        private long syncedMax() {
+            return nextLine == null ? index : Math.min(index, Math.max(next.syncedUpTo(), syncedBefore));
         }
 
-        private Replacement replacement(Entry entry, long mark, int checksum, boolean proven) {
-            return new Replacement(entry, mark, checksum, offset + entry.length(), proven);
+        private Replacement replacement(Entry entry, long syncedUpTo, int checksum, boolean proven) {
+            return new Replacement(entry, syncedUpTo, checksum, offset + entry.length(), proven);
         }
 
         private boolean isSameLine(Entry other) {
@@ -163,16 +165,16 @@ record Replacement(Entry entry, long mark, int checksum, long endOffset, boolean
                     && ByteBuffer.wrap(nextLine).equals(ByteBuffer.wrap(other.bytes(), other.offset(), other.length()));
         }
 
-        private Replacement isProven(Entry entry, long mark) {
-            int checksum = seal(entry, mark);
+        private Replacement isProven(Entry entry, long syncedUpTo) {
+            int checksum = seal(entry, syncedUpTo);
             boolean byOwn = hasOwn && own.checksum() == checksum;
-            boolean byNext = nextLine != null && next.isSealed(checksum, nextLine, 0);
-            return byOwn || byNext ? replacement(entry, mark, checksum, true) : null;
+            boolean byNext = nextLine != null && next.checksumMatches(checksum, nextLine, 0);
+            return byOwn || byNext ? replacement(entry, syncedUpTo, checksum, true) : null;
         }
 
-        private int seal(Entry entry, long mark) {
+        private int seal(Entry entry, long syncedUpTo) {
             IndexRecord made = new IndexRecord();
-            made.set(offset, entry.length(), entry.session(), entry.number(), entry.keyHash(), mark);
+            made.set(offset, entry.length(), entry.session(), entry.number(), entry.keyHash(), syncedUpTo);
             return made.seal(previousChecksum, entry.bytes(), entry.offset());
         }
 

@@ -21,7 +21,7 @@ final class Replacements implements AutoCloseable {
     private static final int RECORD_BYTES = 52;
 
     private final Disk disk;
-    private final String folder;
+    private final String directory;
     private final EntryRanges indexes = new EntryRanges();
     private final EntryRanges unproven = new EntryRanges();
     /** Maps the first index of each run of consecutive entries to its slot in {@link #records}. */
@@ -34,16 +34,16 @@ final class Replacements implements AutoCloseable {
     private long lastIndex;
     private Replacement last;
 
-    Replacements(Disk disk, String folder) {
-        this(disk, folder, 1 << 20);
+    Replacements(Disk disk, String directory) {
+        this(disk, directory, 1 << 20);
     }
 
     /** Buffers about {@code bytes} in memory for each temporary file. */
-    Replacements(Disk disk, String folder, int bytes) {
+    Replacements(Disk disk, String directory, int bytes) {
         this.disk = disk;
-        this.folder = folder;
-        this.lines = new Part(folder + '/' + LogDirectory.REPAIR_LINES, bytes);
-        this.records = new Part(folder + '/' + LogDirectory.REPAIR_RECORDS, bytes);
+        this.directory = directory;
+        this.lines = new Part(directory + '/' + LogDirectory.REPAIR_LINES, bytes);
+        this.records = new Part(directory + '/' + LogDirectory.REPAIR_RECORDS, bytes);
     }
 
     EntryRanges indexes() {
@@ -51,8 +51,8 @@ final class Replacements implements AutoCloseable {
     }
 
     /** Whether each of these entries has a replacement that a checksum confirms. */
-    boolean areProven(EntryRanges damaged) {
-        return indexes.containsAll(damaged) && !unproven.intersects(damaged);
+    boolean areProven(EntryRanges corrupt) {
+        return indexes.containsAll(corrupt) && !unproven.intersects(corrupt);
     }
 
     /** Adds the replacement of an entry that has none. */
@@ -68,7 +68,7 @@ final class Replacements implements AutoCloseable {
                 .putInt(replacement.checksum())
                 .putLong(entry.session())
                 .putLong(entry.number())
-                .putLong(replacement.mark())
+                .putLong(replacement.syncedUpTo())
                 .putLong(replacement.endOffset())
                 .putInt(crcOf(line.duplicate()));
         lines.append(line);
@@ -98,20 +98,21 @@ final class Replacements implements AutoCloseable {
         int checksum = record.getInt();
         long session = record.getLong();
         long number = record.getLong();
-        long mark = record.getLong();
+        long syncedUpTo = record.getLong();
         long endOffset = record.getLong();
         LineParser parser = new LineParser();
         try {
             if (record.getInt() != crcOf(ByteBuffer.wrap(line))) {
                 throw new IOException(
-                        folder + '/' + LogDirectory.REPAIR_LINES + ": entry " + index + " is not what was written");
+                        directory + '/' + LogDirectory.REPAIR_LINES + ": entry " + index + " is not what was written");
             }
             parser.parse(line, 0, line.length);
         } catch (MalformedLineException e) {
             throw new IOException(
-                    folder + '/' + LogDirectory.REPAIR_LINES + ": entry " + index + ": " + e.getMessage(), e);
+                    directory + '/' + LogDirectory.REPAIR_LINES + ": entry " + index + ": " + e.getMessage(), e);
         }
-        return new Replacement(parser.entry(session, number), mark, checksum, endOffset, !unproven.contains(index));
+        return new Replacement(
+                parser.entry(session, number), syncedUpTo, checksum, endOffset, !unproven.contains(index));
     }
 
     void clear() throws IOException {

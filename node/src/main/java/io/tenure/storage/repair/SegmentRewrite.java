@@ -20,8 +20,8 @@ final class SegmentRewrite implements SegmentScan.Findings {
     private static final int TEXT_BYTES = 1 << 20;
 
     private final Disk disk;
-    private final LogDirectory folder;
-    private final CorruptSegment pair;
+    private final LogDirectory directory;
+    private final CorruptSegment segment;
     private final Replacements replacements;
     private final IndexRecord record = new IndexRecord();
     private final IndexRecord old = new IndexRecord();
@@ -34,54 +34,55 @@ final class SegmentRewrite implements SegmentScan.Findings {
     private Segment written;
     private long textAt;
     private long indexAt;
-    private long mark;
+    private long syncedUpTo;
 
     /** {@code start} gives the offset and the checksum at which the rewritten segment begins. */
-    SegmentRewrite(Disk disk, LogDirectory folder, CorruptSegment pair, Segment start, Replacements replacements) {
+    SegmentRewrite(
+            Disk disk, LogDirectory directory, CorruptSegment segment, Segment start, Replacements replacements) {
         this.disk = disk;
-        this.folder = folder;
-        this.pair = pair;
+        this.directory = directory;
+        this.segment = segment;
         this.replacements = replacements;
         this.written = start;
-        this.mark = start.firstIndex() - 1;
+        this.syncedUpTo = start.firstIndex() - 1;
     }
 
     /** Writes and syncs the new files, and returns the extent of the rewritten segment. */
     Segment run(long termBefore) throws IOException {
-        try (DiskFile source = disk.openIfThere(pair.index);
-                DiskFile newText = folder.newRewritten(pair.text);
-                DiskFile newIndex = folder.newRewritten(pair.index)) {
+        try (DiskFile source = disk.openIfThere(segment.index);
+                DiskFile newText = directory.newRewritten(segment.text);
+                DiskFile newIndex = directory.newRewritten(segment.index)) {
             oldRecords = new RecordReader(source);
             text = newText;
             index = newIndex;
-            long last = pair.readAgain(this, termBefore).good().lastIndex();
-            if (last != pair.whole().lastIndex()) {
-                throw new IOException(pair.text + " ends with entry " + last + " now, and ended with entry "
-                        + pair.whole().lastIndex() + " before");
+            long last = segment.readAgain(this, termBefore).good().lastIndex();
+            if (last != segment.whole().lastIndex()) {
+                throw new IOException(segment.text + " ends with entry " + last + " now, and ended with entry "
+                        + segment.whole().lastIndex() + " before");
             }
             flushText();
             flushIndex();
-            text.force();
-            index.force();
+            text.sync();
+            index.sync();
         }
         return written;
     }
 
     @Override
     public void entry(long entryIndex, Entry entry, boolean recordLost) throws IOException {
-        if (!recordLost && oldRecords.read(entryIndex - pair.start.firstIndex(), old)) {
-            mark = old.mark();
+        if (!recordLost && oldRecords.read(entryIndex - segment.start.firstIndex(), old)) {
+            syncedUpTo = old.syncedUpTo();
         }
         append(entry);
     }
 
     @Override
-    public void damage(long line, long entryIndex, String problem) throws IOException {
+    public void corruption(long line, long entryIndex, String problem) throws IOException {
         Replacement replacement = replacements.get(entryIndex);
         if (replacement == null) {
             throw new IOException(problem + ": found during the repair");
         }
-        mark = replacement.mark();
+        syncedUpTo = replacement.syncedUpTo();
         append(replacement.entry());
     }
 
@@ -95,7 +96,7 @@ final class SegmentRewrite implements SegmentScan.Findings {
         if (!records.hasRemaining()) {
             flushIndex();
         }
-        record.set(written.endOffset(), entry.length(), entry.session(), entry.number(), entry.keyHash(), mark);
+        record.set(written.endOffset(), entry.length(), entry.session(), entry.number(), entry.keyHash(), syncedUpTo);
         int checksum = record.seal(written.checksum(), entry.bytes(), entry.offset());
         record.writeTo(records);
         lines.put(entry.bytes(), entry.offset(), entry.length());

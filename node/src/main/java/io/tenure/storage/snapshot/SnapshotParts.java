@@ -41,7 +41,7 @@ public final class SnapshotParts {
 
     private long wholeBefore;
     private int lineBytes;
-    private boolean isSynchronous;
+    private boolean isPartAligned;
     private boolean isEnded;
 
     /** Verifies the file from offset {@code from} on. The caller keeps the file open, and closes it. */
@@ -52,7 +52,7 @@ public final class SnapshotParts {
         this.at = from;
         this.verifiedBytes = from;
         this.isWhole = from == 0;
-        this.isSynchronous = isWhole;
+        this.isPartAligned = isWhole;
     }
 
     /** Returns the offset up to which the file was verified or skipped. */
@@ -70,7 +70,7 @@ public final class SnapshotParts {
             if (at == totalBytes) {
                 boolean beganInLastLine = !isWhole && lines == 1 && lineBytes == 0;
                 if (!isEnded && !beganInLastLine) {
-                    throw damaged("the end line is missing");
+                    throw corrupt("the end line is missing");
                 }
                 verifiedBytes = totalBytes;
                 return;
@@ -110,22 +110,22 @@ public final class SnapshotParts {
         String text = isValue ? "" : new String(lineStart, 0, lineBytes, StandardCharsets.ISO_8859_1);
         lineBytes = 0;
         if (isEnded) {
-            throw damaged("there is data after the end line");
+            throw corrupt("there is data after the end line");
         }
         if (!isWhole && lines == 1) {
             return; // Reading may have started inside this line, so its prefix means nothing.
         }
         if (text.startsWith(SnapshotWriter.PART)) {
-            if (isSynchronous && !text.equals(SnapshotWriter.PART + hex(partBefore) + '\n')) {
-                throw damaged("the checksum of the preceding lines is wrong");
+            if (isPartAligned && !text.equals(SnapshotWriter.PART + hex(partBefore) + '\n')) {
+                throw corrupt("the checksum of the preceding lines is wrong");
             }
-            isSynchronous = true;
+            isPartAligned = true;
             part.reset();
             verifiedBytes = end;
         } else if (text.startsWith(SnapshotWriter.END)) {
             isEnded = true;
             if (isWhole && !text.equals(SnapshotWriter.END + values + ' ' + hex(wholeBefore) + '\n')) {
-                throw damaged("the checksum of the whole file, or the number of values, is wrong");
+                throw corrupt("the checksum of the whole file, or the number of values, is wrong");
             }
         }
         values += isValue ? 1 : 0;
@@ -137,7 +137,7 @@ public final class SnapshotParts {
         return HexFormat.of().toHexDigits((int) checksum);
     }
 
-    private CorruptSnapshotException damaged(String problem) {
+    private CorruptSnapshotException corrupt(String problem) {
         return new CorruptSnapshotException(path, isWhole ? lines : 0, problem);
     }
 }

@@ -149,7 +149,7 @@ public final class SnapshotReader implements AutoCloseable {
         isGrowing = true;
         for (Next next = readPart(); next != Next.NOTHING_YET; next = readPart()) {
             if (next == Next.END) {
-                throw damaged("there is data after the end line");
+                throw corrupt("there is data after the end line");
             }
             visitPart(visitor);
         }
@@ -203,10 +203,10 @@ public final class SnapshotReader implements AutoCloseable {
             fileSize = file.size();
             String text = lastLine();
             if (!text.endsWith("\n") || !text.startsWith(SnapshotWriter.END)) {
-                throw damaged("the end line is missing");
+                throw corrupt("the end line is missing");
             }
             if (readPart() != Next.PART) {
-                throw damaged("the first part is missing");
+                throw corrupt("the first part is missing");
             }
             visitPart(new Ignoring());
             return header();
@@ -242,7 +242,7 @@ public final class SnapshotReader implements AutoCloseable {
                 partCrc.update(bytes, 0, start);
                 if (!textOf(start, end).equals(SnapshotWriter.PART + hex(partCrc))) {
                     line += lines;
-                    throw damaged("the checksum of the preceding " + (lines - 1) + " lines is wrong");
+                    throw corrupt("the checksum of the preceding " + (lines - 1) + " lines is wrong");
                 }
                 partLineEnd = end;
                 return Next.PART;
@@ -251,7 +251,7 @@ public final class SnapshotReader implements AutoCloseable {
                 line++;
                 if (start > 0) {
                     line += lines - 1;
-                    throw damaged("the preceding lines belong to no part");
+                    throw corrupt("the preceding lines belong to no part");
                 }
                 partLineEnd = end;
                 return Next.END;
@@ -265,11 +265,11 @@ public final class SnapshotReader implements AutoCloseable {
     private void checkEnd() {
         if (limit != partLineEnd || fileAt != fileSize) {
             line++;
-            throw damaged("there is data after the end line");
+            throw corrupt("there is data after the end line");
         }
         String expected = SnapshotWriter.END + values + ' ' + hex(wholeCrc);
         if (!textOf(0, partLineEnd).equals(expected)) {
-            throw damaged("the checksum of the whole file, or the number of values, is wrong");
+            throw corrupt("the checksum of the whole file, or the number of values, is wrong");
         }
     }
 
@@ -286,7 +286,7 @@ public final class SnapshotReader implements AutoCloseable {
             }
             if (fileAt == fileSize || limit > PART_BYTES_MAX) {
                 line += lineEnds.size() + 1;
-                throw damaged(fileAt == fileSize ? "the end line is missing" : "the part is incomplete");
+                throw corrupt(fileAt == fileSize ? "the end line is missing" : "the part is incomplete");
             }
             if (limit == bytes.length) {
                 long left = isGrowing ? Long.MAX_VALUE : fileSize - fileAt;
@@ -329,13 +329,13 @@ public final class SnapshotReader implements AutoCloseable {
             try {
                 third.read(bytes, start, end, last.index());
             } catch (IllegalArgumentException | MalformedLineException e) {
-                throw damaged(e.getMessage());
+                throw corrupt(e.getMessage());
             }
             beginIfComplete(visitor);
         } else if (startsWith(start, SnapshotWriter.SET)) {
             byte[] keyValue = value(start, end);
             if (lastValue != null && KeyOrder.ofSnapshot(switchIndex).compare(lastValue, keyValue) >= 0) {
-                throw damaged("the key is not greater than the previous key");
+                throw corrupt("the key is not greater than the previous key");
             }
             lastValue = keyValue;
             values++;
@@ -343,7 +343,7 @@ public final class SnapshotReader implements AutoCloseable {
         } else if (startsWith(start, SnapshotWriter.SESSION) && lastValue == null) {
             visitor.session(session(textOf(start, end)));
         } else {
-            throw damaged("expected \"SET <key> <value>\", or a session line before the first SET");
+            throw corrupt("expected \"SET <key> <value>\", or a session line before the first SET");
         }
     }
 
@@ -355,12 +355,12 @@ public final class SnapshotReader implements AutoCloseable {
             }
             parser.parse(bytes, start, end - start);
         } catch (MalformedLineException e) {
-            throw damaged(e.getMessage());
+            throw corrupt(e.getMessage());
         }
         // A snapshot line has the revision where a log line has the term.
         long revision = parser.term();
         if (revision < switchIndex || revision > last.index()) {
-            throw damaged("a revision outside of " + switchIndex + ".." + last.index());
+            throw corrupt("a revision outside of " + switchIndex + ".." + last.index());
         }
         return KeyValue.stamp(parser.keyValue(), revision, parser.deadlineMillis());
     }
@@ -374,21 +374,21 @@ public final class SnapshotReader implements AutoCloseable {
                     header = new long[header.length + 1];
                     third = new ThirdFormatHeader();
                 } else if (!text.equals(Format.SNAPSHOT + Format.FIRST)) {
-                    throw damaged('"' + Format.SNAPSHOT + Format.FIRST + "\" expected, or up to " + Format.LATEST
+                    throw corrupt('"' + Format.SNAPSHOT + Format.FIRST + "\" expected, or up to " + Format.LATEST
                             + ", not \"" + text + '"');
                 }
             }
             case 1 -> {
                 long[] numbers = numbers(text, SnapshotWriter.LAST);
                 if (numbers.length != 2 || numbers[0] < 1 || numbers[1] < 0) {
-                    throw damaged("\"last <index> <term>\" expected, not \"" + text + '"');
+                    throw corrupt("\"last <index> <term>\" expected, not \"" + text + '"');
                 }
                 last = new EntryId(numbers[0], numbers[1]);
             }
-            case 2 -> header[2] = mark(text, SnapshotWriter.LEASE, Long.MAX_VALUE);
-            case 3 -> header[3] = mark(text, SnapshotWriter.EVICTED, last.index());
-            case 4 -> header[4] = mark(text, SnapshotWriter.TAGS_LOST, last.index());
-            default -> readSwitchAndTime(text);
+            case 2 -> header[2] = boundedNumber(text, SnapshotWriter.LEASE, Long.MAX_VALUE);
+            case 3 -> header[3] = boundedNumber(text, SnapshotWriter.EVICTED, last.index());
+            case 4 -> header[4] = boundedNumber(text, SnapshotWriter.TAGS_LOST, last.index());
+            default -> readUpgradeAndTime(text);
         }
     }
 
@@ -405,23 +405,23 @@ public final class SnapshotReader implements AutoCloseable {
         }
     }
 
-    private void readSwitchAndTime(String text) {
+    private void readUpgradeAndTime(String text) {
         int timeAt = text.indexOf(SnapshotWriter.TIME);
-        switchIndex = mark(timeAt < 0 ? text : text.substring(0, timeAt), SnapshotWriter.SWITCH, last.index());
+        switchIndex = boundedNumber(timeAt < 0 ? text : text.substring(0, timeAt), SnapshotWriter.SWITCH, last.index());
         if (switchIndex == 0) {
-            throw damaged("no entry has index 0");
+            throw corrupt("no entry has index 0");
         }
         if (timeAt >= 0) {
-            timeMillis = mark(text.substring(timeAt), SnapshotWriter.TIME, TimeReading.MILLIS_MAX);
+            timeMillis = boundedNumber(text.substring(timeAt), SnapshotWriter.TIME, TimeReading.MILLIS_MAX);
             if (timeMillis == 0) {
-                throw damaged("time 0 is not allowed");
+                throw corrupt("time 0 is not allowed");
             }
         }
     }
 
     private SnapshotHeader header() {
         if (!isHeaderComplete()) {
-            throw damaged("the header of the file is incomplete");
+            throw corrupt("the header of the file is incomplete");
         }
         return new SnapshotHeader(
                 last,
@@ -434,10 +434,10 @@ public final class SnapshotReader implements AutoCloseable {
                 third == null ? ClusterState.NONE : third.cluster());
     }
 
-    private long mark(String text, String word, long max) {
+    private long boundedNumber(String text, String word, long max) {
         long[] numbers = numbers(text, word);
         if (numbers.length != 1 || numbers[0] < 0 || numbers[0] > max) {
-            throw damaged('"' + word + "<n>\" expected, n at most " + max + ", not \"" + text + '"');
+            throw corrupt('"' + word + "<n>\" expected, n at most " + max + ", not \"" + text + '"');
         }
         return numbers[0];
     }
@@ -448,12 +448,12 @@ public final class SnapshotReader implements AutoCloseable {
                 switchIndex > 0 && text.indexOf(ReceiptText.START) > 0 ? takeReceipts(fields) : List.of();
         long[] numbers = numbers(fields);
         if (numbers.length < 4) {
-            throw damaged("a session line has too few fields");
+            throw corrupt("a session line has too few fields");
         }
         for (int i = 1; i < numbers.length; i++) {
             boolean isIndex = i != 2;
             if (numbers[i] < 0 || (isIndex && numbers[i] > last.index())) {
-                throw damaged("a session with an index outside of 0.." + last.index());
+                throw corrupt("a session with an index outside of 0.." + last.index());
             }
         }
         List<Long> indexes = SessionRecord.listOf(numbers.length - 4, below -> numbers[4 + below]);
@@ -470,7 +470,7 @@ public final class SnapshotReader implements AutoCloseable {
             if (at >= 0) {
                 Receipt receipt = ReceiptText.parse(field.substring(at));
                 if (receipt == null) {
-                    throw damaged("not an index with its receipt: \"" + field + '"');
+                    throw corrupt("not an index with its receipt: \"" + field + '"');
                 }
                 receipts.set(below, receipt);
                 fields[4 + below] = field.substring(0, at);
@@ -486,7 +486,7 @@ public final class SnapshotReader implements AutoCloseable {
 
     private String[] fields(String text, String word) {
         if (!text.startsWith(word)) {
-            throw damaged('"' + word.strip() + "\" expected, not \"" + text + '"');
+            throw corrupt('"' + word.strip() + "\" expected, not \"" + text + '"');
         }
         return text.substring(word.length()).split(" ", -1);
     }
@@ -497,10 +497,10 @@ public final class SnapshotReader implements AutoCloseable {
             try {
                 numbers[i] = Long.parseLong(fields[i]);
             } catch (NumberFormatException e) {
-                throw damaged("not a number: \"" + fields[i] + '"');
+                throw corrupt("not a number: \"" + fields[i] + '"');
             }
             if (!fields[i].equals(Long.toString(numbers[i]))) {
-                throw damaged("not a number in canonical form: \"" + fields[i] + '"');
+                throw corrupt("not a number in canonical form: \"" + fields[i] + '"');
             }
         }
         return numbers;
@@ -526,7 +526,7 @@ public final class SnapshotReader implements AutoCloseable {
         return HexFormat.of().toHexDigits((int) crc.getValue());
     }
 
-    private CorruptSnapshotException damaged(String problem) {
+    private CorruptSnapshotException corrupt(String problem) {
         return new CorruptSnapshotException(path, line, problem);
     }
 }

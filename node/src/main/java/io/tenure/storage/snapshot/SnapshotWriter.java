@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
  * Writes {@code snapshot.tmp}, which the journal adopts when it is finished: first the sessions, least recently used
  * first, then the values in key order. It runs on any one thread, and shares no state or file with the journal.
  *
- * <p>It syncs after every {@value #PIECE_BYTES} bytes, so that a log fsync never waits behind a large one. A disk error
+ * <p>It syncs after every {@value #CHUNK_BYTES} bytes, so that a log fsync never waits behind a large one. A disk error
  * is fatal only for this file: close the writer and start a new snapshot later.
  */
 public final class SnapshotWriter implements AutoCloseable {
@@ -40,7 +40,7 @@ public final class SnapshotWriter implements AutoCloseable {
     public static final String END = "end ";
 
     private static final int PART_BYTES = 64 << 10;
-    private static final int PIECE_BYTES = 256 << 10;
+    private static final int CHUNK_BYTES = 256 << 10;
 
     private final Disk disk;
     private final String path;
@@ -50,7 +50,7 @@ public final class SnapshotWriter implements AutoCloseable {
     private final CRC32C partCrc = new CRC32C();
     private final CRC32C wholeCrc = new CRC32C();
 
-    private byte[] buffer = new byte[PIECE_BYTES + PART_BYTES];
+    private byte[] buffer = new byte[CHUNK_BYTES + PART_BYTES];
     private int size;
     private int partStart;
     private int wholeStart;
@@ -59,9 +59,9 @@ public final class SnapshotWriter implements AutoCloseable {
     private byte[] lastValue;
 
     /** Starts a snapshot in the node's data directory, and discards any unfinished one. */
-    public SnapshotWriter(Disk disk, String folder, SnapshotHeader header) throws IOException {
+    public SnapshotWriter(Disk disk, String directory, SnapshotHeader header) throws IOException {
         this.disk = disk;
-        this.path = folder + '/' + TEMPORARY;
+        this.path = directory + '/' + TEMPORARY;
         file = disk.openNew(path);
         switchIndex = header.switchIndex();
         boolean isThird = header.cluster().upgradeIndex() > 0;
@@ -105,7 +105,7 @@ public final class SnapshotWriter implements AutoCloseable {
             }
         }
         line();
-        endPiece();
+        flushIfFull();
     }
 
     /** Adds a {@link KeyValue}. Keys must ascend in the order of {@link KeyOrder#ofSnapshot}. */
@@ -126,7 +126,7 @@ public final class SnapshotWriter implements AutoCloseable {
         }
         line();
         values++;
-        endPiece();
+        flushIfFull();
     }
 
     /** Writes the trailer, fsyncs the file and closes it. The directory is synced later, when the journal renames the file. */
@@ -138,7 +138,7 @@ public final class SnapshotWriter implements AutoCloseable {
         wholeStart = size;
         ascii(END).number(values).ascii(" ").hex(wholeCrc).line();
         write(size);
-        file.force();
+        file.sync();
         file.close();
     }
 
@@ -159,10 +159,10 @@ public final class SnapshotWriter implements AutoCloseable {
         disk.delete(path);
     }
 
-    private void endPiece() throws IOException {
+    private void flushIfFull() throws IOException {
         if (size - partStart >= PART_BYTES) {
             endPart();
-            if (size >= PIECE_BYTES) {
+            if (size >= CHUNK_BYTES) {
                 wholeCrc.update(buffer, wholeStart, size - wholeStart);
                 write(size);
                 wholeStart = 0;
@@ -179,12 +179,12 @@ public final class SnapshotWriter implements AutoCloseable {
     }
 
     private void write(int bytes) throws IOException {
-        for (int at = 0; at < bytes; at += PIECE_BYTES) {
-            int length = Math.min(PIECE_BYTES, bytes - at);
+        for (int at = 0; at < bytes; at += CHUNK_BYTES) {
+            int length = Math.min(CHUNK_BYTES, bytes - at);
             file.write(written, ByteBuffer.wrap(buffer, at, length));
             written += length;
-            if (length == PIECE_BYTES) {
-                file.force();
+            if (length == CHUNK_BYTES) {
+                file.sync();
             }
         }
         size = 0;

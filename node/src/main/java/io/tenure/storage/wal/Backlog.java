@@ -29,7 +29,7 @@ final class Backlog {
         void take(T argument) throws IOException;
     }
 
-    private final LogDirectory folder;
+    private final LogDirectory directory;
     private final LogFiles log;
     private final long segmentBytes;
     private final WriteBatch batch = new WriteBatch();
@@ -39,8 +39,8 @@ final class Backlog {
 
     private HardState hardState;
 
-    Backlog(LogDirectory folder, LogFiles log, long segmentBytes) {
-        this.folder = folder;
+    Backlog(LogDirectory directory, LogFiles log, long segmentBytes) {
+        this.directory = directory;
         this.log = log;
         this.segmentBytes = segmentBytes;
     }
@@ -58,7 +58,8 @@ final class Backlog {
      *
      * @throws DiskFullException if the disk is full; calling it again resumes where it stopped
      */
-    void writeEntries(Step<EntryId> install, Step<Long> truncate, Step<FormatUpgrades> noteUpgrade) throws IOException {
+    void writeEntries(Step<EntryId> install, Step<Long> truncate, Step<FormatUpgrades> recordUpgrade)
+            throws IOException {
         while (!waiting.isEmpty()) {
             Persist persist = waiting.peek();
             if (entriesTaken == 0 && persist.install() != null) {
@@ -69,7 +70,7 @@ final class Backlog {
                 flush();
                 truncate.take(persist.truncateFrom());
             }
-            append(persist, noteUpgrade);
+            append(persist, recordUpgrade);
             hardState = persist.hardState() != null ? persist.hardState() : hardState;
             entriesTaken = 0;
             waiting.remove();
@@ -86,7 +87,7 @@ final class Backlog {
     void rollEarly() throws IOException {
         if (waiting.isEmpty()
                 && batch.count() == 0
-                && log.lastIndex() == log.forcedIndex()
+                && log.lastIndex() == log.syncedIndex()
                 && log.active().textBytes() >= EARLY_ROLL_BYTES_MIN) {
             log.roll();
         }
@@ -97,7 +98,7 @@ final class Backlog {
         hardState = null;
     }
 
-    private void append(Persist persist, Step<FormatUpgrades> noteUpgrade) throws IOException {
+    private void append(Persist persist, Step<FormatUpgrades> recordUpgrade) throws IOException {
         List<Entry> entries = persist.entries();
         if (entries.isEmpty()) {
             return;
@@ -107,16 +108,16 @@ final class Backlog {
             throw new IllegalStateException(
                     "entries from " + persist.firstIndex() + " on; the journal goes on at " + next);
         }
-        boolean allForced = batch.count() == 0 && log.lastIndex() == log.forcedIndex();
+        boolean allSynced = batch.count() == 0 && log.lastIndex() == log.syncedIndex();
         // A new segment needs disk space for its files. Without that, the active one grows past its limit.
-        if (allForced && log.active().textBytes() >= segmentBytes && folder.usableBytes() >= ROLL_BYTES_MIN) {
+        if (allSynced && log.active().textBytes() >= segmentBytes && directory.usableBytes() >= ROLL_BYTES_MIN) {
             log.roll();
         }
         for (; entriesTaken < entries.size(); entriesTaken++) {
             if (Format.upgradeOf(entries.get(entriesTaken)) != 0) {
-                noteUpgrade.take(FormatUpgrades.of(persist.firstIndex() + entriesTaken, entries.get(entriesTaken)));
+                recordUpgrade.take(FormatUpgrades.of(persist.firstIndex() + entriesTaken, entries.get(entriesTaken)));
             }
-            while (!batch.add(entries.get(entriesTaken), log.active(), log.forcedIndex())) {
+            while (!batch.add(entries.get(entriesTaken), log.active(), log.syncedIndex())) {
                 log.write(batch);
             }
         }
@@ -127,6 +128,6 @@ final class Backlog {
         if (batch.count() > 0) {
             log.write(batch);
         }
-        log.forceText();
+        log.syncText();
     }
 }

@@ -13,48 +13,48 @@ import java.util.function.LongSupplier;
 
 /**
  * Checks whether the disk is full, which means that its free space is below the reserve for votes, leases and accepted writes. It
- * checks after every batch of writes. Other programs use the disk too, so it also checks every {@value #LOOK_MILLIS} ms, or every
- * {@value #FULL_LOOK_MILLIS} ms while the disk is full. Confined to the log stage's thread.
+ * checks after every batch of writes. Other programs use the disk too, so it also checks every {@value #CHECK_MILLIS} ms, or every
+ * {@value #FULL_CHECK_MILLIS} ms while the disk is full. Confined to the log stage's thread.
  */
 public final class DiskWatch {
     /** The interval between checks while there is enough space. It is long, because each check wakes an idle node. */
-    public static final long LOOK_MILLIS = 1_000;
+    public static final long CHECK_MILLIS = 1_000;
 
     /** The interval between checks while the disk is full. It is short, because writes are waiting. */
-    public static final long FULL_LOOK_MILLIS = 100;
+    public static final long FULL_CHECK_MILLIS = 100;
 
     private final Disk disk;
-    private final String folder;
+    private final String directory;
     private final Clock clock;
     private final long reserveBytes;
-    private final LongSupplier wayOutBytes;
+    private final LongSupplier compactionReserveBytes;
     private final Consumer<DiskSpace> listener;
-    private boolean looked;
+    private boolean hasChecked;
     private boolean full;
     private DiskRoom room = DiskRoom.PLENTY;
-    private long lookAtNanos = Stage.NEVER;
+    private long checkAtNanos = Stage.NEVER;
     private long refusedNanos;
     private Consumer<DiskSpace> observer = space -> {};
 
     /**
-     * Watches the disk of {@code folder}, which must exist by the first check.
+     * Watches the disk of {@code directory}, which must exist by the first check.
      *
-     * @param wayOutBytes the further space reserved for deletions, and for the snapshot that frees the log
+     * @param compactionReserveBytes the further space reserved for deletions, and for the snapshot that frees the log
      * @param listener called at each check while the disk is full or nearly full, and when its {@link DiskRoom} changes
      */
     public DiskWatch(
             Disk disk,
-            String folder,
+            String directory,
             Clock clock,
             long reserveBytes,
-            LongSupplier wayOutBytes,
+            LongSupplier compactionReserveBytes,
             Consumer<DiskSpace> listener) {
         this.disk = disk;
-        this.folder = folder;
+        this.directory = directory;
         this.clock = clock;
         this.reserveBytes = reserveBytes;
         this.listener = listener;
-        this.wayOutBytes = wayOutBytes;
+        this.compactionReserveBytes = compactionReserveBytes;
     }
 
     /** Also reports every measurement to {@code observer}, which must not block. Call it before the first check. */
@@ -77,26 +77,26 @@ public final class DiskWatch {
      * @param refused whether a write has failed for lack of space, which overrides the measurement
      * @param isFreeing whether compaction is about to free space, so that the disk should not be reported as nearly full
      */
-    void look(boolean wrote, boolean refused, boolean isFreeing) {
+    void check(boolean wrote, boolean refused, boolean isFreeing) {
         long now = clock.nanoTime();
-        boolean due = !looked || wrote || (refused && !full) || now - lookAtNanos >= 0;
+        boolean due = !hasChecked || wrote || (refused && !full) || now - checkAtNanos >= 0;
         if (!due) {
             return;
         }
-        looked = true;
+        hasChecked = true;
         DiskSpace space = new DiskSpace(
-                folder,
+                directory,
                 refused ? refusedNanos : now,
                 refused ? 0 : usableBytes(),
                 reserveBytes,
-                wayOutBytes.getAsLong());
+                compactionReserveBytes.getAsLong());
         observer.accept(space);
         if (isShort() || space.isFull() || (space.room() != room && !isFreeing)) {
             room = space.room();
             listener.accept(space);
         }
         full = space.isFull();
-        lookAtNanos = now + TimeUnit.MILLISECONDS.toNanos(isShort() ? FULL_LOOK_MILLIS : LOOK_MILLIS);
+        checkAtNanos = now + TimeUnit.MILLISECONDS.toNanos(isShort() ? FULL_CHECK_MILLIS : CHECK_MILLIS);
     }
 
     /** Whether the disk was full or nearly full at the last check. */
@@ -110,12 +110,12 @@ public final class DiskWatch {
 
     /** Returns when the next periodic check is due. */
     long wakeAtNanos() {
-        return lookAtNanos;
+        return checkAtNanos;
     }
 
     private long usableBytes() {
         try {
-            return disk.usableBytes(folder);
+            return disk.usableBytes(directory);
         } catch (IOException e) {
             throw new JournalFailure(
                     "Can't read the free space of the disk: " + StorageException.describe(e) + ". This node stops", e);

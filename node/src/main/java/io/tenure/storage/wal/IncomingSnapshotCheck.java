@@ -20,7 +20,7 @@ final class IncomingSnapshotCheck extends SnapshotReader.Ignoring implements Aut
     private final SnapshotReader reader;
     private final List<SessionRecord> sessions = new ArrayList<>();
     private long readBytes;
-    private boolean isDamaged;
+    private boolean isCorrupt;
 
     IncomingSnapshotCheck(Disk disk, String path) {
         reader = new SnapshotReader(disk, path);
@@ -28,21 +28,21 @@ final class IncomingSnapshotCheck extends SnapshotReader.Ignoring implements Aut
 
     /** Verifies the new data of an incomplete file that has grown to {@code bytes}. */
     void onGrown(long bytes) throws IOException {
-        if (isDamaged || bytes - readBytes < STEP_BYTES) {
+        if (isCorrupt || bytes - readBytes < STEP_BYTES) {
             return;
         }
         readBytes = bytes;
         try {
             reader.readArrived(this);
         } catch (CorruptSnapshotException e) {
-            isDamaged = true;
+            isCorrupt = true;
         }
     }
 
     /** Verifies the rest of the complete file. Returns its header and sessions, or null if it is corrupt. */
     ReceivedSnapshot finish() throws IOException {
         try {
-            return isDamaged ? null : new ReceivedSnapshot(reader.read(this), sessions, reader.bytes());
+            return isCorrupt ? null : new ReceivedSnapshot(reader.read(this), sessions, reader.bytes());
         } catch (CorruptSnapshotException e) {
             return null;
         }

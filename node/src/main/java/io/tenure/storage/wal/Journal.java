@@ -35,7 +35,7 @@ import java.util.random.RandomGenerator;
  * <p>Any disk error other than a full disk is fatal: that call and all later ones throw {@link JournalFailure}.
  */
 public final class Journal implements AutoCloseable {
-    private final LogDirectory folder;
+    private final LogDirectory directory;
     private final Closeable lock;
     private final MetadataFiles metadataFiles;
     private final RecoveredState recovery;
@@ -48,15 +48,15 @@ public final class Journal implements AutoCloseable {
     /** The format upgrades in the snapshot that is being installed. */
     private FormatUpgrades installedUpgrades = FormatUpgrades.NONE;
 
-    private Journal(LogDirectory folder, JournalLimits limits, Closeable lock, JournalRecovery.Opened opened) {
-        this.folder = folder;
+    private Journal(LogDirectory directory, JournalLimits limits, Closeable lock, JournalRecovery.Opened opened) {
+        this.directory = directory;
         this.lock = lock;
         this.metadataFiles = opened.metadataFiles();
         this.recovery = opened.recovery();
         this.metadata = opened.metadata();
         this.log = opened.log();
         this.snapshots = opened.snapshots();
-        this.backlog = new Backlog(folder, log, limits.segmentBytes());
+        this.backlog = new Backlog(directory, log, limits.segmentBytes());
     }
 
     /**
@@ -69,21 +69,21 @@ public final class Journal implements AutoCloseable {
      */
     public static Journal open(
             Disk disk,
-            String folder,
+            String directory,
             DirectoryIdentity identity,
             JournalLimits limits,
             RandomGenerator random,
             JournalVisitor visitor) {
         Closeable lock = null;
         try {
-            LogDirectory files = new LogDirectory(disk, folder);
+            LogDirectory files = new LogDirectory(disk, directory);
             files.create();
-            lock = disk.lock(folder);
+            lock = disk.lock(directory);
             JournalRecovery.Opened opened = new JournalRecovery(disk, files, identity, limits, random, visitor).open();
             return new Journal(files, limits, lock, opened);
         } catch (IOException e) {
             StorageException.closeAfter(e, lock);
-            throw StorageException.unusable(folder, e);
+            throw StorageException.unusable(directory, e);
         } catch (RuntimeException e) {
             StorageException.closeAfter(e, lock);
             throw e;
@@ -114,7 +114,7 @@ public final class Journal implements AutoCloseable {
     public boolean finishWrite() {
         return run("write", () -> {
             try {
-                backlog.writeEntries(this::putInPlace, this::truncate, this::noteUpgrades);
+                backlog.writeEntries(this::installVerified, this::truncate, this::recordUpgrades);
                 if (backlog.hardState() != null) {
                     metadata = metadataFiles.write(metadata.withHardState(backlog.hardState()));
                 }
@@ -139,7 +139,7 @@ public final class Journal implements AutoCloseable {
 
     /** Returns the index of the last durable entry. */
     public long lastIndex() {
-        return log.forcedIndex();
+        return log.syncedIndex();
     }
 
     Metadata metadata() {
@@ -147,7 +147,7 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Returns the commit index in {@code metadata.txt}, which is at most {@link #lastIndex}. */
-    public long notedCommit() {
+    public long storedCommit() {
         return metadata.committed();
     }
 
@@ -157,57 +157,58 @@ public final class Journal implements AutoCloseable {
      *
      * @param commitIndex must not cover an entry that a pending write will replace
      */
-    public void noteCommit(long commitIndex) {
-        long committed = Math.min(commitIndex, log.forcedIndex());
+    public void recordCommit(long commitIndex) {
+        long committed = Math.min(commitIndex, log.syncedIndex());
         if (committed > metadata.committed()) {
-            forceIndex();
-            noteIfRoom("record the commit index", () -> metadataFiles.note(metadata.withCommitted(committed)));
+            syncIndex();
+            writeUnlessFull(
+                    "record the commit index", () -> metadataFiles.writeOneCopy(metadata.withCommitted(committed)));
         }
     }
 
     /** Rewrites both copies of the metadata from memory, after one was found corrupt. */
     public void repairMetadata() {
-        noteIfRoom("write metadata", () -> metadataFiles.write(metadata));
+        writeUnlessFull("write metadata", () -> metadataFiles.write(metadata));
     }
 
-    /** Repairs what the scrub found in {@code notes}. If the disk is full, the next pass finds it again. */
-    void repairNotes(StateFiles notes) {
-        noteIfRoom("repair members.txt, formats.txt or time.txt", () -> {
-            notes.repair();
+    /** Repairs what the scrub found in {@code stateFiles}. If the disk is full, the next pass finds it again. */
+    void repairStateFiles(StateFiles stateFiles) {
+        writeUnlessFull("repair members.txt, formats.txt or time.txt", () -> {
+            stateFiles.repair();
             return metadata;
         });
     }
 
-    public boolean hasUnforcedIndex() {
-        return log.hasUnforcedIndex();
+    public boolean hasUnsyncedIndex() {
+        return log.hasUnsyncedIndex();
     }
 
     /** Fsyncs {@code logs.idx} if it has unsynced records. */
-    public void forceIndex() {
-        if (log.hasUnforcedIndex()) {
+    public void syncIndex() {
+        if (log.hasUnsyncedIndex()) {
             run("fsync the index", () -> {
-                log.forceIndex();
+                log.syncIndex();
                 return null;
             });
         }
     }
 
     /** Returns each peer's last known data directory and boot, as stored in {@code metadata.txt}. */
-    public List<KnownPeer> notedPeers() {
+    public List<KnownPeer> storedPeers() {
         return metadata.peers();
     }
 
     /** Records each peer's last known data directory and boot. If the disk is full, the next call tries again. */
-    public void notePeers(List<KnownPeer> peers) {
+    public void recordPeers(List<KnownPeer> peers) {
         if (!peers.equals(metadata.peers())) {
-            noteIfRoom("record the peers", () -> metadataFiles.write(metadata.withPeers(peers)));
+            writeUnlessFull("record the peers", () -> metadataFiles.write(metadata.withPeers(peers)));
         }
     }
 
     /** Records the formats that the peers allow, if they have changed. If the disk is full, the next call tries again. */
-    void noteFormats(FormatsFile file, Map<Integer, Integer> allowed) {
-        if (!allowed.equals(file.noted())) {
-            noteIfRoom("record the formats of the peers", () -> {
+    void recordFormats(FormatsFile file, Map<Integer, Integer> allowed) {
+        if (!allowed.equals(file.stored())) {
+            writeUnlessFull("record the formats of the peers", () -> {
                 file.write(allowed);
                 return metadata;
             });
@@ -215,9 +216,9 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Records what this node knows of the members, unless {@code file} has it already. */
-    void noteMembers(ConfigurationFile file, MemberView members) {
+    void recordMembers(ConfigurationFile file, MemberView members) {
         if (!file.has(members)) {
-            noteIfRoom("record the members", () -> {
+            writeUnlessFull("record the members", () -> {
                 file.write(members);
                 return metadata;
             });
@@ -225,8 +226,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Records the cluster time, if it has changed. */
-    void noteTime(TimeFile file, TimeReading time) {
-        if (!time.equals(file.noted())) {
+    void recordTime(TimeFile file, TimeReading time) {
+        if (!time.equals(file.stored())) {
             run("record the cluster time", () -> {
                 file.write(time);
                 return null;
@@ -246,7 +247,7 @@ public final class Journal implements AutoCloseable {
 
     /** Size of the snapshot, 0 if there is none. */
     public long snapshotBytes() {
-        return run("inspect the snapshot", () -> folder.size(folder.snapshot()));
+        return run("inspect the snapshot", () -> directory.size(directory.snapshot()));
     }
 
     /**
@@ -263,7 +264,7 @@ public final class Journal implements AutoCloseable {
             EntryId finished = snapshots.finished();
             if (finished.index() <= snapshots.current().index()) {
                 snapshots.dropFinished();
-            } else if (!log.hasForced(finished) || !noteSnapshot(finished.index())) {
+            } else if (!log.hasSynced(finished) || !recordSnapshot(finished.index())) {
                 return null;
             } else {
                 snapshots.adopt(finished);
@@ -299,13 +300,13 @@ public final class Journal implements AutoCloseable {
      * {@code heldBytes} and twice the snapshot's size, beyond which a new snapshot is cheaper to send.
      */
     public long firstIndexKeeping(long bytes, long heldBytes) {
-        long bound = log.firstIndexKeeping(bytes + Math.max(heldBytes, 2 * snapshots.largestSending()));
-        return Math.min(log.firstIndexKeeping(bytes), Math.max(bound, snapshots.oldestSending() + 1));
+        long bound = log.firstIndexKeeping(bytes + Math.max(heldBytes, 2 * snapshots.largestTransferBytes()));
+        return Math.min(log.firstIndexKeeping(bytes), Math.max(bound, snapshots.oldestTransferIndex() + 1));
     }
 
     /** Rolls the active segment so that the next snapshot can free it, because only rolled segments can be deleted. */
     void rollEarly() {
-        noteIfRoom("roll the log", () -> {
+        writeUnlessFull("roll the log", () -> {
             backlog.rollEarly();
             return metadata;
         });
@@ -340,7 +341,7 @@ public final class Journal implements AutoCloseable {
     public void dropNeedlessSnapshot() {
         run("drop a snapshot", () -> {
             EntryId verified = snapshots.verified();
-            if (verified != null && (verified.index() <= snapshots.current().index() || log.hasForced(verified))) {
+            if (verified != null && (verified.index() <= snapshots.current().index() || log.hasSynced(verified))) {
                 snapshots.dropIncoming();
             }
             return null;
@@ -353,7 +354,7 @@ public final class Journal implements AutoCloseable {
      */
     public void install(EntryId last) {
         run("install a snapshot", () -> {
-            putInPlace(last);
+            installVerified(last);
             return null;
         });
     }
@@ -395,10 +396,10 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Runs a write that can be postponed. On a full disk it is skipped, and a later call makes up for it. */
-    private void noteIfRoom(String what, DiskWork<Metadata> note) {
+    private void writeUnlessFull(String what, DiskWork<Metadata> write) {
         metadata = run(what, () -> {
             try {
-                return note.run();
+                return write.run();
             } catch (DiskFullException e) {
                 return metadata;
             }
@@ -408,7 +409,7 @@ public final class Journal implements AutoCloseable {
     /** Runs a disk operation. If it throws anything at all, the journal stays failed. */
     private <T> T run(String what, DiskWork<T> work) {
         if (failed) {
-            throw new JournalFailure("The journal in " + folder.path() + " is closed or has failed before", null);
+            throw new JournalFailure("The journal in " + directory.path() + " is closed or has failed before", null);
         }
         failed = true;
         try {
@@ -422,18 +423,18 @@ public final class Journal implements AutoCloseable {
 
     private JournalFailure failure(String what, IOException cause) {
         return new JournalFailure(
-                "Can't " + what + " in " + folder.path() + ": " + StorageException.describe(cause)
+                "Can't " + what + " in " + directory.path() + ": " + StorageException.describe(cause)
                         + ". This node stops, because the state of its files is"
                         + " unknown. Check the disk, and then restart the node",
                 cause);
     }
 
     /** Syncs the index file, and records that the log is committed up to a snapshot's index. Returns false if the disk is full. */
-    private boolean noteSnapshot(long index) throws IOException {
+    private boolean recordSnapshot(long index) throws IOException {
         if (index > metadata.committed()) {
-            log.forceIndex();
+            log.syncIndex();
             try {
-                metadata = metadataFiles.note(metadata.withCommitted(index));
+                metadata = metadataFiles.writeOneCopy(metadata.withCommitted(index));
             } catch (DiskFullException e) {
                 return false;
             }
@@ -442,9 +443,9 @@ public final class Journal implements AutoCloseable {
     }
 
     private void truncate(long from) throws IOException {
-        if (from <= Math.max(metadata.committed(), base().index()) || from > log.forcedIndex() + 1) {
+        if (from <= Math.max(metadata.committed(), base().index()) || from > log.syncedIndex() + 1) {
             throw new IllegalStateException("truncation from " + from + "; committed is " + metadata.committed()
-                    + ", the last entry " + log.forcedIndex());
+                    + ", the last entry " + log.syncedIndex());
         }
         log.verify(from - 1);
         log.truncate(from);
@@ -452,18 +453,18 @@ public final class Journal implements AutoCloseable {
                 metadata, metadata.identity().upgrades().before(from));
     }
 
-    private void noteUpgrades(FormatUpgrades more) throws IOException {
+    private void recordUpgrades(FormatUpgrades more) throws IOException {
         metadata = metadataFiles.writeUpgrades(
                 metadata, metadata.identity().upgrades().and(more));
     }
 
-    private void putInPlace(EntryId last) throws IOException {
+    private void installVerified(EntryId last) throws IOException {
         if (!last.equals(snapshots.current())) {
             if (!last.equals(snapshots.verified())) {
                 throw new IllegalStateException("installation of " + last + "; verified is " + snapshots.verified());
             }
             installedUpgrades = FormatUpgrades.of(snapshots.verify().header());
-            noteUpgrades(installedUpgrades);
+            recordUpgrades(installedUpgrades);
             metadata = metadataFiles.write(metadata.withInstall(last));
             snapshots.install();
         }

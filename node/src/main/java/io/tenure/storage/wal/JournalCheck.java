@@ -26,7 +26,7 @@ public final class JournalCheck {
     private static final int PROBLEMS_MAX = 100;
 
     private final Disk disk;
-    private final LogDirectory folder;
+    private final LogDirectory directory;
     private final DirectoryScan walk;
     private final List<Problem> problems = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
@@ -36,16 +36,16 @@ public final class JournalCheck {
     private long lastTerm;
     private long textBytes;
     private long tagsLost;
-    private long mark;
+    private long syncedUpTo;
     private EntryId last = EntryId.NONE;
 
     /**
      * One case of corruption.
      *
      * @param line counted from 1; 0 if it concerns the whole file
-     * @param isMendedAtStart whether the next start repairs it from local data; any other problem stops recovery
+     * @param isRepairedAtStart whether the next start repairs it from local data; any other problem stops recovery
      */
-    public record Problem(String file, long line, String text, boolean isMendedAtStart) {
+    public record Problem(String file, long line, String text, boolean isRepairedAtStart) {
         @Override
         public String toString() {
             return line > 0 ? file + ", line " + line + ": " + text : file + ": " + text;
@@ -58,7 +58,7 @@ public final class JournalCheck {
      * @param entries the number of valid entries
      * @param terms the number of different terms among them
      * @param textBytes the size of their lines
-     * @param mark the index up to which entries are proven to have been synced
+     * @param syncedUpTo the index up to which entries are proven to have been synced
      * @param last the last valid entry of the log, or else of the snapshot; {@link EntryId#NONE} if there is none
      * @param isRejoining whether the node has lost its state and has not caught up yet
      * @param problems the first hundred cases of corruption
@@ -68,25 +68,25 @@ public final class JournalCheck {
             long entries,
             long terms,
             long textBytes,
-            long mark,
+            long syncedUpTo,
             EntryId last,
             boolean isRejoining,
             List<Problem> problems,
             List<String> notes) {
-        public boolean isDamaged() {
+        public boolean isCorrupt() {
             return !problems.isEmpty();
         }
 
         /** Whether the node needs a repair from its peers before it can start. */
         public boolean needsRepair() {
-            return problems.stream().anyMatch(problem -> !problem.isMendedAtStart());
+            return problems.stream().anyMatch(problem -> !problem.isRepairedAtStart());
         }
     }
 
     private JournalCheck(Disk disk, String path) {
         this.disk = disk;
-        this.folder = new LogDirectory(disk, path);
-        this.walk = new DirectoryScan(disk, folder);
+        this.directory = new LogDirectory(disk, path);
+        this.walk = new DirectoryScan(disk, directory);
     }
 
     /**
@@ -94,55 +94,58 @@ public final class JournalCheck {
      *
      * @throws StorageException if it is missing or unreadable
      */
-    public static Report check(Disk disk, String folder) {
+    public static Report check(Disk disk, String directory) {
         try {
-            requireDataDirectory(disk, folder);
-            return new JournalCheck(disk, folder).check();
+            requireDataDirectory(disk, directory);
+            return new JournalCheck(disk, directory).check();
         } catch (IOException e) {
-            throw StorageException.unusable(folder, e);
+            throw StorageException.unusable(directory, e);
         }
     }
 
     /** Refuses a missing directory, and the parent that {@code dataDir} names, which would look corrupt. */
-    public static void requireDataDirectory(Disk disk, String folder) throws IOException {
-        if (!disk.exists(folder)) {
-            throw new StorageException(folder + " does not exist");
+    public static void requireDataDirectory(Disk disk, String directory) throws IOException {
+        if (!disk.exists(directory)) {
+            throw new StorageException(directory + " does not exist");
         }
-        List<String> names = disk.list(folder);
+        List<String> names = disk.list(directory);
         List<String> children = names.stream()
                 .filter(name -> name.matches("logs_node_\\d+"))
                 .sorted()
                 .toList();
         if (!children.isEmpty() && !names.contains("logs.txt")) {
-            throw new StorageException(folder + " is not a node's data directory, but contains one. Use " + folder + "/"
-                    + children.get(0));
+            throw new StorageException(directory + " is not a node's data directory, but contains one. Use " + directory
+                    + "/" + children.get(0));
         }
     }
 
     private Report check() throws IOException {
-        if (folder.hasUnfinishedRestore()) {
-            problem(folder.path(), 0, "\"tenure restore\" or \"tenure recover\" has not finished. Repeat that command");
+        if (directory.hasUnfinishedRestore()) {
+            problem(
+                    directory.path(),
+                    0,
+                    "\"tenure restore\" or \"tenure recover\" has not finished. Repeat that command");
             return new Report(0, 0, 0, 0, last, false, List.copyOf(problems), List.of());
         }
         Metadata metadata = checkMetadata();
-        mark = Math.max(metadata.committed(), checkSnapshot(metadata));
+        syncedUpTo = Math.max(metadata.committed(), checkSnapshot(metadata));
         if (metadata.install() == null) {
-            for (long firstIndex : folder.rolled()) {
+            for (long firstIndex : directory.rolled()) {
                 if (firstIndex <= metadata.logStart().base().index()) {
-                    notes.add(
-                            folder.rolledText(firstIndex) + ": left over from a compaction; the next start deletes it");
+                    notes.add(directory.rolledText(firstIndex)
+                            + ": left over from a compaction; the next start deletes it");
                 }
             }
         }
         lastTerm = metadata.logStart().base().term();
-        walk.readLog(metadata, mark, pair -> {
-            if (pair.missing() != null) {
-                problem(pair.missing(), 0, "it is missing");
+        walk.readLog(metadata, syncedUpTo, segment -> {
+            if (segment.missing() != null) {
+                problem(segment.missing(), 0, "it is missing");
                 return null; // Without this file, the position of later segments is unknown.
             }
-            return new CountingEntries(pair);
+            return new CountingEntries(segment);
         });
-        for (String note : walk.damagedNotes()) {
+        for (String note : walk.corruptStateFiles()) {
             problems.add(new Problem(note, 0, "its checksum is wrong. The node can start without it", true));
         }
         if (tagsLost > 0) {
@@ -152,7 +155,7 @@ public final class JournalCheck {
                 entries,
                 terms,
                 textBytes,
-                mark,
+                syncedUpTo,
                 last,
                 metadata.hardState().rejoining(),
                 List.copyOf(problems),
@@ -161,23 +164,26 @@ public final class JournalCheck {
 
     /** Returns the newer valid copy of the metadata, or a substitute derived from the log files if there is none. */
     private Metadata checkMetadata() throws IOException {
-        MetadataFiles files = new MetadataFiles(disk, folder.path());
+        MetadataFiles files = new MetadataFiles(disk, directory.path());
         String invalid = files.problemsOfBoth();
         Metadata metadata = null;
         try {
             metadata = files.read();
             if (metadata == null) {
-                problem(folder.path() + '/' + MetadataFiles.NAME, 0, "it is missing, and so is its copy");
+                problem(directory.path() + '/' + MetadataFiles.NAME, 0, "it is missing, and so is its copy");
             }
         } catch (StorageException e) {
-            problem(folder.path() + '/' + MetadataFiles.NAME, 0, "no valid copy is left: " + invalid);
+            problem(directory.path() + '/' + MetadataFiles.NAME, 0, "no valid copy is left: " + invalid);
         }
         if (metadata == null) {
             return Metadata.first(null, 0).withLogStart(firstLeft());
         }
         if (!invalid.isEmpty()) {
             problems.add(new Problem(
-                    folder.path(), 0, invalid + ". The other copy is intact; the next start replaces this one", true));
+                    directory.path(),
+                    0,
+                    invalid + ". The other copy is intact; the next start replaces this one",
+                    true));
         }
         notes.add(metadata.identity().plain() + ", boot " + metadata.bootCount() + ", term "
                 + metadata.hardState().term() + ", committed " + metadata.committed());
@@ -188,9 +194,10 @@ public final class JournalCheck {
     private LogStart firstLeft() throws IOException {
         EntryId snapshot = EntryId.NONE;
         try {
-            if (disk.exists(folder.snapshot())) {
-                snapshot =
-                        new SnapshotReader(disk, folder.snapshot()).readHeader().last();
+            if (disk.exists(directory.snapshot())) {
+                snapshot = new SnapshotReader(disk, directory.snapshot())
+                        .readHeader()
+                        .last();
             }
         } catch (CorruptSnapshotException e) {
             notes.add("without the metadata and the snapshot's header, the start of the log is uncertain");
@@ -199,13 +206,13 @@ public final class JournalCheck {
         if (start != null) {
             return start;
         }
-        List<Long> rolled = folder.rolled();
+        List<Long> rolled = directory.rolled();
         return LogStart.after(rolled.isEmpty() ? snapshot : new EntryId(rolled.get(0) - 1, 0));
     }
 
     /** Returns the last entry that the snapshot includes. */
     private long checkSnapshot(Metadata metadata) throws IOException {
-        String file = folder.snapshotOf(metadata.install());
+        String file = directory.snapshotOf(metadata.install());
         CountingValues values = new CountingValues();
         try {
             SnapshotHeader header = walk.readSnapshot(metadata.install(), values);
@@ -244,10 +251,10 @@ public final class JournalCheck {
     }
 
     private final class CountingEntries implements SegmentScan.Findings {
-        private final SegmentFiles pair;
+        private final SegmentFiles segment;
 
-        CountingEntries(SegmentFiles pair) {
-            this.pair = pair;
+        CountingEntries(SegmentFiles segment) {
+            this.segment = segment;
         }
 
         @Override
@@ -263,35 +270,35 @@ public final class JournalCheck {
         }
 
         @Override
-        public void damage(long line, long index, String problem) {
-            problem(pair.text(), line, problem + " (entry " + index + ")");
+        public void corruption(long line, long index, String problem) {
+            problem(segment.text(), line, problem + " (entry " + index + ")");
         }
 
         @Override
         public void missing(long line, long first, long last) {
             String entries = first == last ? "entry " + first : "entries " + first + " to " + last;
-            problem(pair.text(), line, SegmentScan.MISSING + " (" + entries + ")");
+            problem(segment.text(), line, SegmentScan.MISSING + " (" + entries + ")");
         }
 
         @Override
         public void gap(long line, long first, long last) {
             problem(
-                    folder.rolledText(last + 1),
+                    directory.rolledText(last + 1),
                     0,
                     "it starts after entry " + (first - 1) + ", and the log segments before it are missing");
         }
 
         @Override
         public void end(SegmentScan.Result result) {
-            mark = Math.max(mark, pair.isRolled() ? result.good().lastIndex() : pair.last());
-            if (pair.isRolled() || result.torn() == null) {
+            syncedUpTo = Math.max(syncedUpTo, segment.isRolled() ? result.good().lastIndex() : segment.last());
+            if (segment.isRolled() || result.torn() == null) {
                 return;
             }
             long line = result.good().count() + 1;
             if (result.isEndLost()) {
-                problem(pair.text(), line, result.torn() + ", and the rest of the file is lost");
+                problem(segment.text(), line, result.torn() + ", and the rest of the file is lost");
             } else {
-                notes.add(pair.text() + ", line " + line + ": " + result.torn()
+                notes.add(segment.text() + ", line " + line + ": " + result.torn()
                         + ". This is a torn write with no record of an fsync; the next start truncates it");
             }
         }

@@ -14,7 +14,8 @@ public final class JournalFailure extends RuntimeException {
         super(message, cause);
     }
 
-    public static JournalFailure of(String what, String folder, IOException cause) {
-        return new JournalFailure("Can't " + what + " in " + folder + ": " + StorageException.describe(cause), cause);
+    public static JournalFailure of(String what, String directory, IOException cause) {
+        return new JournalFailure(
+                "Can't " + what + " in " + directory + ": " + StorageException.describe(cause), cause);
     }
 }

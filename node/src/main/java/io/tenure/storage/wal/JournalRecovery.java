@@ -46,7 +46,7 @@ final class JournalRecovery {
     private static final SnapshotHeader NO_SNAPSHOT = new SnapshotHeader(EntryId.NONE, 0, 0, 0);
 
     private final Disk disk;
-    private final LogDirectory folder;
+    private final LogDirectory directory;
     private final DirectoryScan walk;
     private final MetadataFiles metadataFiles;
     private final DirectoryIdentity identity;
@@ -74,15 +74,15 @@ final class JournalRecovery {
 
     JournalRecovery(
             Disk disk,
-            LogDirectory folder,
+            LogDirectory directory,
             DirectoryIdentity identity,
             JournalLimits limits,
             RandomGenerator random,
             JournalVisitor visitor) {
         this.disk = disk;
-        this.folder = folder;
-        this.walk = new DirectoryScan(disk, folder);
-        this.metadataFiles = new MetadataFiles(disk, folder.path());
+        this.directory = directory;
+        this.walk = new DirectoryScan(disk, directory);
+        this.metadataFiles = new MetadataFiles(disk, directory.path());
         this.identity = identity;
         this.limits = limits;
         this.random = random;
@@ -90,17 +90,17 @@ final class JournalRecovery {
     }
 
     Opened open() throws IOException {
-        folder.requireNoUnfinishedRestore();
+        directory.requireNoUnfinishedRestore();
         metadata = metadataFiles.read();
         if (metadata == null) {
-            metadata = begin();
+            metadata = initialize();
         } else if (!metadata.identity().plain().equals(identity)) {
-            throw StorageException.foreign(folder.path(), metadata.identity(), identity);
+            throw StorageException.foreign(directory.path(), metadata.identity(), identity);
         } else {
-            tellOfBadMetadata();
+            warnOfBadMetadata();
         }
-        folder.finishRewrite();
-        folder.finishSteps(metadata);
+        directory.finishRewrite();
+        directory.finishSteps(metadata);
         tagsLostUpTo = metadata.tagsLostUpTo();
         readSnapshot();
         upgrades = FormatUpgrades.of(snapshot);
@@ -108,22 +108,23 @@ final class JournalRecovery {
         commitIndex = Math.max(metadata.committed(), snapshot.last().index());
         walk.readLog(metadata, commitIndex, Loading::new);
         if (found.isEndLost()) {
-            throw new CorruptionException(
-                    "Corrupt data: " + folder.text() + ", line " + (found.good().count() + 1) + ": " + found.torn()
-                            + ", and the rest of the file is lost. It may contain acknowledged writes. Nothing was changed");
+            throw new CorruptionException("Corrupt data: " + directory.text() + ", line "
+                    + (found.good().count() + 1) + ": " + found.torn()
+                    + ", and the rest of the file is lost. It may contain acknowledged writes. Nothing was changed");
         }
-        folder.createFiles();
+        directory.createFiles();
         boot();
         LogFiles files = recoverTail();
-        return new Opened(metadata, metadataFiles, files, new SnapshotFiles(disk, folder, snapshot.last()), recovery());
+        return new Opened(
+                metadata, metadataFiles, files, new SnapshotFiles(disk, directory, snapshot.last()), recovery());
     }
 
     /** Truncates any torn write, makes the rest of the active segment durable, and deletes leftover files. */
     private LogFiles recoverTail() throws IOException {
-        DiskFile text = disk.open(folder.text());
+        DiskFile text = disk.open(directory.text());
         DiskFile index = null;
         try {
-            index = disk.open(folder.index());
+            index = disk.open(directory.index());
             TailRecovery.recoverText(found, text);
             Segment active = found.good();
             if (found.firstLost() == active.count()) {
@@ -131,16 +132,16 @@ final class JournalRecovery {
             } else {
                 index.close();
                 index = null;
-                int checksum = TailRecovery.rebuildIndex(disk, folder, active, text);
-                active = active.cutTo(active.count(), active.textBytes(), checksum);
-                index = disk.open(folder.index());
+                int checksum = TailRecovery.rebuildIndex(disk, directory, active, text);
+                active = active.truncatedTo(active.count(), active.textBytes(), checksum);
+                index = disk.open(directory.index());
             }
-            folder.deleteRolled(metadata.logStart().base().index());
-            folder.deleteLeftovers();
-            folder.forceNames();
+            directory.deleteRolled(metadata.logStart().base().index());
+            directory.deleteLeftovers();
+            directory.syncWithParent();
             // A recorded format upgrade may have been truncated from the log, or never written to it.
             metadata = metadataFiles.writeUpgrades(metadata, upgrades);
-            return new LogFiles(disk, folder, rolled, active, text, index);
+            return new LogFiles(disk, directory, rolled, active, text, index);
         } catch (IOException | RuntimeException e) {
             StorageException.closeAfter(e, text, index);
             throw e;
@@ -148,7 +149,7 @@ final class JournalRecovery {
     }
 
     /** Warns about a corrupt copy of the metadata. Startup rewrites both copies, which would otherwise hide a failing disk. */
-    private void tellOfBadMetadata() throws IOException {
+    private void warnOfBadMetadata() throws IOException {
         // A power failure during the very first write may have left only one copy.
         String problems = metadata.write() > 1 ? metadataFiles.problemsOfBoth() : metadataFiles.problems();
         if (!problems.isEmpty()) {
@@ -160,15 +161,15 @@ final class JournalRecovery {
     }
 
     /** Initializes a new data directory. It counts as initialized only once the metadata is written. */
-    private Metadata begin() throws IOException {
-        if (folder.isUsed()) {
-            throw new CorruptionException("Corrupt data: " + folder.path() + '/' + MetadataFiles.NAME
+    private Metadata initialize() throws IOException {
+        if (directory.isUsed()) {
+            throw new CorruptionException("Corrupt data: " + directory.path() + '/' + MetadataFiles.NAME
                     + " and its copy are missing, though there is a log, so this node"
                     + " has lost its term and vote. Nothing was changed");
         }
-        folder.createFiles();
-        folder.forceNames();
-        folder.forceDataName();
+        directory.createFiles();
+        directory.syncWithParent();
+        directory.syncDataDirParent();
         return Metadata.first(identity, random.nextLong(1, Long.MAX_VALUE));
     }
 
@@ -184,15 +185,15 @@ final class JournalRecovery {
         snapshot = header == null ? NO_SNAPSHOT : header;
         boolean isOther = install != null && !install.equals(snapshot.last());
         if (isOther || snapshot.last().index() < metadata.snapshotNeeded()) {
-            throw new CorruptionException("Corrupt data: " + folder.snapshot()
+            throw new CorruptionException("Corrupt data: " + directory.snapshot()
                     + (header == null
                             ? " is missing"
                             : " ends at entry " + snapshot.last().index()) + ", though the log begins after entry "
                     + metadata.snapshotNeeded() + ". The log was not changed");
         }
         if (install != null) {
-            folder.deleteAll();
-            folder.createFiles();
+            directory.deleteAll();
+            directory.createFiles();
             metadata = metadataFiles.write(metadata.withInstalled());
         }
     }
@@ -224,12 +225,13 @@ final class JournalRecovery {
 
     /** Fills the Raft core's log, and passes the entries after the snapshot to the visitor. It throws on corruption. */
     private final class Loading implements SegmentScan.Findings {
-        private final SegmentFiles pair;
+        private final SegmentFiles segment;
 
-        Loading(SegmentFiles pair) {
-            this.pair = pair;
-            if (pair.missing() != null) {
-                throw new CorruptionException("Corrupt data: " + pair.missing() + " is missing. Nothing was changed");
+        Loading(SegmentFiles segment) {
+            this.segment = segment;
+            if (segment.missing() != null) {
+                throw new CorruptionException(
+                        "Corrupt data: " + segment.missing() + " is missing. Nothing was changed");
             }
         }
 
@@ -251,24 +253,24 @@ final class JournalRecovery {
         }
 
         @Override
-        public void damage(long line, long index, String problem) {
-            long mark = Math.max(index, pair.isRolled() ? commitIndex : pair.last());
+        public void corruption(long line, long index, String problem) {
+            long syncedUpTo = Math.max(index, segment.isRolled() ? commitIndex : segment.last());
             throw new CorruptionException(
-                    "Corrupt data: " + pair.text() + ", line " + line + " (entry " + index + "): " + problem
-                            + ". Entries up to " + mark
+                    "Corrupt data: " + segment.text() + ", line " + line + " (entry " + index + "): " + problem
+                            + ". Entries up to " + syncedUpTo
                             + " had been synced to disk, so this is not a torn write and is not truncated. Nothing was changed");
         }
 
         @Override
         public void gap(long line, long first, long last) {
-            throw new CorruptionException("Corrupt data: " + folder.rolledText(last + 1) + " starts after entry "
+            throw new CorruptionException("Corrupt data: " + directory.rolledText(last + 1) + " starts after entry "
                     + (first - 1) + ", and the log segments before it are missing. Nothing was changed");
         }
 
         @Override
         public void end(SegmentScan.Result result) {
             found = result;
-            if (pair.isRolled()) {
+            if (segment.isRolled()) {
                 rolled.add(result.good());
             }
         }

@@ -32,8 +32,8 @@ import java.util.function.Supplier;
 
 /**
  * The stage that owns the journal. It writes all queued entries with one fsync and publishes their sequence number. It then reads for
- * slow followers. It syncs {@code logs.idx} within {@value #INDEX_FORCE_MILLIS} ms of a write, records the commit index at most every
- * {@value #COMMIT_NOTE_MILLIS} ms, and does both at shutdown.
+ * slow followers. It syncs {@code logs.idx} within {@value #INDEX_SYNC_MILLIS} ms of a write, records the commit index at most every
+ * {@value #COMMIT_RECORD_MILLIS} ms, and does both at shutdown.
  *
  * <p>The core publishes the commit index only <em>after</em> it has queued the {@link Persist} of the same turn, and this stage reads it
  * <em>before</em> it takes the writes. So a recorded commit index never covers an entry that is about to be replaced.
@@ -42,13 +42,13 @@ import java.util.function.Supplier;
  */
 public final class LogAgent implements Stage {
     /** The longest time that a record in {@code logs.idx} stays unsynced. */
-    public static final long INDEX_FORCE_MILLIS = 100;
+    public static final long INDEX_SYNC_MILLIS = 100;
 
     /** The shortest interval between two writes of the commit index to the metadata. */
-    public static final long COMMIT_NOTE_MILLIS = 1_000;
+    public static final long COMMIT_RECORD_MILLIS = 1_000;
 
     /** The pause before a group commit is retried on a full disk. */
-    private static final long RETRY_MILLIS = DiskWatch.FULL_LOOK_MILLIS;
+    private static final long RETRY_MILLIS = DiskWatch.FULL_CHECK_MILLIS;
 
     /** The maximum number of writes, and of reads, in one call of {@link #doWork}. */
     private static final int TURN_COUNT_MAX = 1024;
@@ -74,7 +74,7 @@ public final class LogAgent implements Stage {
 
     private final List<Persist> group = new ArrayList<>();
     private volatile boolean metadataIsBad;
-    private final AtomicReference<StateFiles> corruptNotes = new AtomicReference<>();
+    private final AtomicReference<StateFiles> corruptStateFiles = new AtomicReference<>();
 
     /** Up to this index, the entries on disk are committed, and no pending write will replace them. */
     private long settledIndex;
@@ -129,13 +129,13 @@ public final class LogAgent implements Stage {
      * The state that the stage persists about peers, and the repair requests that it serves.
      *
      * @param known each peer's last known data directory and boot
-     * @param noted receives that list as it is stored on disk
+     * @param stored receives that list as it is stored on disk
      * @param repairs the requests of peers that are repairing their files
      * @param answered receives the responses to those requests
      */
     public record Peers(
             Supplier<List<KnownPeer>> known,
-            Consumer<List<KnownPeer>> noted,
+            Consumer<List<KnownPeer>> stored,
             PeerRepairs repairs,
             Consumer<PeerRepairs.Answer> answered,
             MemberFormats formats,
@@ -153,8 +153,8 @@ public final class LogAgent implements Stage {
     }
 
     /** Schedules a repair of the state files that the scrub found corrupt. Any thread may call it. */
-    public void repairNotes(StateFiles notes) {
-        corruptNotes.set(notes);
+    public void repairStateFiles(StateFiles stateFiles) {
+        corruptStateFiles.set(stateFiles);
     }
 
     @Override
@@ -167,7 +167,7 @@ public final class LogAgent implements Stage {
         long commit = core.commitIndex().getAsLong();
         boolean waited = !group.isEmpty();
         int taken = writeGroup();
-        space.look(taken > 0, !group.isEmpty(), snapshots.isFreeing());
+        space.check(taken > 0, !group.isEmpty(), snapshots.isFreeing());
         if (!space.isScarce()) {
             rolledAfter = null;
         } else if (!journal.snapshot().equals(rolledAfter)) {
@@ -180,10 +180,11 @@ public final class LogAgent implements Stage {
         read += snapshots.adopt(space.isShort());
         snapshots.dropNeedless();
         repairSmallFiles();
-        notePeers();
+        recordPeers();
         // If a group was blocked on a full disk, more writes may be queued behind it.
         boolean allTaken = !waited && taken < TURN_COUNT_MAX && group.isEmpty();
-        settledIndex = Math.max(settledIndex, allTaken ? Math.min(commit, journal.lastIndex()) : journal.notedCommit());
+        settledIndex =
+                Math.max(settledIndex, allTaken ? Math.min(commit, journal.lastIndex()) : journal.storedCommit());
         readHistory();
         return taken + read + workInBackground(allTaken ? commit : 0);
     }
@@ -193,8 +194,8 @@ public final class LogAgent implements Stage {
             metadataIsBad = false;
             journal.repairMetadata();
         }
-        if (corruptNotes.get() != null) {
-            journal.repairNotes(corruptNotes.getAndSet(null));
+        if (corruptStateFiles.get() != null) {
+            journal.repairStateFiles(corruptStateFiles.getAndSet(null));
         }
     }
 
@@ -210,12 +211,12 @@ public final class LogAgent implements Stage {
                         Math.max(first, journal.base().index() + 1), entries.subList(0, settled)));
     }
 
-    private void notePeers() {
-        journal.noteFormats(peers.formatsFile(), peers.formats().ofPeers());
+    private void recordPeers() {
+        journal.recordFormats(peers.formatsFile(), peers.formats().ofPeers());
         List<KnownPeer> known = peers.known().get();
-        if (!known.equals(journal.notedPeers())) {
-            journal.notePeers(known);
-            peers.noted().accept(journal.notedPeers());
+        if (!known.equals(journal.storedPeers())) {
+            journal.recordPeers(known);
+            peers.stored().accept(journal.storedPeers());
         }
     }
 
@@ -235,9 +236,9 @@ public final class LogAgent implements Stage {
                 while (taken > 0) {
                     taken = writeGroup();
                 }
-                journal.forceIndex();
+                journal.syncIndex();
                 // The recorded commit index must not cover entries that a blocked write will replace.
-                journal.noteCommit(group.isEmpty() ? commit : 0);
+                journal.recordCommit(group.isEmpty() ? commit : 0);
             }
         }
     }
@@ -249,11 +250,11 @@ public final class LogAgent implements Stage {
         }
         int taken = waited ? group.size() : core.persists().drain(group::add, TURN_COUNT_MAX);
         // Record the members first, so that their file is not older than the log unless the disk is full.
-        journal.noteMembers(peers.configurationFile(), peers.members().get());
+        journal.recordMembers(peers.configurationFile(), peers.members().get());
         TimeReading time = keys.time().wanted();
         // Only a cluster time that has moved back must be stored before the entries. Others must not delay them.
-        if (taken == 0 || waited || time.millis() < keys.timeFile().noted().millis()) {
-            journal.noteTime(keys.timeFile(), time);
+        if (taken == 0 || waited || time.millis() < keys.timeFile().stored().millis()) {
+            journal.recordTime(keys.timeFile(), time);
         }
         if (taken == 0) {
             return 0;
@@ -268,7 +269,7 @@ public final class LogAgent implements Stage {
         long seq = group.get(taken - 1).seq();
         group.clear();
         core.persisted().accept(seq);
-        journal.noteTime(keys.timeFile(), time);
+        journal.recordTime(keys.timeFile(), time);
         return taken;
     }
 
@@ -288,9 +289,9 @@ public final class LogAgent implements Stage {
     }
 
     private int workInBackground(long commit) {
-        boolean indexWaits = journal.hasUnforcedIndex();
+        boolean indexWaits = journal.hasUnsyncedIndex();
         // The commit index can advance without a write, so keep a timer until it covers the whole log.
-        boolean commitWaits = journal.notedCommit() < journal.lastIndex();
+        boolean commitWaits = journal.storedCommit() < journal.lastIndex();
         if (!indexWaits) {
             indexDueNanos = NEVER;
         }
@@ -303,18 +304,18 @@ public final class LogAgent implements Stage {
         long now = clock.nanoTime();
         int done = 0;
         if (indexWaits && indexDueNanos == NEVER) {
-            indexDueNanos = now + TimeUnit.MILLISECONDS.toNanos(INDEX_FORCE_MILLIS);
+            indexDueNanos = now + TimeUnit.MILLISECONDS.toNanos(INDEX_SYNC_MILLIS);
         } else if (indexWaits && now - indexDueNanos >= 0) {
-            journal.forceIndex();
+            journal.syncIndex();
             indexDueNanos = NEVER;
             done++;
         }
         if (commitWaits && commitDueNanos == NEVER) {
-            commitDueNanos = now + TimeUnit.MILLISECONDS.toNanos(COMMIT_NOTE_MILLIS);
+            commitDueNanos = now + TimeUnit.MILLISECONDS.toNanos(COMMIT_RECORD_MILLIS);
         } else if (commitWaits && now - commitDueNanos >= 0) {
-            journal.noteCommit(commit);
-            boolean stillWaits = journal.notedCommit() < journal.lastIndex();
-            commitDueNanos = stillWaits ? now + TimeUnit.MILLISECONDS.toNanos(COMMIT_NOTE_MILLIS) : NEVER;
+            journal.recordCommit(commit);
+            boolean stillWaits = journal.storedCommit() < journal.lastIndex();
+            commitDueNanos = stillWaits ? now + TimeUnit.MILLISECONDS.toNanos(COMMIT_RECORD_MILLIS) : NEVER;
             done++;
         }
         return done;

@@ -24,7 +24,7 @@ import java.util.List;
  */
 public final class LogFiles implements AutoCloseable {
     private final Disk disk;
-    private final LogDirectory folder;
+    private final LogDirectory directory;
     private final List<Segment> rolled;
     private final IndexRecord record = new IndexRecord();
     private final ByteBuffer recordBuffer = ByteBuffer.allocate(IndexRecord.LENGTH);
@@ -32,38 +32,38 @@ public final class LogFiles implements AutoCloseable {
     private Segment active;
     private DiskFile text;
     private DiskFile index;
-    private long forcedIndex;
-    private boolean indexUnforced;
+    private long syncedIndex;
+    private boolean indexUnsynced;
 
     /** Takes ownership of the open files, which must be fully synced. */
-    LogFiles(Disk disk, LogDirectory folder, List<Segment> rolled, Segment active, DiskFile text, DiskFile index) {
+    LogFiles(Disk disk, LogDirectory directory, List<Segment> rolled, Segment active, DiskFile text, DiskFile index) {
         this.disk = disk;
-        this.folder = folder;
+        this.directory = directory;
         this.rolled = rolled;
         this.active = active;
         this.text = text;
         this.index = index;
-        this.forcedIndex = active.lastIndex();
+        this.syncedIndex = active.lastIndex();
     }
 
     /**
      * Truncates a corrupt log from {@code from} on.
      *
-     * @param pairs the segments as they were scanned, ending with the active one
+     * @param segments the segments as they were scanned, ending with the active one
      * @param base the last index before the first segment
      * @return false, without truncating, if the entry before {@code from} is corrupt
      */
-    public static boolean cutDamaged(Disk disk, LogDirectory folder, List<Segment> pairs, long base, long from)
-            throws IOException {
-        List<Segment> rolled = new ArrayList<>(pairs);
+    public static boolean truncateCorruptLog(
+            Disk disk, LogDirectory directory, List<Segment> segments, long base, long from) throws IOException {
+        List<Segment> rolled = new ArrayList<>(segments);
         Segment active = rolled.remove(rolled.size() - 1);
-        folder.createFiles();
-        try (LogFiles log =
-                new LogFiles(disk, folder, rolled, active, disk.open(folder.text()), disk.open(folder.index()))) {
+        directory.createFiles();
+        try (LogFiles log = new LogFiles(
+                disk, directory, rolled, active, disk.open(directory.text()), disk.open(directory.index()))) {
             if (from - 1 > base) {
                 log.verify(from - 1);
             }
-            log.truncateDamaged(from);
+            log.truncateCorrupt(from);
             return true;
         } catch (CorruptionException e) {
             return false;
@@ -80,17 +80,17 @@ public final class LogFiles implements AutoCloseable {
     }
 
     /** Returns the index of the last entry whose line is synced. */
-    long forcedIndex() {
-        return forcedIndex;
+    long syncedIndex() {
+        return syncedIndex;
     }
 
     /** Whether the log has synced an entry with this index and term. The index must not have been compacted. */
-    boolean hasForced(EntryId id) throws IOException {
-        return id.index() <= forcedIndex && read(id.index(), 1).get(0).term() == id.term();
+    boolean hasSynced(EntryId id) throws IOException {
+        return id.index() <= syncedIndex && read(id.index(), 1).get(0).term() == id.term();
     }
 
-    boolean hasUnforcedIndex() {
-        return indexUnforced;
+    boolean hasUnsyncedIndex() {
+        return indexUnsynced;
     }
 
     /**
@@ -99,7 +99,7 @@ public final class LogFiles implements AutoCloseable {
      * @throws DiskFullException if the disk is full; the files and the batch are then unchanged
      */
     void write(WriteBatch batch) throws IOException {
-        indexUnforced = true;
+        indexUnsynced = true;
         try {
             active = batch.write(active, text, index);
         } catch (DiskFullException e) {
@@ -110,17 +110,17 @@ public final class LogFiles implements AutoCloseable {
         }
     }
 
-    void forceText() throws IOException {
-        if (active.lastIndex() != forcedIndex) {
-            text.force();
-            forcedIndex = active.lastIndex();
+    void syncText() throws IOException {
+        if (active.lastIndex() != syncedIndex) {
+            text.sync();
+            syncedIndex = active.lastIndex();
         }
     }
 
-    void forceIndex() throws IOException {
-        if (indexUnforced) {
-            index.force();
-            indexUnforced = false;
+    void syncIndex() throws IOException {
+        if (indexUnsynced) {
+            index.sync();
+            indexUnsynced = false;
         }
     }
 
@@ -136,31 +136,31 @@ public final class LogFiles implements AutoCloseable {
     /** Truncates and syncs the index file before the text, so that no record survives to claim that a removed entry was synced. */
     void truncate(long from) throws IOException {
         while (from < active.firstIndex()) {
-            cut(0);
+            truncateActive(0);
             unroll();
         }
-        cut(from - active.firstIndex());
-        forcedIndex = active.lastIndex();
+        truncateActive(from - active.firstIndex());
+        syncedIndex = active.lastIndex();
     }
 
     /**
      * Truncates from a corrupt entry whose predecessor is intact. Its line is invalidated first: if the power failed between
      * truncating the two files, recovery would accept it as a valid line that has only lost its record.
      */
-    void truncateDamaged(long from) throws IOException {
+    void truncateCorrupt(long from) throws IOException {
         Segment segment = segmentOf(from);
         if (from >= active.firstIndex()) {
-            spoil(segment, from, text, index);
+            invalidateLine(segment, from, text, index);
         } else {
-            try (DiskFile lines = disk.open(folder.rolledText(segment.firstIndex()));
-                    DiskFile records = disk.openForReading(folder.rolledIndex(segment.firstIndex()))) {
-                spoil(segment, from, lines, records);
+            try (DiskFile lines = disk.open(directory.rolledText(segment.firstIndex()));
+                    DiskFile records = disk.openForReading(directory.rolledIndex(segment.firstIndex()))) {
+                invalidateLine(segment, from, lines, records);
             }
         }
         truncate(from);
     }
 
-    private void spoil(Segment segment, long from, DiskFile lines, DiskFile records) throws IOException {
+    private void invalidateLine(Segment segment, long from, DiskFile lines, DiskFile records) throws IOException {
         long position = 0;
         if (from > segment.firstIndex()) {
             recordAt(records, from - segment.firstIndex() - 1);
@@ -168,7 +168,7 @@ public final class LogFiles implements AutoCloseable {
         }
         if (position < lines.size()) {
             lines.write(position, ByteBuffer.wrap(new byte[1]));
-            lines.force();
+            lines.sync();
         }
     }
 
@@ -178,11 +178,11 @@ public final class LogFiles implements AutoCloseable {
      * @throws DiskFullException if the disk is full; nothing has changed then
      */
     void roll() throws IOException {
-        folder.prepareRoll();
-        index.force();
-        indexUnforced = false;
+        directory.prepareRoll();
+        index.sync();
+        indexUnsynced = false;
         close();
-        folder.roll(active.firstIndex());
+        directory.roll(active.firstIndex());
         rolled.add(active);
         active = active.next();
         open();
@@ -244,7 +244,7 @@ public final class LogFiles implements AutoCloseable {
     /** Deletes the rolled segments before {@code start}, which must already be durable in the metadata. */
     void drop(LogStart start) throws IOException {
         rolled.removeIf(segment -> segment.lastIndex() <= start.base().index());
-        folder.deleteRolled(start.base().index());
+        directory.deleteRolled(start.base().index());
     }
 
     /** Deletes the whole log, and continues at {@code start} with an empty segment. */
@@ -252,11 +252,11 @@ public final class LogFiles implements AutoCloseable {
         // Update the state first, so that no read looks for deleted files if the disk is too full for the new ones.
         rolled.clear();
         active = start.segment();
-        forcedIndex = active.lastIndex();
-        indexUnforced = false;
+        syncedIndex = active.lastIndex();
+        indexUnsynced = false;
         close();
-        folder.deleteAll();
-        folder.createFiles();
+        directory.deleteAll();
+        directory.createFiles();
         open();
     }
 
@@ -273,7 +273,7 @@ public final class LogFiles implements AutoCloseable {
         return rolled.isEmpty() ? active.firstIndex() : rolled.get(0).firstIndex();
     }
 
-    private void cut(long entries) throws IOException {
+    private void truncateActive(long entries) throws IOException {
         if (entries == active.count()) {
             return;
         }
@@ -282,11 +282,11 @@ public final class LogFiles implements AutoCloseable {
                 isEmpty ? active.baseChecksum() : recordAt(index, entries - 1).checksum();
         long bytes = isEmpty ? 0 : record.offset() + record.length() - active.baseOffset();
         index.truncate(entries * IndexRecord.LENGTH);
-        index.force();
+        index.sync();
         text.truncate(bytes);
-        text.force();
-        indexUnforced = false;
-        active = active.cutTo(entries, bytes, checksum);
+        text.sync();
+        indexUnsynced = false;
+        active = active.truncatedTo(entries, bytes, checksum);
     }
 
     private IndexRecord recordAt(DiskFile records, long slot) throws IOException {
@@ -299,13 +299,13 @@ public final class LogFiles implements AutoCloseable {
     private void unroll() throws IOException {
         close();
         active = rolled.remove(rolled.size() - 1);
-        folder.unroll(active.firstIndex());
+        directory.unroll(active.firstIndex());
         open();
     }
 
     private void open() throws IOException {
-        text = disk.open(folder.text());
-        index = disk.open(folder.index());
+        text = disk.open(directory.text());
+        index = disk.open(directory.index());
     }
 
     private Segment segmentOf(long entryIndex) {
@@ -320,11 +320,12 @@ public final class LogFiles implements AutoCloseable {
     private long readFrom(Segment segment, long first, int bytesMax, long bytesBefore, List<Entry> entries)
             throws IOException {
         if (segment.firstIndex() == active.firstIndex()) {
-            return new SegmentReader(segment, folder.text(), text, index).read(first, bytesMax, bytesBefore, entries);
+            return new SegmentReader(segment, directory.text(), text, index)
+                    .read(first, bytesMax, bytesBefore, entries);
         }
-        String file = folder.rolledText(segment.firstIndex());
+        String file = directory.rolledText(segment.firstIndex());
         try (DiskFile lines = disk.openForReading(file);
-                DiskFile records = disk.openForReading(folder.rolledIndex(segment.firstIndex()))) {
+                DiskFile records = disk.openForReading(directory.rolledIndex(segment.firstIndex()))) {
             return new SegmentReader(segment, file, lines, records).read(first, bytesMax, bytesBefore, entries);
         }
     }

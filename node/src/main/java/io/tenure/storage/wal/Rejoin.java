@@ -34,13 +34,13 @@ public final class Rejoin {
     private static final String OLD_INSIDE = "/old-";
 
     private final Disk disk;
-    private final String folder;
+    private final String directory;
     private final DirectoryIdentity identity;
     private long leaseMillisMax;
 
-    private Rejoin(Disk disk, String folder, DirectoryIdentity identity, long leaseMillisMax) {
+    private Rejoin(Disk disk, String directory, DirectoryIdentity identity, long leaseMillisMax) {
         this.disk = disk;
-        this.folder = folder;
+        this.directory = directory;
         this.identity = identity;
         this.leaseMillisMax = leaseMillisMax;
     }
@@ -54,82 +54,82 @@ public final class Rejoin {
      * @throws StorageException with a message for the operator, if the directory is in use or another node's, or the disk fails
      */
     public static String begin(
-            Disk disk, String folder, DirectoryIdentity identity, long leaseMillisMax, RandomGenerator random) {
-        Rejoin rejoin = new Rejoin(disk, folder, identity, leaseMillisMax);
+            Disk disk, String directory, DirectoryIdentity identity, long leaseMillisMax, RandomGenerator random) {
+        Rejoin rejoin = new Rejoin(disk, directory, identity, leaseMillisMax);
         try {
-            if (!disk.exists(folder)) {
-                if (disk.isLink(folder)) {
-                    throw new StorageException(
-                            folder + " is a symbolic link whose target does not exist. Nothing was changed. If a disk"
-                                    + " belongs there, mount it first: it may still have this node's data");
+            if (!disk.exists(directory)) {
+                if (disk.isLink(directory)) {
+                    throw new StorageException(directory
+                            + " is a symbolic link whose target does not exist. Nothing was changed. If a disk"
+                            + " belongs there, mount it first: it may still have this node's data");
                 }
                 rejoin.makeNew(random);
-                rejoin.rename(folder + NEW, folder);
+                rejoin.rename(directory + NEW, directory);
                 return null;
             }
             // The lock is held across the rename, so that no node starts from the old directory meanwhile.
-            Closeable lock = disk.lock(folder);
+            Closeable lock = disk.lock(directory);
             try {
                 return rejoin.replace(random);
             } finally {
                 lock.close();
             }
         } catch (IOException e) {
-            throw StorageException.unusable(folder, e);
+            throw StorageException.unusable(directory, e);
         }
     }
 
     private String replace(RandomGenerator random) throws IOException {
-        takeOver(new MetadataFiles(disk, folder).readIfValid());
-        if (disk.isLink(folder)) {
+        takeOver(new MetadataFiles(disk, directory).readIfValid());
+        if (disk.isLink(directory)) {
             return replaceInside(random);
         }
-        String old = free(folder + OLD);
+        String old = free(directory + OLD);
         try {
             makeNew(random);
-            rename(folder, old);
+            rename(directory, old);
         } catch (FileSystemException e) {
             dropNew();
             return replaceInside(random);
         }
-        rename(folder + NEW, folder);
+        rename(directory + NEW, directory);
         return old;
     }
 
     /** Resets the directory in place. After a crash, it either has its old state, or is marked as rejoining with some old files left. */
     private String replaceInside(RandomGenerator random) throws IOException {
-        LogDirectory files = new LogDirectory(disk, folder);
-        String old = free(folder + OLD_INSIDE);
-        disk.createFolder(old);
+        LogDirectory files = new LogDirectory(disk, directory);
+        String old = free(directory + OLD_INSIDE);
+        disk.createDirectory(old);
         for (String name : MetadataFiles.NAMES) {
-            if (disk.exists(folder + '/' + name)) {
-                copy(folder + '/' + name, old + '/' + name);
+            if (disk.exists(directory + '/' + name)) {
+                copy(directory + '/' + name, old + '/' + name);
             }
         }
-        disk.forceFolder(old);
-        disk.forceFolder(folder);
-        new MetadataFiles(disk, folder).write(newMetadata(random));
-        for (String name : disk.list(folder)) {
+        disk.syncDirectory(old);
+        disk.syncDirectory(directory);
+        new MetadataFiles(disk, directory).write(newMetadata(random));
+        for (String name : disk.list(directory)) {
             if (LogDirectory.isOfLog(name) || name.startsWith("snapshot.") || name.equals(RefusalFile.NAME)) {
-                disk.rename(folder + '/' + name, old + '/' + name);
+                disk.rename(directory + '/' + name, old + '/' + name);
             }
         }
-        disk.forceFolder(old);
+        disk.syncDirectory(old);
         files.createFiles();
-        disk.forceFolder(folder);
+        disk.syncDirectory(directory);
         return old;
     }
 
     private void copy(String from, String to) throws IOException {
         try (DiskFile source = disk.openForReading(from);
                 DiskFile target = disk.open(to)) {
-            ByteBuffer piece = ByteBuffer.allocate(COPY_BYTES);
+            ByteBuffer chunk = ByteBuffer.allocate(COPY_BYTES);
             long size = source.size();
             for (long at = 0; at < size; at += COPY_BYTES) {
-                source.readFully(at, piece.clear().limit((int) Math.min(COPY_BYTES, size - at)));
-                target.write(at, piece.rewind());
+                source.readFully(at, chunk.clear().limit((int) Math.min(COPY_BYTES, size - at)));
+                target.write(at, chunk.rewind());
             }
-            target.force();
+            target.sync();
         }
     }
 
@@ -143,11 +143,11 @@ public final class Rejoin {
     }
 
     private void dropNew() throws IOException {
-        if (disk.exists(folder + NEW)) {
-            for (String name : disk.list(folder + NEW)) {
-                disk.delete(folder + NEW + '/' + name);
+        if (disk.exists(directory + NEW)) {
+            for (String name : disk.list(directory + NEW)) {
+                disk.delete(directory + NEW + '/' + name);
             }
-            disk.delete(folder + NEW);
+            disk.delete(directory + NEW);
         }
     }
 
@@ -157,26 +157,26 @@ public final class Rejoin {
             return;
         }
         if (!last.identity().plain().equals(identity)) {
-            throw StorageException.foreign(folder, last.identity(), identity);
+            throw StorageException.foreign(directory, last.identity(), identity);
         }
         leaseMillisMax = Math.max(leaseMillisMax, last.hardState().leasePromisedMillisMax());
     }
 
     private void makeNew(RandomGenerator random) throws IOException {
-        LogDirectory made = new LogDirectory(disk, folder + NEW);
+        LogDirectory made = new LogDirectory(disk, directory + NEW);
         made.create();
         for (String name : disk.list(made.path())) {
             disk.delete(made.path() + '/' + name);
         }
         made.createFiles();
         // Keep the latest configuration, because the settings may list only members that were removed long ago.
-        Configuration members = ConfigurationFile.read(disk, folder).configuration();
+        Configuration members = ConfigurationFile.read(disk, directory).configuration();
         if (members != null) {
             ConfigurationFile.read(disk, made.path()).write(MemberView.of(members));
         }
         new MetadataFiles(disk, made.path()).write(newMetadata(random));
-        made.forceNames();
-        made.forceDataName();
+        made.syncWithParent();
+        made.syncDataDirParent();
     }
 
     private Metadata newMetadata(RandomGenerator random) {
@@ -186,6 +186,6 @@ public final class Rejoin {
 
     private void rename(String from, String to) throws IOException {
         disk.rename(from, to);
-        disk.forceFolder(Disk.parent(folder));
+        disk.syncDirectory(Disk.parent(directory));
     }
 }

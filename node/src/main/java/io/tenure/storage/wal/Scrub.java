@@ -34,11 +34,11 @@ public final class Scrub implements AutoCloseable {
     private record Layout(LogStart logStart, EntryId install, List<Long> rolled) {}
 
     private final Disk disk;
-    private final LogDirectory folder;
+    private final LogDirectory directory;
     private final Consumer<String> onBadMetadata;
 
-    private boolean underway;
-    private boolean judgedAll;
+    private boolean inProgress;
+    private boolean hasVerifiedAll;
     private long bytes;
     private SnapshotReader snapshot;
     private long snapshotNeeded;
@@ -49,17 +49,17 @@ public final class Scrub implements AutoCloseable {
     /** Whether {@link #start} is final. An earlier segment that ends above the commit index may still be truncated. */
     private boolean startIsSure;
 
-    private SegmentScrub pair;
+    private SegmentScrub segment;
     private Layout layout;
-    private long mark;
+    private long commitIndex;
     private long next;
     private long carefulUpTo;
     private long suspect;
 
     /** {@code onBadMetadata} receives the problems with the metadata files, which the node should then rewrite from memory. */
-    public Scrub(Disk disk, String folder, Consumer<String> onBadMetadata) {
+    public Scrub(Disk disk, String directory, Consumer<String> onBadMetadata) {
         this.disk = disk;
-        this.folder = new LogDirectory(disk, folder);
+        this.directory = new LogDirectory(disk, directory);
         this.onBadMetadata = onBadMetadata;
     }
 
@@ -72,24 +72,24 @@ public final class Scrub implements AutoCloseable {
      */
     public boolean step(int bytesMax) {
         try {
-            bytes = underway ? bytes + STEP_BYTES_MIN : STEP_BYTES_MIN;
-            if (!underway) {
-                underway = begin();
+            bytes = inProgress ? bytes + STEP_BYTES_MIN : STEP_BYTES_MIN;
+            if (!inProgress) {
+                inProgress = begin();
             } else if (snapshot != null) {
                 stepSnapshot(bytesMax);
             } else if (stepLog(bytesMax)) {
                 endPass();
             }
-            return !underway;
+            return !inProgress;
         } catch (IOException e) {
             throw new JournalFailure(
-                    "Can't read in " + folder.path() + ": " + StorageException.describe(e) + ". This node stops", e);
+                    "Can't read in " + directory.path() + ": " + StorageException.describe(e) + ". This node stops", e);
         }
     }
 
     /** Whether the last pass covered everything. Without valid metadata, or during a snapshot installation, it cannot locate the log. */
-    public boolean judgedAll() {
-        return judgedAll;
+    public boolean hasVerifiedAll() {
+        return hasVerifiedAll;
     }
 
     /** About how much was read in this pass, or the last one. */
@@ -102,14 +102,14 @@ public final class Scrub implements AutoCloseable {
         try {
             endPass();
         } catch (IOException e) {
-            throw new JournalFailure("Can't close files in " + folder.path() + ": " + e.getMessage(), e);
+            throw new JournalFailure("Can't close files in " + directory.path() + ": " + e.getMessage(), e);
         }
     }
 
     /** Starts a pass. Returns false if the start of the log is unknown, so that nothing can be verified now. */
     private boolean begin() throws IOException {
-        judgedAll = false;
-        MetadataFiles files = new MetadataFiles(disk, folder.path());
+        hasVerifiedAll = false;
+        MetadataFiles files = new MetadataFiles(disk, directory.path());
         String problems = files.problemsOfBoth();
         if (!problems.isEmpty()) {
             onBadMetadata.accept(problems);
@@ -118,20 +118,20 @@ public final class Scrub implements AutoCloseable {
         if (metadata == null || metadata.install() != null) {
             return false;
         }
-        judgedAll = true;
+        hasVerifiedAll = true;
         start = metadata.logStart().segment();
         startIsSure = true;
         next = start.firstIndex();
         snapshotNeeded = metadata.snapshotNeeded();
-        if (snapshotNeeded > 0 || disk.exists(folder.snapshot())) {
-            snapshot = new SnapshotReader(disk, folder.snapshot());
+        if (snapshotNeeded > 0 || disk.exists(directory.snapshot())) {
+            snapshot = new SnapshotReader(disk, directory.snapshot());
         }
         return true;
     }
 
     private void stepSnapshot(int bytesMax) throws IOException {
-        if (!disk.exists(folder.snapshot())) {
-            throw CorruptionException.found(folder.snapshot(), 0, 0, "it is missing");
+        if (!disk.exists(directory.snapshot())) {
+            throw CorruptionException.found(directory.snapshot(), 0, 0, "it is missing");
         }
         try {
             boolean whole = snapshot.step(new SnapshotReader.Ignoring(), bytesMax);
@@ -141,7 +141,7 @@ public final class Scrub implements AutoCloseable {
             }
             if (snapshot.last().index() < snapshotNeeded) {
                 throw CorruptionException.found(
-                        folder.snapshot(),
+                        directory.snapshot(),
                         0,
                         0,
                         "it ends at entry " + snapshot.last().index() + ", though the log begins after entry "
@@ -154,36 +154,36 @@ public final class Scrub implements AutoCloseable {
                 throw CorruptionException.found(e);
             }
             snapshot.close();
-            snapshot = new SnapshotReader(disk, folder.snapshot());
+            snapshot = new SnapshotReader(disk, directory.snapshot());
         }
     }
 
     /** Verifies the next part of the log, and returns whether the pass is over. */
     private boolean stepLog(int bytesMax) throws IOException {
-        if (pair == null && !open()) {
+        if (segment == null && !open()) {
             return start == null;
         }
         try {
-            if (!pair.isDone()) {
-                bytes += pair.step(next <= carefulUpTo ? 1 : bytesMax);
-                next = pair.next();
+            if (!segment.isDone()) {
+                bytes += segment.step(next <= carefulUpTo ? 1 : bytesMax);
+                next = segment.next();
                 return false;
             }
-            start = pair.after();
-            startIsSure = start == null || start.firstIndex() - 1 <= mark;
+            start = segment.after();
+            startIsSure = start == null || start.firstIndex() - 1 <= commitIndex;
         } catch (CorruptionException e) {
-            doubt(e);
+            confirmOrRecheck(e);
             return false;
         }
-        closePair();
+        closeSegment();
         return start == null;
     }
 
     /** Opens the segment that holds {@link #next}. Returns false if it cannot, and also clears {@link #start} if the pass is over. */
     private boolean open() throws IOException {
-        Metadata metadata = new MetadataFiles(disk, folder.path()).readIfValid();
+        Metadata metadata = new MetadataFiles(disk, directory.path()).readIfValid();
         if (metadata == null || metadata.install() != null) {
-            judgedAll = false;
+            hasVerifiedAll = false;
             start = null;
             return false;
         }
@@ -192,32 +192,32 @@ public final class Scrub implements AutoCloseable {
             startIsSure = true;
         }
         next = Math.max(next, start.firstIndex());
-        mark = metadata.committed();
+        commitIndex = metadata.committed();
         long first = start.firstIndex();
         layout = layout(metadata);
-        if (folder.isHalfRolled(first)) {
+        if (directory.isHalfRolled(first)) {
             return false;
         }
-        LogDirectory.Pair files = folder.pairsFrom(first).get(0);
-        if (!files.isRolled() && next > mark) {
+        LogDirectory.SegmentPaths files = directory.segmentsFrom(first).get(0);
+        if (!files.isRolled() && next > commitIndex) {
             start = null;
             return false;
         }
         if (!disk.exists(files.text()) || !disk.exists(files.index())) {
             String missing = disk.exists(files.text()) ? files.index() : files.text();
-            doubt(CorruptionException.found(missing, 0, first, "it is missing"));
+            confirmOrRecheck(CorruptionException.found(missing, 0, first, "it is missing"));
         } else {
             open(files);
         }
-        return pair != null;
+        return segment != null;
     }
 
-    private void open(LogDirectory.Pair files) throws IOException {
+    private void open(LogDirectory.SegmentPaths files) throws IOException {
         try {
-            pair = new SegmentScrub(disk, files, start, next, mark);
+            segment = new SegmentScrub(disk, files, start, next, commitIndex);
         } catch (IOException e) {
             // The journal may just have renamed the file.
-            doubt(CorruptionException.found(
+            confirmOrRecheck(CorruptionException.found(
                     files.text(), 0, start.firstIndex(), "can't be opened: " + StorageException.describe(e)));
         }
     }
@@ -227,18 +227,18 @@ public final class Scrub implements AutoCloseable {
      * starts from the beginning of the log if uncommitted entries were involved: a truncation may have moved this segment's
      * start, even if the commit index has passed it since.
      */
-    private void doubt(CorruptionException damage) throws IOException {
-        boolean exact = pair == null || pair.isDone() || next <= carefulUpTo;
-        Metadata metadata = new MetadataFiles(disk, folder.path()).readIfValid();
+    private void confirmOrRecheck(CorruptionException corruption) throws IOException {
+        boolean exact = segment == null || segment.isDone() || next <= carefulUpTo;
+        Metadata metadata = new MetadataFiles(disk, directory.path()).readIfValid();
         boolean same = metadata != null && layout(metadata).equals(layout);
         if (same && exact && suspect == next) {
-            throw damage;
+            throw corruption;
         }
-        closePair();
+        closeSegment();
         carefulUpTo = next + CAREFUL_ENTRIES;
         if (same && exact) {
             suspect = next;
-            if (next > mark || !startIsSure) {
+            if (next > commitIndex || !startIsSure) {
                 start = metadata.logStart().segment();
                 startIsSure = true;
                 next = start.firstIndex();
@@ -250,11 +250,11 @@ public final class Scrub implements AutoCloseable {
     }
 
     private Layout layout(Metadata metadata) throws IOException {
-        return new Layout(metadata.logStart(), metadata.install(), folder.rolled());
+        return new Layout(metadata.logStart(), metadata.install(), directory.rolled());
     }
 
     private void endPass() throws IOException {
-        underway = false;
+        inProgress = false;
         suspect = 0;
         carefulUpTo = 0;
         try {
@@ -263,13 +263,13 @@ public final class Scrub implements AutoCloseable {
             }
         } finally {
             snapshot = null;
-            closePair();
+            closeSegment();
         }
     }
 
-    private void closePair() throws IOException {
-        SegmentScrub open = pair;
-        pair = null;
+    private void closeSegment() throws IOException {
+        SegmentScrub open = segment;
+        segment = null;
         if (open != null) {
             open.close();
         }

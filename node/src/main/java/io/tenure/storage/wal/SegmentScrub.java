@@ -31,9 +31,10 @@ final class SegmentScrub implements AutoCloseable {
      *
      * @param start where the segment starts; its counts are ignored
      * @param next the first index to verify
-     * @param mark the last index to verify in the active segment; a rolled segment is verified to its end
+     * @param commitIndex the last index to verify in the active segment; a rolled segment is verified to its end
      */
-    SegmentScrub(Disk disk, LogDirectory.Pair files, Segment start, long next, long mark) throws IOException {
+    SegmentScrub(Disk disk, LogDirectory.SegmentPaths files, Segment start, long next, long commitIndex)
+            throws IOException {
         this.name = files.text();
         this.rolled = files.isRolled();
         this.next = next;
@@ -45,7 +46,7 @@ final class SegmentScrub implements AutoCloseable {
             throw e;
         }
         this.slots = index.size() / IndexRecord.LENGTH;
-        this.segment = start.cutTo(rolled ? slots : mark - start.firstIndex() + 1, 0, 0);
+        this.segment = start.truncatedTo(rolled ? slots : commitIndex - start.firstIndex() + 1, 0, 0);
         this.reader = new SegmentReader(segment, name, text, index);
     }
 

@@ -30,16 +30,16 @@ public final class SnapshotFiles implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(SnapshotFiles.class);
 
     /** An incoming snapshot is synced after every this many bytes, which keeps each fsync short. */
-    private static final int FORCE_BYTES = 4 << 20;
+    private static final int SYNC_BYTES = 4 << 20;
 
     /** A transfer to a peer. It keeps its file open, so it survives the snapshot being replaced. */
-    private static final class Sending {
+    private static final class Transfer {
         private final EntryId last;
         private final long totalBytes;
         private final DiskFile file;
         private SnapshotParts parts;
 
-        private Sending(EntryId last, long totalBytes, DiskFile file) {
+        private Transfer(EntryId last, long totalBytes, DiskFile file) {
             this.last = last;
             this.totalBytes = totalBytes;
             this.file = file;
@@ -47,9 +47,9 @@ public final class SnapshotFiles implements AutoCloseable {
     }
 
     private final Disk disk;
-    private final LogDirectory folder;
+    private final LogDirectory directory;
     private final String temporary;
-    private final Map<Integer, Sending> sending = new HashMap<>();
+    private final Map<Integer, Transfer> transfers = new HashMap<>();
     /** The peers that were sent a chunk since the snapshot was last replaced. */
     private final Set<Integer> sentTo = new HashSet<>();
 
@@ -57,15 +57,15 @@ public final class SnapshotFiles implements AutoCloseable {
     private EntryId incomingLast;
     private long incomingTotalBytes;
     private long incomingBytes;
-    private long incomingForcedBytes;
+    private long incomingSyncedBytes;
     private DiskFile incoming;
     private IncomingSnapshotCheck check;
     private ReceivedSnapshot verified;
 
-    public SnapshotFiles(Disk disk, LogDirectory folder, EntryId current) {
+    public SnapshotFiles(Disk disk, LogDirectory directory, EntryId current) {
         this.disk = disk;
-        this.folder = folder;
-        this.temporary = folder.path() + '/' + SnapshotWriter.TEMPORARY;
+        this.directory = directory;
+        this.temporary = directory.path() + '/' + SnapshotWriter.TEMPORARY;
         this.current = current;
     }
 
@@ -85,9 +85,9 @@ public final class SnapshotFiles implements AutoCloseable {
 
     /** Makes {@code snapshot.tmp} the snapshot. */
     void adopt(EntryId last) throws IOException {
-        folder.rename(temporary, folder.snapshot());
+        directory.rename(temporary, directory.snapshot());
         current = last;
-        endOldSendings();
+        endIdleTransfers();
     }
 
     void dropFinished() throws IOException {
@@ -103,17 +103,17 @@ public final class SnapshotFiles implements AutoCloseable {
         try {
             if (!known) {
                 dropIncoming();
-                incoming = disk.open(folder.incomingSnapshot());
-                check = new IncomingSnapshotCheck(disk, folder.incomingSnapshot());
+                incoming = disk.open(directory.incomingSnapshot());
+                check = new IncomingSnapshotCheck(disk, directory.incomingSnapshot());
                 incomingLast = last;
                 incomingTotalBytes = totalBytes;
                 LOGGER.info(
                         "receiving a snapshot of {} KiB, up to entry {}, in {}",
                         totalBytes >> 10,
                         last.index(),
-                        folder.incomingSnapshot());
+                        directory.incomingSnapshot());
             }
-            writePiece(offset, bytes);
+            writeChunk(offset, bytes);
         } catch (DiskFullException e) {
             if (incoming != null) {
                 incoming.truncate(incomingBytes); // The returned offset requests the chunk again.
@@ -122,13 +122,13 @@ public final class SnapshotFiles implements AutoCloseable {
         return incomingBytes;
     }
 
-    private void writePiece(long offset, byte[] bytes) throws IOException {
+    private void writeChunk(long offset, byte[] bytes) throws IOException {
         if (incoming != null && offset == incomingBytes && bytes.length <= incomingTotalBytes - offset) {
             incoming.write(offset, ByteBuffer.wrap(bytes));
             incomingBytes += bytes.length;
-            if (incomingBytes - incomingForcedBytes >= FORCE_BYTES) {
-                incoming.force();
-                incomingForcedBytes = incomingBytes;
+            if (incomingBytes - incomingSyncedBytes >= SYNC_BYTES) {
+                incoming.sync();
+                incomingSyncedBytes = incomingBytes;
             }
             if (incomingBytes < incomingTotalBytes) {
                 check.onGrown(incomingBytes);
@@ -144,11 +144,11 @@ public final class SnapshotFiles implements AutoCloseable {
         if (incoming == null || incomingBytes != incomingTotalBytes) {
             throw new IllegalStateException("no snapshot was received completely");
         }
-        incoming.force();
+        incoming.sync();
         incoming.close();
         incoming = null;
         // The file's name must also be durable before the metadata records its installation.
-        disk.forceFolder(folder.path());
+        disk.syncDirectory(directory.path());
         ReceivedSnapshot received = check.finish();
         if (received != null && received.header().last().equals(incomingLast)) {
             verified = received;
@@ -166,25 +166,25 @@ public final class SnapshotFiles implements AutoCloseable {
 
     /** Makes the received and verified snapshot the current one. */
     public void install() throws IOException {
-        folder.rename(folder.incomingSnapshot(), folder.snapshot());
+        directory.rename(directory.incomingSnapshot(), directory.snapshot());
         current = verified();
         LOGGER.info("received and verified the snapshot up to entry {}", current.index());
-        forgetIncoming();
-        endOldSendings();
+        clearIncoming();
+        endIdleTransfers();
     }
 
     /** See {@link Journal#readSnapshot}. */
     public SnapshotChunk read(int peer, EntryId wanted, long offset, int bytesMax) throws IOException {
-        Sending open = sending.get(peer);
-        boolean goesOn = open != null && open.last.equals(wanted);
-        if (!goesOn) {
-            endSending(peer);
+        Transfer open = transfers.get(peer);
+        boolean continues = open != null && open.last.equals(wanted);
+        if (!continues) {
+            endTransfer(peer);
             if (current.equals(EntryId.NONE)) {
                 return null;
             }
-            DiskFile file = disk.openForReading(folder.snapshot());
-            open = new Sending(current, file.size(), file);
-            sending.put(peer, open);
+            DiskFile file = disk.openForReading(directory.snapshot());
+            open = new Transfer(current, file.size(), file);
+            transfers.put(peer, open);
         }
         sentTo.add(peer);
         long from = open.last.equals(wanted) && offset >= 0 && offset <= open.totalBytes ? offset : 0;
@@ -192,11 +192,11 @@ public final class SnapshotFiles implements AutoCloseable {
         try {
             // A follower may resume in the middle. The bytes that it skips are not verified.
             if (from == 0 || open.parts == null || from > open.parts.verifiedBytes()) {
-                open.parts = new SnapshotParts(open.file, folder.snapshot(), open.totalBytes, from);
+                open.parts = new SnapshotParts(open.file, directory.snapshot(), open.totalBytes, from);
             }
             open.parts.verifyTo(from + bytes.length);
         } catch (CorruptSnapshotException e) {
-            endSending(peer);
+            endTransfer(peer);
             if (open.last.equals(current)) {
                 throw CorruptionException.found(e);
             }
@@ -207,33 +207,33 @@ public final class SnapshotFiles implements AutoCloseable {
     }
 
     /** Returns the last index of the oldest snapshot with an open transfer, or a value above every index if there is none. */
-    long oldestSending() {
-        return sending.values().stream()
+    long oldestTransferIndex() {
+        return transfers.values().stream()
                 .mapToLong(each -> each.last.index())
                 .min()
                 .orElse(Long.MAX_VALUE - 1);
     }
 
     /** Size of the largest snapshot that a peer is being sent; 0 if none is. */
-    long largestSending() {
-        return sending.values().stream()
+    long largestTransferBytes() {
+        return transfers.values().stream()
                 .mapToLong(each -> each.totalBytes)
                 .max()
                 .orElse(0);
     }
 
     /** Closes the transfers that were idle since the previous snapshot, because a replaced file uses disk space while it is open. */
-    private void endOldSendings() throws IOException {
-        for (Integer peer : List.copyOf(sending.keySet())) {
+    private void endIdleTransfers() throws IOException {
+        for (Integer peer : List.copyOf(transfers.keySet())) {
             if (!sentTo.contains(peer)) {
-                endSending(peer);
+                endTransfer(peer);
             }
         }
         sentTo.clear();
     }
 
-    void endSending(int peer) throws IOException {
-        Sending open = sending.remove(peer);
+    void endTransfer(int peer) throws IOException {
+        Transfer open = transfers.remove(peer);
         if (open != null) {
             open.file.close();
         }
@@ -241,8 +241,8 @@ public final class SnapshotFiles implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (Integer peer : List.copyOf(sending.keySet())) {
-            endSending(peer);
+        for (Integer peer : List.copyOf(transfers.keySet())) {
+            endTransfer(peer);
         }
         closeIncoming();
     }
@@ -261,18 +261,18 @@ public final class SnapshotFiles implements AutoCloseable {
 
     void dropIncoming() throws IOException {
         closeIncoming();
-        forgetIncoming();
-        if (disk.exists(folder.incomingSnapshot())) {
-            disk.delete(folder.incomingSnapshot());
+        clearIncoming();
+        if (disk.exists(directory.incomingSnapshot())) {
+            disk.delete(directory.incomingSnapshot());
         }
     }
 
-    private void forgetIncoming() {
+    private void clearIncoming() {
         incoming = null;
         check = null;
         incomingLast = null;
         incomingBytes = 0;
-        incomingForcedBytes = 0;
+        incomingSyncedBytes = 0;
         incomingTotalBytes = 0;
         verified = null;
     }

@@ -19,7 +19,7 @@ final class SnapshotWork {
     /** The additional log that is kept for a peer that is being sent a snapshot. */
     private static final long HELD_LOG_BYTES = 64 << 20;
     /** The log deleted between two group commits, rounded up to whole segments. The total can be as large as a snapshot. */
-    static final long DROPPED_BYTES_A_TURN = 4 << 20;
+    static final long DROPPED_BYTES_PER_TURN = 4 << 20;
 
     /** The pause between deletions. Freeing much space at once stalls all fsyncs, especially on a file system mounted with discard. */
     static final long DROP_PAUSE_NANOS = 100_000_000;
@@ -76,7 +76,7 @@ final class SnapshotWork {
             }
             dropAtNanos = Stage.NEVER;
             long keepFrom = journal.firstIndexKeeping(isDiskShort ? 0 : keepLogBytes, HELD_LOG_BYTES);
-            long stepTo = journal.firstIndexDropping(DROPPED_BYTES_A_TURN);
+            long stepTo = journal.firstIndexDropping(DROPPED_BYTES_PER_TURN);
             if (journal.compact(Math.min(keepFrom, stepTo)) == null) {
                 return taken; // Retry later. The core starts no new snapshot until this compaction is done.
             }

@@ -15,18 +15,19 @@ public final class Snapshots {
     private Snapshots() {}
 
     /** Reads {@code snapshot.txt}, and throws {@link CorruptionException} if it is corrupt. */
-    public static SnapshotHeader readInstalled(Disk disk, String folder, SnapshotVisitor visitor) throws IOException {
+    public static SnapshotHeader readInstalled(Disk disk, String directory, SnapshotVisitor visitor)
+            throws IOException {
         try {
-            return new SnapshotReader(disk, new LogDirectory(disk, folder).snapshot()).read(visitor);
+            return new SnapshotReader(disk, new LogDirectory(disk, directory).snapshot()).read(visitor);
         } catch (CorruptSnapshotException e) {
             throw CorruptionException.found(e);
         }
     }
 
     /** Returns the exception that stops the node after a disk error in a snapshot. */
-    public static JournalFailure failure(String folder, IOException cause) {
+    public static JournalFailure failure(String directory, IOException cause) {
         return new JournalFailure(
-                "Can't read or write a snapshot in " + folder + ": " + StorageException.describe(cause)
+                "Can't read or write a snapshot in " + directory + ": " + StorageException.describe(cause)
                         + ". This node stops",
                 cause);
     }

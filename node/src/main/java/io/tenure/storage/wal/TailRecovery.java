@@ -24,16 +24,16 @@ final class TailRecovery {
         long end = result.good().textBytes();
         text.truncate(end);
         rewrite(text, result.provenBytes(), end);
-        text.force();
+        text.sync();
     }
 
     /** Truncates the index file and rewrites its end. Its records are known to be synced only up to the stored commit index. */
-    static void recoverIndex(Segment active, long notedCommit, DiskFile index) throws IOException {
+    static void recoverIndex(Segment active, long storedCommit, DiskFile index) throws IOException {
         long end = active.count() * IndexRecord.LENGTH;
-        long forcedCount = Math.max(0, notedCommit - active.firstIndex() + 1);
+        long syncedCount = Math.max(0, storedCommit - active.firstIndex() + 1);
         index.truncate(end);
-        rewrite(index, Math.min(end, forcedCount * IndexRecord.LENGTH), end);
-        index.force();
+        rewrite(index, Math.min(end, syncedCount * IndexRecord.LENGTH), end);
+        index.sync();
     }
 
     private static void rewrite(DiskFile file, long from, long end) throws IOException {
@@ -49,15 +49,15 @@ final class TailRecovery {
     }
 
     /** Rebuilds the index file with a record for every entry, keeping the surviving request IDs. Returns the last checksum. */
-    static int rebuildIndex(Disk disk, LogDirectory folder, Segment active, DiskFile text) throws IOException {
-        try (DiskFile old = disk.open(folder.index());
-                DiskFile target = folder.newIndex()) {
+    static int rebuildIndex(Disk disk, LogDirectory directory, Segment active, DiskFile text) throws IOException {
+        try (DiskFile old = disk.open(directory.index());
+                DiskFile target = directory.newIndex()) {
             Rebuilding rebuilding = new Rebuilding(active, target);
             // The torn write is already truncated, so this scan sees only entries that the first scan accepted.
-            new SegmentScan(active, text, old).readCurrent(active.lastIndex(), 0, EntryId.NONE.term(), rebuilding);
+            new SegmentScan(active, text, old).readActive(active.lastIndex(), 0, EntryId.NONE.term(), rebuilding);
             rebuilding.flush();
-            target.force();
-            folder.replaceIndex();
+            target.sync();
+            directory.replaceIndex();
             return rebuilding.checksum;
         }
     }
@@ -85,15 +85,15 @@ final class TailRecovery {
                 flush();
             }
             // A segment's first record always has the index before the segment. DirectoryScan relies on that.
-            long mark = index == firstIndex ? index - 1 : index;
-            record.set(offset, entry.length(), entry.session(), entry.number(), entry.keyHash(), mark);
+            long syncedUpTo = index == firstIndex ? index - 1 : index;
+            record.set(offset, entry.length(), entry.session(), entry.number(), entry.keyHash(), syncedUpTo);
             checksum = record.seal(checksum, entry.bytes(), entry.offset());
             record.writeTo(buffer);
             offset += entry.length();
         }
 
         @Override
-        public void damage(long line, long index, String problem) {
+        public void corruption(long line, long index, String problem) {
             throw new IllegalStateException("line " + line + " was good a moment ago, now: " + problem);
         }
 

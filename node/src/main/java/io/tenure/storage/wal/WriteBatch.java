@@ -27,15 +27,15 @@ final class WriteBatch {
      * Adds an entry; false if the batch is full and must be written first.
      *
      * @param end the extent of the active segment before this batch
-     * @param mark index up to which the text is synced
+     * @param syncedUpTo index up to which the text is synced
      */
-    boolean add(Entry entry, Segment end, long mark) {
-        if (!hasRoom(entry.length())) {
+    boolean add(Entry entry, Segment end, long syncedUpTo) {
+        if (!tryReserve(entry.length())) {
             return false;
         }
         int previous = count == 0 ? end.checksum() : checksum;
         long offset = end.endOffset() + text.position();
-        record.set(offset, entry.length(), entry.session(), entry.number(), entry.keyHash(), mark);
+        record.set(offset, entry.length(), entry.session(), entry.number(), entry.keyHash(), syncedUpTo);
         checksum = record.seal(previous, entry.bytes(), entry.offset());
         record.writeTo(records);
         text.put(entry.bytes(), entry.offset(), entry.length());
@@ -60,7 +60,7 @@ final class WriteBatch {
         return grown;
     }
 
-    private boolean hasRoom(int length) {
+    private boolean tryReserve(int length) {
         if (length > LineFormat.LINE_BYTES_MAX) {
             throw new IllegalArgumentException(
                     "a line of " + length + " bytes, " + LineFormat.LINE_BYTES_MAX + " allowed");

@@ -159,7 +159,7 @@ final class BatchCodec {
         long number = entry.number();
         boolean noOp = entry.keyHash() == Entry.NO_KEY;
         checkLine(i, entry.bytes(), entry.offset(), entry.offset() + entry.length(), entry.term(), noOp);
-        if (noOp && session != Entry.NO_SESSION && !SessionTag.isJudged(session)) {
+        if (noOp && session != Entry.NO_SESSION && !SessionTag.isTransactional(session)) {
             throw malformed(i, "a NO-OP with a session");
         }
         if (session == Entry.NO_SESSION ? number != 0 : number <= 0) {

@@ -1,6 +1,6 @@
 package io.tenure.replica.backup;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,7 +40,7 @@ final class RestoreTest {
         for (int call = 1; call <= whole.calls; call++) {
             CrashDisk disk = interrupt(new CrashDisk(), call);
             boolean hasBegun = hasLoaded;
-            for (CrashDisk.Unforced unforced : CrashDisk.Unforced.values()) {
+            for (CrashDisk.Unsynced unforced : CrashDisk.Unsynced.values()) {
                 CrashDisk left = disk.afterCrash(unforced, new Random(call));
                 if (hasBegun || !left.contents().isEmpty()) {
                     refused += requireCompleteOrRefused(left) ? 0 : 1;
@@ -56,12 +56,12 @@ final class RestoreTest {
         restore(whole, 500, false);
         int beforeTheMarkerIsDeleted = whole.kinds.lastIndexOf("delete") + 1;
         CrashDisk unfinished = interrupt(new CrashDisk(), beforeTheMarkerIsDeleted);
-        CrashDisk repeated = unfinished.afterCrash(CrashDisk.Unforced.SURVIVES, new Random(1));
+        CrashDisk repeated = unfinished.afterCrash(CrashDisk.Unsynced.SURVIVES, new Random(1));
         restore(repeated, 500, false);
         for (int call = 1; call <= repeated.calls; call++) {
-            CrashDisk disk = unfinished.afterCrash(CrashDisk.Unforced.SURVIVES, new Random(1));
+            CrashDisk disk = unfinished.afterCrash(CrashDisk.Unsynced.SURVIVES, new Random(1));
             requireCompleteOrRefused(
-                    interrupt(disk, call).afterCrash(CrashDisk.Unforced.SURVIVES_IN_PART, new Random(call)));
+                    interrupt(disk, call).afterCrash(CrashDisk.Unsynced.SURVIVES_IN_PART, new Random(call)));
         }
     }
 
@@ -92,7 +92,7 @@ final class RestoreTest {
 
     /** Returns whether the restore had finished. Otherwise it is repeated. */
     private boolean requireCompleteOrRefused(CrashDisk disk) {
-        boolean isComplete = !JournalCheck.check(disk, FOLDER).isDamaged();
+        boolean isComplete = !JournalCheck.check(disk, DIRECTORY).isCorrupt();
         if (!isComplete) {
             assertThatThrownBy(() -> JournalFixture.open(disk))
                     .isExactlyInstanceOf(StorageException.class)
@@ -102,7 +102,7 @@ final class RestoreTest {
         try (Journal journal = JournalFixture.open(disk)) {
             assertThat(journal.recovery().log().last()).isEqualTo(new EntryId(NOW_MICROS, 3));
         }
-        SavedState state = new Survivor(disk, FOLDER).load(MemoryBounds.NONE);
+        SavedState state = new Survivor(disk, DIRECTORY).load(MemoryBounds.NONE);
         assertThat(state.store().get("key 1")).isEqualTo("value1");
         assertThat(state.timeMillis()).isEqualTo(9000);
         return isComplete;

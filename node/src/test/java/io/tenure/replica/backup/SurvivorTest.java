@@ -1,6 +1,6 @@
 package io.tenure.replica.backup;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.append;
 import static io.tenure.storage.wal.JournalFixture.set;
 import static io.tenure.storage.wal.JournalFixture.write;
@@ -35,24 +35,24 @@ final class SurvivorTest {
     void corruptionMattersOnlyAfterTheSnapshot() throws IOException {
         fill(SNAPSHOT_MILLIS + 1000);
         for (String name : List.of("logs-1.txt", "logs-1.idx", "logs-4.txt", "logs-4.idx", "logs-7.txt")) {
-            byte[] good = disk.content(FOLDER + '/' + name);
+            byte[] good = disk.content(DIRECTORY + '/' + name);
             int refused = 0;
             for (int at = 0; at < good.length; at++) {
                 byte[] bad = good.clone();
                 bad[at] = (byte) (bad[at] == '\n' ? 'x' : '\n');
-                disk.setContent(FOLDER + '/' + name, bad);
+                disk.setContent(DIRECTORY + '/' + name, bad);
                 refused += isRecovered() ? 0 : 1;
             }
-            disk.setContent(FOLDER + '/' + name, good);
+            disk.setContent(DIRECTORY + '/' + name, good);
             if (name.equals("logs-7.txt")) {
                 assertThat(refused).as("entry 9 is not in the snapshot").isGreaterThanOrEqualTo(good.length / 3);
             } else if (name.startsWith("logs-1.")) {
                 assertThat(refused).as(name).isZero();
             }
         }
-        disk.remove(FOLDER + "/logs-1.txt");
+        disk.remove(DIRECTORY + "/logs-1.txt");
         assertThat(isRecovered()).isTrue();
-        disk.remove(FOLDER + "/logs-7.txt");
+        disk.remove(DIRECTORY + "/logs-7.txt");
         assertThat(isRecovered()).isFalse();
     }
 
@@ -95,7 +95,7 @@ final class SurvivorTest {
     }
 
     private SavedState load(MemoryBounds memory) {
-        return new Survivor(disk, FOLDER).load(memory);
+        return new Survivor(disk, DIRECTORY).load(memory);
     }
 
     /** Segments 1..3, 4..6, 7..9 and 10, and a snapshot at 8 that has one lock. */
@@ -105,7 +105,7 @@ final class SurvivorTest {
                 write(journal, append(i, i, set(i, i / 5)));
             }
             SnapshotHeader header = new SnapshotHeader(new EntryId(8, 1), 0, 0, 0, 1, SNAPSHOT_MILLIS, 0);
-            try (SnapshotWriter writer = new SnapshotWriter(disk, FOLDER, header)) {
+            try (SnapshotWriter writer = new SnapshotWriter(disk, DIRECTORY, header)) {
                 writer.value(KeyValue.stamp(KeyValue.of("lock", "held"), 5, expiryMillis));
                 writer.finish();
             }

@@ -42,17 +42,17 @@ public final class BadBlocksDisk extends ForwardingDisk {
 
     @Override
     public DiskFile open(String path) throws IOException {
-        return stand(path, super.open(path));
+        return wrap(path, super.open(path));
     }
 
     @Override
     public DiskFile openForReading(String path) throws IOException {
-        return stand(path, super.openForReading(path));
+        return wrap(path, super.openForReading(path));
     }
 
-    private DiskFile stand(String path, DiskFile file) {
+    private DiskFile wrap(String path, DiskFile file) {
         return new FileWithBadBlocks(
-                new BadFile(file, blocksOf(path)), SystemErrors.OF_MACHINE::tellUnreadable, found::add);
+                new BadFile(file, blocksOf(path)), SystemErrors.OF_MACHINE::meansUnreadable, found::add);
     }
 
     @Override

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 /** An in-memory disk that crashes before a chosen call. Each unsynced sector, file size and name may then survive or not. */
 public final class CrashDisk implements Disk {
     /** What happens to unsynced changes in a crash. */
-    public enum Unforced {
+    public enum Unsynced {
         VANISHES,
         SURVIVES,
         SURVIVES_IN_PART
@@ -30,7 +30,7 @@ public final class CrashDisk implements Disk {
     }
 
     private static final class Inode {
-        byte[] forced = {};
+        byte[] synced = {};
         byte[] bytes = {};
         final BitSet dirty = new BitSet();
     }
@@ -38,9 +38,9 @@ public final class CrashDisk implements Disk {
     private record NameChange(String gone, String name, Inode inode) {}
 
     private final Map<String, Inode> names = new TreeMap<>();
-    private final Map<String, Inode> forcedNames = new HashMap<>();
-    private final Map<String, List<NameChange>> unforcedNames = new HashMap<>();
-    private final TreeSet<String> folders = new TreeSet<>(List.of(".", "/"));
+    private final Map<String, Inode> syncedNames = new HashMap<>();
+    private final Map<String, List<NameChange>> unsyncedNames = new HashMap<>();
+    private final TreeSet<String> directories = new TreeSet<>(List.of(".", "/"));
     private boolean locked;
     private boolean crashed;
     private String failing = "";
@@ -83,13 +83,13 @@ public final class CrashDisk implements Disk {
     }
 
     /** Returns a new disk with the state that survives a power failure. */
-    public CrashDisk afterCrash(Unforced unforced, Random random) {
+    public CrashDisk afterCrash(Unsynced unsynced, Random random) {
         CrashDisk next = new CrashDisk();
-        next.folders.addAll(folders);
-        Map<String, Inode> left = new TreeMap<>(forcedNames);
-        for (List<NameChange> changes : unforcedNames.values()) {
+        next.directories.addAll(directories);
+        Map<String, Inode> left = new TreeMap<>(syncedNames);
+        for (List<NameChange> changes : unsyncedNames.values()) {
             for (NameChange change : changes) {
-                if (unforced == Unforced.SURVIVES || (unforced == Unforced.SURVIVES_IN_PART && random.nextBoolean())) {
+                if (unsynced == Unsynced.SURVIVES || (unsynced == Unsynced.SURVIVES_IN_PART && random.nextBoolean())) {
                     apply(left, change);
                 }
             }
@@ -97,28 +97,28 @@ public final class CrashDisk implements Disk {
         int sector = random.nextBoolean() ? 64 : 512;
         Map<Inode, Inode> copies = new HashMap<>();
         left.forEach((name, inode) -> {
-            Inode copy = copies.computeIfAbsent(inode, lost -> remains(lost, unforced, random, sector));
+            Inode copy = copies.computeIfAbsent(inode, lost -> remains(lost, unsynced, random, sector));
             next.names.put(name, copy);
-            next.forcedNames.put(name, copy);
+            next.syncedNames.put(name, copy);
         });
         return next;
     }
 
-    private static Inode remains(Inode inode, Unforced unforced, Random random, int sector) {
+    private static Inode remains(Inode inode, Unsynced unsynced, Random random, int sector) {
         Inode left = new Inode();
-        left.bytes = switch (unforced) {
-            case VANISHES -> inode.forced.clone();
+        left.bytes = switch (unsynced) {
+            case VANISHES -> inode.synced.clone();
             case SURVIVES -> inode.bytes.clone();
             case SURVIVES_IN_PART -> mixed(inode, random, sector);
         };
-        left.forced = left.bytes.clone();
+        left.synced = left.bytes.clone();
         return left;
     }
 
     private static byte[] mixed(Inode inode, Random random, int sector) {
-        int small = Math.min(inode.forced.length, inode.bytes.length);
-        int large = Math.max(inode.forced.length, inode.bytes.length);
-        boolean grown = inode.bytes.length > inode.forced.length;
+        int small = Math.min(inode.synced.length, inode.bytes.length);
+        int large = Math.max(inode.synced.length, inode.bytes.length);
+        boolean grown = inode.bytes.length > inode.synced.length;
         int size = switch (random.nextInt(grown ? 3 : 2)) {
             case 0 -> small;
             case 1 -> large;
@@ -127,7 +127,7 @@ public final class CrashDisk implements Disk {
         byte[] mixed = new byte[size];
         int kept = random.nextInt(4);
         for (int at = 0; at < size; at += sector) {
-            byte[] source = random.nextInt(4) <= kept ? inode.bytes : inode.forced;
+            byte[] source = random.nextInt(4) <= kept ? inode.bytes : inode.synced;
             int end = Math.min(Math.min(at + sector, size), source.length);
             if (end > at) {
                 System.arraycopy(source, at, mixed, at, end - at);
@@ -143,14 +143,14 @@ public final class CrashDisk implements Disk {
     /** Replaces a file's contents durably, without counting as a call. */
     public void setContent(String path, byte[] bytes) {
         Inode inode = names.computeIfAbsent(path, p -> new Inode());
-        forcedNames.put(path, inode);
+        syncedNames.put(path, inode);
         inode.bytes = bytes.clone();
-        inode.forced = bytes.clone();
+        inode.synced = bytes.clone();
     }
 
     public void remove(String path) {
         names.remove(path);
-        forcedNames.remove(path);
+        syncedNames.remove(path);
     }
 
     public Map<String, String> contents() {
@@ -181,32 +181,32 @@ public final class CrashDisk implements Disk {
 
     private void change(NameChange change) {
         apply(names, change);
-        String folder = Disk.parent(change.name() != null ? change.name() : change.gone());
-        unforcedNames.computeIfAbsent(folder, f -> new ArrayList<>()).add(change);
+        String directory = Disk.parent(change.name() != null ? change.name() : change.gone());
+        unsyncedNames.computeIfAbsent(directory, f -> new ArrayList<>()).add(change);
     }
 
     @Override
-    public void createFolder(String path) throws IOException {
-        step("createFolder");
-        if (!folders.contains(Disk.parent(path))) {
-            throw new IOException("no folder " + Disk.parent(path));
+    public void createDirectory(String path) throws IOException {
+        step("createDirectory");
+        if (!directories.contains(Disk.parent(path))) {
+            throw new IOException("no directory " + Disk.parent(path));
         }
-        folders.add(path);
+        directories.add(path);
     }
 
     @Override
     public boolean exists(String path) throws IOException {
         step("exists");
-        return names.containsKey(path) || folders.contains(path);
+        return names.containsKey(path) || directories.contains(path);
     }
 
     @Override
-    public List<String> list(String folder) throws IOException {
+    public List<String> list(String directory) throws IOException {
         step("list");
         List<String> list = new ArrayList<>();
         for (String name : names.keySet()) {
-            if (Disk.parent(name).equals(folder)) {
-                list.add(name.substring(folder.length() + 1));
+            if (Disk.parent(name).equals(directory)) {
+                list.add(name.substring(directory.length() + 1));
             }
         }
         return list;
@@ -217,7 +217,7 @@ public final class CrashDisk implements Disk {
         step("open");
         if (!names.containsKey(path)) {
             if (newFilesRefused) {
-                throw new DiskFullException("no room for " + path);
+                throw new DiskFullException("no space for " + path);
             }
             change(new NameChange(null, path, new Inode()));
         }
@@ -252,24 +252,24 @@ public final class CrashDisk implements Disk {
     }
 
     @Override
-    public void forceFolder(String path) throws IOException {
-        step("forceFolder");
-        List<NameChange> changes = unforcedNames.remove(path);
+    public void syncDirectory(String path) throws IOException {
+        step("syncDirectory");
+        List<NameChange> changes = unsyncedNames.remove(path);
         if (changes != null) {
-            changes.forEach(change -> apply(forcedNames, change));
+            changes.forEach(change -> apply(syncedNames, change));
         }
     }
 
     @Override
-    public long usableBytes(String folder) {
+    public long usableBytes(String directory) {
         return Math.max(0, capacityBytes - usedBytes());
     }
 
     @Override
-    public Closeable lock(String folder) throws IOException {
+    public Closeable lock(String directory) throws IOException {
         step("lock");
         if (locked) {
-            throw new IOException(folder + " is in use by process 1: only one node can use a data directory");
+            throw new IOException(directory + " is in use by process 1: only one node can use a data directory");
         }
         locked = true;
         return () -> locked = false;
@@ -313,7 +313,7 @@ public final class CrashDisk implements Disk {
             source.get(inode.bytes, (int) position, source.remaining());
             inode.dirty.set((int) position / PAGE, (end + PAGE - 1) / PAGE);
             if (lacking > 0) {
-                throw new DiskFullException("no room for " + lacking + " bytes");
+                throw new DiskFullException("no space for " + lacking + " bytes");
             }
         }
 
@@ -324,14 +324,14 @@ public final class CrashDisk implements Disk {
         }
 
         @Override
-        public void force() throws IOException {
+        public void sync() throws IOException {
             try {
-                requireWritable("force");
-                inode.forced = Arrays.copyOf(inode.forced, inode.bytes.length);
+                requireWritable("sync");
+                inode.synced = Arrays.copyOf(inode.synced, inode.bytes.length);
                 inode.dirty.stream().forEach(page -> {
                     int from = Math.min(page * PAGE, inode.bytes.length);
                     int to = Math.min((page + 1) * PAGE, inode.bytes.length);
-                    System.arraycopy(inode.bytes, from, inode.forced, from, to - from);
+                    System.arraycopy(inode.bytes, from, inode.synced, from, to - from);
                 });
             } finally {
                 // After a failed fsync, the pages look clean although they are not on disk.

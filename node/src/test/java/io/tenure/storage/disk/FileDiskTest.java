@@ -51,10 +51,10 @@ final class FileDiskTest {
     @Test
     void recognizesAFullDiskWithoutKnowingTheErrorMessage() throws IOException {
         assumeThat(Path.of("/dev/full")).exists();
-        try (DiskFile full = new FileDisk(new Room(List.of(), 4096)).open("/dev/full")) {
+        try (DiskFile full = new FileDisk(new FreeSpace(List.of(), 4096)).open("/dev/full")) {
             assertThatThrownBy(() -> full.write(0, ByteBuffer.allocate(8))).isInstanceOf(DiskFullException.class);
         }
-        try (DiskFile full = new FileDisk(new Room(List.of(), 1 << 20)).open("/dev/full")) {
+        try (DiskFile full = new FileDisk(new FreeSpace(List.of(), 1 << 20)).open("/dev/full")) {
             assertThatThrownBy(() -> full.write(0, ByteBuffer.allocate(8)))
                     .isInstanceOf(IOException.class)
                     .isNotInstanceOf(DiskFullException.class);
@@ -62,9 +62,9 @@ final class FileDiskTest {
                     .as("more than is left")
                     .isInstanceOf(DiskFullException.class);
         }
-        FileDisk little = new FileDisk(new Room(List.of(), 0));
+        FileDisk little = new FileDisk(new FreeSpace(List.of(), 0));
         assertThatThrownBy(() -> little.open(temporary + "/none/file"))
-                .as("a missing folder")
+                .as("a missing directory")
                 .isInstanceOf(NoSuchFileException.class);
     }
 
@@ -84,7 +84,7 @@ final class FileDiskTest {
                             assertThat(SystemErrors.OF_MACHINE.unreadable()).contains(error.getMessage()))
                     .isInstanceOfSatisfying(
                             IOException.class,
-                            error -> assertThat(SystemErrors.OF_MACHINE.tellUnreadable(error))
+                            error -> assertThat(SystemErrors.OF_MACHINE.meansUnreadable(error))
                                     .isTrue());
         }
     }
@@ -151,15 +151,15 @@ final class FileDiskTest {
                 .hasMessageContaining("lock");
         Files.delete(lock);
         Path file = Files.writeString(temporary.resolve("file"), "x");
-        assertThatThrownBy(
-                        () -> new FileDisk(new Room(List.of("Not a directory"), 1 << 20)).createFolder(file + "/below"))
+        assertThatThrownBy(() -> new FileDisk(new FreeSpace(List.of("Not a directory"), 1 << 20))
+                        .createDirectory(file + "/below"))
                 .isInstanceOf(DiskFullException.class);
-        assertThatThrownBy(() -> new FileDisk(new Room(List.of(), 0)).createFolder(file + "/below"))
-                .as("a file system that never has room, as it is read-only, is no full disk")
+        assertThatThrownBy(() -> new FileDisk(new FreeSpace(List.of(), 0)).createDirectory(file + "/below"))
+                .as("a read-only file system has no free space, but is not a full disk")
                 .isNotInstanceOf(DiskFullException.class);
     }
 
-    private record Room(List<String> fullWords, long bytes) implements FileDisk.Room {
+    private record FreeSpace(List<String> fullMessages, long bytes) implements FileDisk.FreeSpace {
         @Override
         public long usableBytes(Path path) {
             return bytes;

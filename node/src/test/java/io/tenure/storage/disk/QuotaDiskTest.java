@@ -14,20 +14,20 @@ class QuotaDiskTest {
     @TempDir
     Path parent;
 
-    private Path folder;
+    private Path directory;
     private QuotaDisk disk;
 
     @BeforeEach
-    void makeFolder() throws Exception {
-        folder = Files.createDirectory(parent.resolve("node"));
-        disk = new QuotaDisk(new FileDisk(), folder.toString(), 100);
+    void createDirectory() throws Exception {
+        directory = Files.createDirectory(parent.resolve("node"));
+        disk = new QuotaDisk(new FileDisk(), directory.toString(), 100);
     }
 
     @Test
     void aWriteStopsAtTheQuotaAndSucceedsAfterATruncation() throws Exception {
-        try (DiskFile file = disk.open(folder + "/logs.txt")) {
+        try (DiskFile file = disk.open(directory + "/logs.txt")) {
             file.write(0, ByteBuffer.allocate(60));
-            assertThat(disk.usableBytes(folder.toString())).isEqualTo(40);
+            assertThat(disk.usableBytes(directory.toString())).isEqualTo(40);
 
             ByteBuffer tooMuch = ByteBuffer.allocate(50);
             assertThatThrownBy(() -> file.write(60, tooMuch))
@@ -36,7 +36,7 @@ class QuotaDiskTest {
                             "logs.txt: the data directory has reached its quota of 100 bytes (limits.dataBytesMax)");
             assertThat(file.size()).isEqualTo(100);
             assertThat(tooMuch.remaining()).isEqualTo(10);
-            assertThat(disk.usableBytes(folder.toString())).isZero();
+            assertThat(disk.usableBytes(directory.toString())).isZero();
 
             file.write(0, ByteBuffer.allocate(100)); // Overwriting needs no space.
             file.truncate(60);
@@ -46,8 +46,8 @@ class QuotaDiskTest {
 
     @Test
     void countsAllFilesInTheDirectoryAndNoneOutside() throws Exception {
-        Path ballast = Files.write(folder.resolve("ballast"), new byte[200]);
-        try (DiskFile inside = disk.open(folder + "/a");
+        Path ballast = Files.write(directory.resolve("ballast"), new byte[200]);
+        try (DiskFile inside = disk.open(directory + "/a");
                 DiskFile outside = disk.open(parent + "/a")) {
             outside.write(0, ByteBuffer.allocate(200));
             assertThatThrownBy(() -> inside.write(0, ByteBuffer.allocate(1))).isInstanceOf(DiskFullException.class);

@@ -21,8 +21,8 @@ public final class RefusingDisk extends ForwardingDisk {
     }
 
     @Override
-    public long usableBytes(String folder) throws IOException {
-        return Math.min(bytesLeft, super.usableBytes(folder));
+    public long usableBytes(String directory) throws IOException {
+        return Math.min(bytesLeft, super.usableBytes(directory));
     }
 
     private final class RefusingFile extends ForwardingFile {

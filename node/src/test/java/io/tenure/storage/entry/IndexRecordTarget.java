@@ -25,13 +25,13 @@ public final class IndexRecordTarget {
         require(Arrays.equals(written(record), bytes), "changed by a question");
 
         record.seal(previous, line, 0);
-        require(record.isSealed(previous, line, 0), "its own seal does not hold");
-        require(!record.isSealed(~previous, line, 0), "sealed after any other record");
+        require(record.checksumMatches(previous, line, 0), "its own seal does not hold");
+        require(!record.checksumMatches(~previous, line, 0), "sealed after any other record");
         byte[] sealed = written(record);
         sealed[flip / 8] ^= (byte) (1 << (flip % 8));
         record.readFrom(ByteBuffer.wrap(sealed), 0);
         if (record.length() == line.length) {
-            require(!record.isSealed(previous, line, 0), "a flipped bit does not show");
+            require(!record.checksumMatches(previous, line, 0), "a flipped bit does not show");
         }
     }
 

@@ -296,10 +296,10 @@ final class LineFormatTest {
     private void append(String key, String value, long session, long number, long term, boolean direct) {
         byte[] k = key.getBytes(StandardCharsets.UTF_8);
         byte[] v = value.getBytes(StandardCharsets.UTF_8);
-        int room = k.length + v.length + 8;
-        ByteBuffer bytes = direct ? ByteBuffer.allocateDirect(room) : ByteBuffer.allocate(room);
+        int capacity = k.length + v.length + 8;
+        ByteBuffer bytes = direct ? ByteBuffer.allocateDirect(capacity) : ByteBuffer.allocate(capacity);
         bytes.put(3, k).put(5 + k.length, v);
-        DirectBuffer source = new UnsafeBuffer(bytes, 1, room - 1);
+        DirectBuffer source = new UnsafeBuffer(bytes, 1, capacity - 1);
         encoder.append(
                 Operation.SET,
                 new UnsafeBuffer(source, 2, k.length),

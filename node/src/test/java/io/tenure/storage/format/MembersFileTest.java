@@ -26,55 +26,55 @@ final class MembersFileTest {
     @TempDir
     private Path data;
 
-    private String folder;
+    private String directory;
     private MembersFile file;
 
     @BeforeEach
     void node0() {
-        folder = data + "/logs_node_0";
-        file = new MembersFile(disk, folder, 0);
+        directory = data + "/logs_node_0";
+        file = new MembersFile(disk, directory, 0);
     }
 
     @Test
     void refusesAListThatDiffersFromTheStoredOne() throws IOException {
-        assertThat(file.hold(THREE, "node0.yaml")).isEmpty();
+        assertThat(file.checkOrStore(THREE, "node0.yaml")).isEmpty();
         assertThat(path()).content().startsWith("members 0 1 2\n");
-        file.hold(THREE, "node0.yaml");
-        assertThatThrownBy(() -> file.hold(FIVE, "node0.yaml"))
+        file.checkOrStore(THREE, "node0.yaml");
+        assertThatThrownBy(() -> file.checkOrStore(FIVE, "node0.yaml"))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("0 1 2 3 4 in node0.yaml")
-                .hasMessageContaining("0 1 2 according to " + folder + "/members.txt")
+                .hasMessageContaining("0 1 2 according to " + directory + "/members.txt")
                 .hasMessageContaining("the old list");
         assertThatThrownBy(() -> file.check(List.of(0), "node0.yaml")).isInstanceOf(StorageException.class);
-        file.hold(THREE, "node0.yaml");
+        file.checkOrStore(THREE, "node0.yaml");
     }
 
     /** A wrong list in the settings of a new node can be corrected. */
     @Test
     void acceptsAnotherListUntilTheNodeHasParticipated() throws IOException {
-        file.hold(List.of(0, 1), "node0.yaml");
+        file.checkOrStore(List.of(0, 1), "node0.yaml");
         writeMetadata(metadata().withBoot(0));
-        new LogDirectory(disk, folder).createFiles();
-        file.hold(THREE, "node0.yaml");
+        new LogDirectory(disk, directory).createFiles();
+        file.checkOrStore(THREE, "node0.yaml");
         assertThat(path()).content().startsWith("members 0 1 2\n");
 
         writeMetadata(metadata().withPeers(List.of(new KnownPeer(1, 7, 1, 1))));
-        assertThatThrownBy(() -> file.hold(FIVE, "node0.yaml")).isInstanceOf(StorageException.class);
+        assertThatThrownBy(() -> file.checkOrStore(FIVE, "node0.yaml")).isInstanceOf(StorageException.class);
         writeMetadata(metadata().withHardState(HardState.INITIAL.inTerm(0)));
-        assertThatThrownBy(() -> file.hold(FIVE, "node0.yaml")).isInstanceOf(StorageException.class);
+        assertThatThrownBy(() -> file.checkOrStore(FIVE, "node0.yaml")).isInstanceOf(StorageException.class);
         writeMetadata(metadata());
-        Files.writeString(Path.of(folder, "logs.txt"), "NO-OP 0\n");
-        assertThatThrownBy(() -> file.hold(FIVE, "node0.yaml")).isInstanceOf(StorageException.class);
+        Files.writeString(Path.of(directory, "logs.txt"), "NO-OP 0\n");
+        assertThatThrownBy(() -> file.checkOrStore(FIVE, "node0.yaml")).isInstanceOf(StorageException.class);
     }
 
     /** A running node keeps using the list that it started with. */
     @Test
     void keepsTheListWhileTheDirectoryIsLocked() throws IOException {
-        file.hold(List.of(0, 1), "node0.yaml");
+        file.checkOrStore(List.of(0, 1), "node0.yaml");
         writeMetadata(metadata());
-        try (Closeable running = disk.lock(folder)) {
+        try (Closeable running = disk.lock(directory)) {
             assertThat(running).isNotNull();
-            assertThatThrownBy(() -> file.hold(THREE, "node0.yaml")).isInstanceOf(StorageException.class);
+            assertThatThrownBy(() -> file.checkOrStore(THREE, "node0.yaml")).isInstanceOf(StorageException.class);
         }
         assertThat(path()).content().startsWith("members 0 1\n");
     }
@@ -82,9 +82,9 @@ final class MembersFileTest {
     /** This is safe because the other members check the list too, and the settings are normally right. */
     @Test
     void aCorruptFileIsRecreated() throws IOException {
-        file.hold(THREE, "node0.yaml");
+        file.checkOrStore(THREE, "node0.yaml");
         Files.writeString(path(), Files.readString(path()).replace("0 1 2", "0 1 3"));
-        file.hold(THREE, "node0.yaml");
+        file.checkOrStore(THREE, "node0.yaml");
         assertThat(path()).content().startsWith("members 0 1 2\n");
     }
 
@@ -92,12 +92,12 @@ final class MembersFileTest {
     @Test
     void commitsWithoutKnownPeersImplyAClusterOfOne() throws IOException {
         writeMetadata(metadata().withCommitted(1));
-        assertThatThrownBy(() -> file.hold(THREE, "node0.yaml"))
+        assertThatThrownBy(() -> file.checkOrStore(THREE, "node0.yaml"))
                 .hasMessageContaining(
                         "0 1 2 in node0.yaml, but 0 (this node has never connected to another member) according to")
                 .hasMessageContaining("metadata.txt");
         assertThat(path()).doesNotExist();
-        file.hold(List.of(0), "node0.yaml");
+        file.checkOrStore(List.of(0), "node0.yaml");
         assertThat(path()).content().startsWith("members 0\n");
     }
 
@@ -105,26 +105,26 @@ final class MembersFileTest {
     void refusesAListThatOmitsAKnownPeer() throws IOException {
         writeMetadata(
                 metadata().withCommitted(1).withPeers(List.of(new KnownPeer(1, 7, 1, 1), new KnownPeer(4, 7, 1, 1))));
-        assertThatThrownBy(() -> file.hold(THREE, "node0.yaml")).hasMessageContaining("0 1 4 at least");
-        file.hold(FIVE, "node0.yaml");
+        assertThatThrownBy(() -> file.checkOrStore(THREE, "node0.yaml")).hasMessageContaining("0 1 4 at least");
+        file.checkOrStore(FIVE, "node0.yaml");
     }
 
     /** A rejoining node has lost its list of peers, so an empty list proves nothing. */
     @Test
     void acceptsAnyListWhileRejoining() throws IOException {
         writeMetadata(metadata().withCommitted(1).withHardState(HardState.forgotten(10_000)));
-        file.hold(THREE, "node0.yaml");
+        file.checkOrStore(THREE, "node0.yaml");
     }
 
     @Test
     void storesTheMembersThatWereDeclaredEmpty() {
-        file.noteEmpty(THREE, "node0.yaml", List.of(2));
-        file.noteEmpty(THREE, "node0.yaml", List.of(1));
-        assertThat(file.hold(THREE, "node0.yaml")).containsExactly(1, 2);
+        file.recordEmpty(THREE, "node0.yaml", List.of(2));
+        file.recordEmpty(THREE, "node0.yaml", List.of(1));
+        assertThat(file.checkOrStore(THREE, "node0.yaml")).containsExactly(1, 2);
     }
 
     private Path path() {
-        return Path.of(folder, "members.txt");
+        return Path.of(directory, "members.txt");
     }
 
     private static Metadata metadata() {
@@ -132,7 +132,7 @@ final class MembersFileTest {
     }
 
     private void writeMetadata(Metadata metadata) throws IOException {
-        new LogDirectory(disk, folder).create();
-        new MetadataFiles(disk, folder).write(metadata);
+        new LogDirectory(disk, directory).create();
+        new MetadataFiles(disk, directory).write(metadata);
     }
 }

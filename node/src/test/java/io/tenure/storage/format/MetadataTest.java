@@ -1,6 +1,6 @@
 package io.tenure.storage.format;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.append;
 import static io.tenure.storage.wal.JournalFixture.set;
 import static io.tenure.storage.wal.JournalFixture.write;
@@ -87,22 +87,22 @@ class MetadataTest {
         CrashDisk disk = new CrashDisk();
         Journal journal = JournalFixture.open(disk);
         write(journal, JournalFixture.state(1, 4, 2), append(2, 1, set(1, 4)));
-        journal.noteCommit(1);
+        journal.recordCommit(1);
         journal.close();
         for (String copy : List.of("/metadata.txt", "/metadata.copy.txt")) {
-            String text = new String(disk.content(FOLDER + copy), StandardCharsets.UTF_8);
+            String text = new String(disk.content(DIRECTORY + copy), StandardCharsets.UTF_8);
             String lines = text.replace("format 2", "format 1")
                     .replaceAll("(?m)^(logStart|install|rejoining|checksum) .*\n", "");
             CRC32C crc = new CRC32C();
             crc.update(lines.getBytes(StandardCharsets.UTF_8));
             lines += String.format("checksum %08x\n", crc.getValue());
-            disk.setContent(FOLDER + copy, lines.getBytes(StandardCharsets.UTF_8));
+            disk.setContent(DIRECTORY + copy, lines.getBytes(StandardCharsets.UTF_8));
         }
         RecoveredState recovery = JournalFixture.open(disk).recovery();
         assertThat(recovery.commitIndex()).isEqualTo(1);
         assertThat(recovery.hardState().term()).isEqualTo(4);
         assertThat(recovery.bootCount()).isEqualTo(2);
-        assertThat(new String(disk.content(FOLDER + "/metadata.txt"), StandardCharsets.UTF_8))
+        assertThat(new String(disk.content(DIRECTORY + "/metadata.txt"), StandardCharsets.UTF_8))
                 .startsWith("format 2\n");
     }
 }

@@ -20,58 +20,58 @@ final class StateFilesTest {
     private static final List<Integer> MEMBERS = List.of(0, 1, 2);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    private StateFiles notes;
+    private StateFiles stateFiles;
 
     @BeforeEach
     void restartWithAllThreeFiles() throws IOException {
-        StateFiles before = StateFiles.of(new FileDisk(), folder.toString(), 0);
-        before.members().noteEmpty(MEMBERS, "node0.yaml", List.of(2));
+        StateFiles before = StateFiles.of(new FileDisk(), directory.toString(), 0);
+        before.members().recordEmpty(MEMBERS, "node0.yaml", List.of(2));
         before.formats().write(Map.of(1, 2));
         before.time().write(TimeReading.of(1, 5000));
-        notes = StateFiles.of(new FileDisk(), folder.toString(), 0);
-        notes.members().hold(MEMBERS, "node0.yaml");
-        notes.formats().read();
-        notes.time().read(TimeReading.ZERO);
+        stateFiles = StateFiles.of(new FileDisk(), directory.toString(), 0);
+        stateFiles.members().checkOrStore(MEMBERS, "node0.yaml");
+        stateFiles.formats().read();
+        stateFiles.time().read(TimeReading.ZERO);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"members.txt", "formats.txt", "time.txt"})
     void aCorruptOrMissingFileIsRestored(String name) throws IOException {
-        Path file = folder.resolve(name);
+        Path file = directory.resolve(name);
         String good = Files.readString(file);
-        assertThat(notes.verify()).isEmpty();
+        assertThat(stateFiles.verify()).isEmpty();
 
         Files.writeString(file, "x" + good.substring(1));
-        assertThat(notes.verify()).containsExactly(file + ": its checksum is wrong");
-        notes.repair();
+        assertThat(stateFiles.verify()).containsExactly(file + ": its checksum is wrong");
+        stateFiles.repair();
         assertThat(file).hasContent(good);
 
         Files.delete(file);
-        assertThat(notes.verify()).containsExactly(file + ": it is missing");
-        notes.repair();
+        assertThat(stateFiles.verify()).containsExactly(file + ": it is missing");
+        stateFiles.repair();
         assertThat(file).hasContent(good);
-        assertThat(notes.verify()).isEmpty();
+        assertThat(stateFiles.verify()).isEmpty();
     }
 
     /** A time that is too high would make keys expire early. */
     @Test
     void aRepairKeepsWhatWasWrittenAfterTheScrubLooked() throws IOException {
-        Path file = Files.writeString(folder.resolve("time.txt"), "x");
-        assertThat(notes.verify()).hasSize(1);
-        notes.time().write(TimeReading.of(2, 3000));
-        notes.repair();
+        Path file = Files.writeString(directory.resolve("time.txt"), "x");
+        assertThat(stateFiles.verify()).hasSize(1);
+        stateFiles.time().write(TimeReading.of(2, 3000));
+        stateFiles.repair();
         assertThat(file).content().startsWith("time 3000 term 2\n");
     }
 
     @Test
     void aFileThatTheNodeDeletedIsNotBroughtBack() throws IOException {
-        notes.time().delete();
-        assertThat(notes.verify()).isEmpty();
-        Path file = Files.writeString(folder.resolve("time.txt"), "x");
-        assertThat(notes.verify()).hasSize(1);
-        notes.repair();
+        stateFiles.time().delete();
+        assertThat(stateFiles.verify()).isEmpty();
+        Path file = Files.writeString(directory.resolve("time.txt"), "x");
+        assertThat(stateFiles.verify()).hasSize(1);
+        stateFiles.repair();
         assertThat(file).doesNotExist();
     }
 }

@@ -1,6 +1,6 @@
 package io.tenure.storage.repair;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.IDENTITY;
 import static io.tenure.storage.wal.JournalFixture.append;
 import static io.tenure.storage.wal.JournalFixture.set;
@@ -49,11 +49,11 @@ final class LostMetadataTest {
         loseMetadata(base, inSnapshot, entries);
         EntryId last = new EntryId(base + entries, entries / 5);
 
-        JournalCheck.Report report = JournalCheck.check(disk, FOLDER);
+        JournalCheck.Report report = JournalCheck.check(disk, DIRECTORY);
         assertThat(report.problems()).singleElement().asString().contains(MetadataFiles.NAME);
         assertThat(report.last()).isEqualTo(last);
 
-        Repair.open(disk, FOLDER, IDENTITY, ALONE).close();
+        Repair.open(disk, DIRECTORY, IDENTITY, ALONE).close();
         try (Journal journal = JournalFixture.open(disk)) {
             assertThat(journal.recovery().log().last()).isEqualTo(last);
             assertThat(journal.recovery().hardState().term()).isEqualTo(entries / 5);
@@ -63,11 +63,11 @@ final class LostMetadataTest {
     @Test
     void aLogWithACorruptFirstLineIsNotDiscarded() throws IOException {
         loseMetadata(0, 8, 10);
-        byte[] text = disk.content(FOLDER + "/logs-7.txt");
+        byte[] text = disk.content(DIRECTORY + "/logs-7.txt");
         text[0] = '?';
-        disk.setContent(FOLDER + "/logs-7.txt", text);
+        disk.setContent(DIRECTORY + "/logs-7.txt", text);
         Map<String, String> before = disk.contents();
-        assertThatThrownBy(() -> Repair.open(disk, FOLDER, IDENTITY, ALONE))
+        assertThatThrownBy(() -> Repair.open(disk, DIRECTORY, IDENTITY, ALONE))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining(StorageException.RESTORE);
         assertThat(disk.contents()).isEqualTo(before);
@@ -77,14 +77,14 @@ final class LostMetadataTest {
     @CsvSource({"snapshot.txt, 2", "snapshot.txt, 10", "logs.idx, 2"})
     void theLossOfAnotherFileIsReportedWithoutCountingToTheFirstIndex(String file, int entries) throws IOException {
         loseMetadata(RESTORED, 0, entries);
-        disk.setContent(FOLDER + '/' + file, new byte[0]);
+        disk.setContent(DIRECTORY + '/' + file, new byte[0]);
         if (file.equals("snapshot.txt")) {
-            disk.remove(FOLDER + '/' + file);
+            disk.remove(DIRECTORY + '/' + file);
         }
-        assertThat(JournalCheck.check(disk, FOLDER).problems()).hasSizeGreaterThan(1);
-        assertThatThrownBy(() -> Repair.open(disk, FOLDER, IDENTITY, ALONE))
+        assertThat(JournalCheck.check(disk, DIRECTORY).problems()).hasSizeGreaterThan(1);
+        assertThatThrownBy(() -> Repair.open(disk, DIRECTORY, IDENTITY, ALONE))
                 .hasMessageContaining("can't tell whether it is the only member");
-        assertThat(disk.exists(FOLDER + '/' + MetadataFiles.NAME))
+        assertThat(disk.exists(DIRECTORY + '/' + MetadataFiles.NAME))
                 .as("its votes are not taken for lost")
                 .isFalse();
     }
@@ -92,10 +92,10 @@ final class LostMetadataTest {
     /** Writes entries after {@code base}, and compacts the log if the snapshot includes some of them. */
     private void loseMetadata(long base, int inSnapshot, int entries) throws IOException {
         if (base > 0) {
-            LogDirectory directory = new LogDirectory(disk, FOLDER);
+            LogDirectory directory = new LogDirectory(disk, DIRECTORY);
             directory.create();
             directory.rename(writeSnapshot(new EntryId(base, 0)), directory.snapshot());
-            new MetadataFiles(disk, FOLDER).write(Metadata.first(IDENTITY, 1).withInstall(new EntryId(base, 0)));
+            new MetadataFiles(disk, DIRECTORY).write(Metadata.first(IDENTITY, 1).withInstall(new EntryId(base, 0)));
         }
         try (Journal journal = JournalFixture.open(disk, THREE_PER_SEGMENT)) {
             for (int i = 1; i <= entries; i++) {
@@ -107,11 +107,11 @@ final class LostMetadataTest {
                 journal.compact(Long.MAX_VALUE);
             }
         }
-        MetadataFiles.NAMES.forEach(name -> disk.remove(FOLDER + '/' + name));
+        MetadataFiles.NAMES.forEach(name -> disk.remove(DIRECTORY + '/' + name));
     }
 
     private String writeSnapshot(EntryId last) throws IOException {
         SnapshotFileTest.write(disk, new SnapshotHeader(last, 0, 0, 0), List.of(), new TreeMap<>());
-        return FOLDER + '/' + SnapshotWriter.TEMPORARY;
+        return DIRECTORY + '/' + SnapshotWriter.TEMPORARY;
     }
 }

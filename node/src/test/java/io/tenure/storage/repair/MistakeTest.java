@@ -1,13 +1,13 @@
 package io.tenure.storage.repair;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.raft.Entry;
 import io.tenure.raft.HardState;
 import io.tenure.storage.disk.CrashDisk;
-import io.tenure.storage.disk.CrashDisk.Unforced;
+import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.wal.Journal;
@@ -80,7 +80,7 @@ final class MistakeTest {
         Journal journal = JournalFixture.open(disk);
         JournalFixture.write(journal, JournalFixture.state(1, 1, 1));
         JournalFixture.write(journal, JournalFixture.append(2, 1, entries.toArray(Entry[]::new)));
-        journal.noteCommit(LAST);
+        journal.recordCommit(LAST);
         journal.close();
         good = disk;
     }
@@ -88,22 +88,22 @@ final class MistakeTest {
     @Test
     void noFileIsChangedUntilPeersHaveTheLostData() {
         assertThat(mistakes()).allSatisfy(mistake -> {
-            CrashDisk disk = good.afterCrash(Unforced.SURVIVES, new Random(1));
+            CrashDisk disk = good.afterCrash(Unsynced.SURVIVES, new Random(1));
             Map<String, byte[]> copies = new TreeMap<>();
             for (String file : mistake.files()) {
-                byte[] copy = disk.content(FOLDER + '/' + file);
-                copies.put(FOLDER + '/' + file, copy);
+                byte[] copy = disk.content(DIRECTORY + '/' + file);
+                copies.put(DIRECTORY + '/' + file, copy);
                 byte[] changed = mistake.change().apply(copy);
                 if (changed == null) {
-                    disk.remove(FOLDER + '/' + file);
+                    disk.remove(DIRECTORY + '/' + file);
                 } else {
-                    disk.setContent(FOLDER + '/' + file, changed);
+                    disk.setContent(DIRECTORY + '/' + file, changed);
                 }
             }
             Map<String, String> before = disk.contents();
             for (int start = 1; start <= 2; start++) {
                 assertThatThrownBy(() -> JournalFixture.open(disk)).isInstanceOf(CorruptionException.class);
-                try (Repair repair = Repair.open(disk, FOLDER, JournalFixture.IDENTITY, RepairFixture.LOST)) {
+                try (Repair repair = Repair.open(disk, DIRECTORY, JournalFixture.IDENTITY, RepairFixture.LOST)) {
                     assertThat(repair.isDone()).isFalse();
                     assertThat(repair.needs()).isNotEmpty();
                     assertThat(repair.problems()).isNotEmpty();
@@ -111,47 +111,47 @@ final class MistakeTest {
                 assertThat(disk.contents()).as("start %s", start).isEqualTo(before);
             }
             copies.forEach(disk::setContent);
-            opensWhole(disk);
+            assertOpensIntact(disk);
         });
     }
 
     /** A running node knows its last index, so it can fetch exactly the missing entries from its peers. */
     @Test
     void aNodeThatKnowsItsLastIndexNeedNotRejoin() {
-        CrashDisk disk = good.afterCrash(Unforced.SURVIVES, new Random(1));
+        CrashDisk disk = good.afterCrash(Unsynced.SURVIVES, new Random(1));
         disk.setContent(JournalFixture.TEXT, new byte[0]);
-        try (Repair repair = Repair.open(disk, FOLDER, JournalFixture.IDENTITY, knowing(LAST))) {
+        try (Repair repair = Repair.open(disk, DIRECTORY, JournalFixture.IDENTITY, knowing(LAST))) {
             assertThat(repair.needs()).containsExactly(new MissingData.Entries(1, LAST));
             assertThat(repair.offer(RepairFixture.ofPeer(entries, 1, LAST), 0)).isTrue();
             assertThat(repair.isDone()).isTrue();
         }
-        opensWhole(disk);
+        assertOpensIntact(disk);
     }
 
     /** logrotate copies the file and empties it, and the node continues to write after the resulting hole. */
     @Test
     void aRotatedLogIsRestoredFromItsCopy() {
-        CrashDisk disk = good.afterCrash(Unforced.SURVIVES, new Random(1));
+        CrashDisk disk = good.afterCrash(Unsynced.SURVIVES, new Random(1));
         byte[] whole = disk.content(JournalFixture.TEXT);
         int rotated = entries.stream().limit(LAST - 3).mapToInt(Entry::length).sum();
         byte[] behindGap = whole.clone();
         Arrays.fill(behindGap, 0, rotated, (byte) 0);
         for (byte[] left : List.of(new byte[0], behindGap)) {
-            CrashDisk after = good.afterCrash(Unforced.SURVIVES, new Random(1));
+            CrashDisk after = good.afterCrash(Unsynced.SURVIVES, new Random(1));
             after.setContent(JournalFixture.TEXT, left);
-            after.setContent(FOLDER + "/logs.txt.0", "SET of another 1\n".getBytes(StandardCharsets.UTF_8));
-            after.setContent(FOLDER + "/logs.txt.1", left.length == 0 ? whole : Arrays.copyOf(whole, rotated));
-            try (Repair repair = Repair.open(after, FOLDER, JournalFixture.IDENTITY, knowing(LAST))) {
+            after.setContent(DIRECTORY + "/logs.txt.0", "SET of another 1\n".getBytes(StandardCharsets.UTF_8));
+            after.setContent(DIRECTORY + "/logs.txt.1", left.length == 0 ? whole : Arrays.copyOf(whole, rotated));
+            try (Repair repair = Repair.open(after, DIRECTORY, JournalFixture.IDENTITY, knowing(LAST))) {
                 assertThat(repair.isDone()).as("%s", repair.problems()).isTrue();
             }
-            opensWhole(after);
+            assertOpensIntact(after);
         }
     }
 
     /** New leaders appended NO-OPs to the emptied file. The node was then stopped, and the older copy was put back. */
     @Test
     void noOpsWrittenSinceTheCopyAreReconstructed() {
-        CrashDisk disk = good.afterCrash(Unforced.SURVIVES, new Random(1));
+        CrashDisk disk = good.afterCrash(Unsynced.SURVIVES, new Random(1));
         byte[] copy = disk.content(JournalFixture.TEXT);
         Journal journal = JournalFixture.open(disk);
         for (long term = 2; term <= 4; term += 2) {
@@ -160,20 +160,20 @@ final class MistakeTest {
             JournalFixture.write(
                     journal, JournalFixture.append(term + 1, entries.size(), entries.get(entries.size() - 1)));
         }
-        journal.noteCommit(entries.size());
+        journal.recordCommit(entries.size());
         journal.close();
         disk.setContent(JournalFixture.TEXT, copy);
-        try (Repair repair = Repair.open(disk, FOLDER, JournalFixture.IDENTITY, knowing(entries.size()))) {
+        try (Repair repair = Repair.open(disk, DIRECTORY, JournalFixture.IDENTITY, knowing(entries.size()))) {
             assertThat(repair.isDone()).as("%s", repair.problems()).isTrue();
         }
-        opensWhole(disk);
+        assertOpensIntact(disk);
     }
 
     private static LostMetadata knowing(long lastIndex) {
         return new LostMetadata(77, HardState.forgotten(3000), true, lastIndex);
     }
 
-    private void opensWhole(CrashDisk disk) {
+    private void assertOpensIntact(CrashDisk disk) {
         try (Journal journal = JournalFixture.open(disk)) {
             assertThat(JournalFixture.describe(JournalFixture.readAll(journal)))
                     .isEqualTo(JournalFixture.describe(entries));

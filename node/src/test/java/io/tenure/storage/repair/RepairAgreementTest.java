@@ -30,49 +30,49 @@ final class RepairAgreementTest {
     @Test
     void corruptEntriesAfterAConflictAreTruncated() {
         write(1, 1, 2, 2, 2, 2, 2);
-        damage(4, 5);
+        corrupt(4, 5);
         assertThat(repaired(7, 1, 1, 3, 3, 3, 3, 3)).containsExactly(1L, 1L, 2L);
     }
 
     @Test
     void theLogIsTruncatedIfTheNextEntryIsOlderThanTheCommittedOne() {
         write(1, 1, 2, 2, 2);
-        damageAllButChecksum(3);
+        corruptAllButChecksum(3);
         assertThat(repaired(5, 1, 1, 3, 3, 3)).containsExactly(1L, 1L);
     }
 
     @Test
     void olderEntriesAfterSeveralReplacementsAreNotKept() {
         write(1, 1, 2, 2, 3, 3);
-        damage(3);
+        corrupt(3);
         assertThat(repaired(6, 1, 1, 4, 4, 4, 4)).startsWith(1L, 1L, 4L, 4L).allMatch(term -> term != 3);
     }
 
     @Test
     void aReplacementIsRefusedIfTheNextEntriesDiffer() {
         write(1, 1, 2, 4, 4);
-        damageAllButChecksum(3);
+        corruptAllButChecksum(3);
         assertThat(repaired(5, 1, 1, 3, 5, 5)).isEmpty();
     }
 
     @Test
     void aReplacementIsRefusedIfThePeerLacksTheNextEntry() {
         write(1, 1, 2, 2, 4, 4);
-        damage(3);
+        corrupt(3);
         assertThat(repaired(4, 1, 1, 3, 3)).isEmpty();
     }
 
     @Test
     void aMatchingNextEntryProvesAgreementEvenIfUncommitted() {
         write(1, 1, 2, 2, 3, 3);
-        damage(3);
+        corrupt(3);
         assertThat(repaired(4, 1, 1, 2, 2, 3)).containsExactly(1L, 1L, 2L, 2L, 3L, 3L);
     }
 
     @Test
     void aNextEntryOfTheSameTermProvesAgreement() {
         write(1, 1, 2, 2, 2, 2);
-        damage(3);
+        corrupt(3);
         assertThat(repaired(4, 1, 1, 2, 2)).containsExactly(1L, 1L, 2L, 2L, 2L, 2L);
     }
 
@@ -91,24 +91,24 @@ final class RepairAgreementTest {
             for (int i = 1; i <= terms.length; i++) {
                 JournalFixture.write(journal, JournalFixture.append(i + 1L, i, entries.get(i - 1)));
             }
-            journal.noteCommit(COMMITTED);
+            journal.recordCommit(COMMITTED);
         }
     }
 
     /** Corrupts lines and their index records, so that no checksum confirms these entries or the next one. */
-    private void damage(int... indexes) {
+    private void corrupt(int... indexes) {
         for (int index : indexes) {
-            damage(index, 0, IndexRecord.LENGTH);
+            corrupt(index, 0, IndexRecord.LENGTH);
         }
     }
 
     /** The surviving checksum still confirms the next entry. */
-    private void damageAllButChecksum(int index) {
-        damage(index, 0, CHECKSUM_AT);
-        damage(index, CHECKSUM_AT + Integer.BYTES, IndexRecord.LENGTH);
+    private void corruptAllButChecksum(int index) {
+        corrupt(index, 0, CHECKSUM_AT);
+        corrupt(index, CHECKSUM_AT + Integer.BYTES, IndexRecord.LENGTH);
     }
 
-    private void damage(int index, int from, int to) {
+    private void corrupt(int index, int from, int to) {
         byte[] text = disk.content(TEXT);
         byte[] records = disk.content(INDEX);
         int start = (index - 1) * IndexRecord.LENGTH;

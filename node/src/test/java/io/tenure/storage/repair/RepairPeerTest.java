@@ -14,29 +14,29 @@ final class RepairPeerTest {
     void theTimeoutIsAMultipleOfTheLastRoundTrip() {
         peer.onAsked(millis(1_000));
         peer.onReply(millis(1_500));
-        assertThat(peer.patienceNanos()).isEqualTo(millis(2_000));
+        assertThat(peer.timeoutNanos()).isEqualTo(millis(2_000));
     }
 
     @Test
     void waitsLongerAfterEachRequestThatIsNotAnswered() {
         for (int i = 0; i < 3; i++) {
             peer.onAsked(millis(1_000L * i));
-            peer.onOverdue();
+            peer.onTimeout();
         }
-        assertThat(peer.patienceNanos()).isEqualTo(millis(1_600));
+        assertThat(peer.timeoutNanos()).isEqualTo(millis(1_600));
         assertThat(peer.unanswered()).isEqualTo(3);
     }
 
     @Test
     void aResponseAfterARetryDoesNotChangeTheTimeout() {
         peer.onAsked(millis(0));
-        peer.onOverdue();
+        peer.onTimeout();
         peer.onAsked(millis(400));
         peer.onReply(millis(401));
-        assertThat(peer.patienceNanos()).as("the answer may be to the first").isEqualTo(millis(400));
+        assertThat(peer.timeoutNanos()).as("the answer may be to the first").isEqualTo(millis(400));
         peer.onAsked(millis(402));
         peer.onReply(millis(403));
-        assertThat(peer.patienceNanos()).isEqualTo(millis(200));
+        assertThat(peer.timeoutNanos()).isEqualTo(millis(200));
     }
 
     /** In simulator seed 401423, a peer was unreachable for four seconds, and one lost response then cost ten seconds. */
@@ -47,7 +47,7 @@ final class RepairPeerTest {
         }
         peer.onAsked(millis(4_000));
         peer.onReply(millis(4_060));
-        assertThat(peer.patienceNanos()).isEqualTo(millis(240));
+        assertThat(peer.timeoutNanos()).isEqualTo(millis(240));
         assertThat(peer.unanswered()).isZero();
     }
 
@@ -59,7 +59,7 @@ final class RepairPeerTest {
         assertThat(peer.lacksEntries()).isTrue();
         assertThat(peer.hasRefusedAfter(millis(9))).isTrue();
         assertThat(peer.hasRefusedAfter(millis(10))).isFalse();
-        peer.forgetRefusal();
+        peer.clearRefusal();
         assertThat(peer.lacksEntries()).isFalse();
     }
 
@@ -70,7 +70,9 @@ final class RepairPeerTest {
         RepairMessage.Copy copy = new RepairMessage.Copy(false, false, 0);
         peer.onRefusal(new RepairMessage.Reply(3, 7, nothing, null, copy), 9, millis(10));
         assertThat(peer.firstIndexToAsk(9)).isEqualTo(7);
-        assertThat(peer.firstIndexToAsk(5)).as("its log has begun anew since").isEqualTo(5);
+        assertThat(peer.firstIndexToAsk(5))
+                .as("its log reaches past that index")
+                .isEqualTo(5);
     }
 
     private static long millis(long millis) {

@@ -1,6 +1,6 @@
 package io.tenure.storage.repair;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,7 +11,7 @@ import io.tenure.raft.EntryId;
 import io.tenure.raft.HardState;
 import io.tenure.raft.SnapshotChunk;
 import io.tenure.storage.disk.CrashDisk;
-import io.tenure.storage.disk.CrashDisk.Unforced;
+import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.snapshot.SnapshotFileTest;
@@ -40,7 +40,7 @@ final class RepairTailTest {
     private CrashDisk crashed;
 
     @BeforeEach
-    void crashBeforeTheIndexIsForced() {
+    void crashBeforeTheIndexIsSynced() {
         CrashDisk disk = new CrashDisk();
         for (int i = 1; i <= LAST; i++) {
             entries.add(i == 1 ? LineEncoder.noOp(1) : set(i, 1));
@@ -50,13 +50,13 @@ final class RepairTailTest {
         JournalFixture.write(
                 journal,
                 JournalFixture.append(2, 1, entries.subList(0, COMMITTED).toArray(Entry[]::new)));
-        journal.noteCommit(COMMITTED);
+        journal.recordCommit(COMMITTED);
         JournalFixture.write(
                 journal,
                 JournalFixture.append(
                         3, COMMITTED + 1, entries.subList(COMMITTED, LAST).toArray(Entry[]::new)));
-        crashed = disk.afterCrash(Unforced.VANISHES, new Random(1));
-        assertThat(crashed.content(FOLDER + "/logs.idx")).hasSize(COMMITTED * 48);
+        crashed = disk.afterCrash(Unsynced.VANISHES, new Random(1));
+        assertThat(crashed.content(DIRECTORY + "/logs.idx")).hasSize(COMMITTED * 48);
     }
 
     @Test
@@ -70,20 +70,11 @@ final class RepairTailTest {
                             .sum()
                     * 8;
             for (int bit = 0; bit < bits; bit++) {
-                CrashDisk left = crashed.afterCrash(Unforced.SURVIVES, new Random(1));
-                byte[] bytes = left.content(FOLDER + '/' + file);
+                CrashDisk left = crashed.afterCrash(Unsynced.SURVIVES, new Random(1));
+                byte[] bytes = left.content(DIRECTORY + '/' + file);
                 bytes[bit / 8] ^= (byte) (1 << bit % 8);
-                left.setContent(FOLDER + '/' + file, bytes);
-                repairFromEntries(left);
-                try (Journal journal = JournalFixture.open(left)) {
-                    List<String> lines = JournalFixture.readAll(journal).stream()
-                            .map(JournalFixture::line)
-                            .toList();
-                    assertThat(lines)
-                            .as("%s bit %d", file, bit)
-                            .isEqualTo(
-                                    entries.stream().map(JournalFixture::line).toList());
-                }
+                left.setContent(DIRECTORY + '/' + file, bytes);
+                keepsAll(left, file + " bit " + bit);
                 flips++;
             }
         }
@@ -94,13 +85,13 @@ final class RepairTailTest {
     @Test
     void aTruncatedLogMakesTheNodeRejoin() {
         CrashDisk whole = writtenInPairs();
-        int marked =
+        int syncedBytes =
                 entries.subList(0, LAST - 2).stream().mapToInt(Entry::length).sum();
         byte[] text = whole.content(JournalFixture.TEXT);
         for (int bytes = 0; bytes <= text.length; bytes++) {
-            CrashDisk left = whole.afterCrash(Unforced.SURVIVES, new Random(1));
+            CrashDisk left = whole.afterCrash(Unsynced.SURVIVES, new Random(1));
             left.setContent(JournalFixture.TEXT, Arrays.copyOf(text, bytes));
-            if (bytes < marked) {
+            if (bytes < syncedBytes) {
                 assertThatThrownBy(() -> JournalFixture.open(left)).isInstanceOf(CorruptionException.class);
                 Repair repair = RepairFixture.repair(left);
                 assertThat(repair.isDone()).as("%s", repair.problems()).isTrue();
@@ -108,8 +99,8 @@ final class RepairTailTest {
             }
             try (Journal again = JournalFixture.open(left)) {
                 assertThat(again.recovery().hardState().rejoining())
-                        .as("%s bytes left, %s forced", bytes, marked)
-                        .isEqualTo(bytes < marked);
+                        .as("%s bytes left, %s synced", bytes, syncedBytes)
+                        .isEqualTo(bytes < syncedBytes);
                 assertThat(JournalFixture.describe(JournalFixture.readAll(again)))
                         .isEqualTo(JournalFixture.describe(entries.subList(0, (int) again.lastIndex())));
             }
@@ -122,7 +113,7 @@ final class RepairTailTest {
         CrashDisk left = writtenInPairs();
         left.setContent(JournalFixture.TEXT, Arrays.copyOf(left.content(JournalFixture.TEXT), 20));
         LostMetadata oneOfTwo = new LostMetadata(77, HardState.forgotten(3000), false, 0);
-        try (Repair repair = Repair.open(left, FOLDER, JournalFixture.IDENTITY, oneOfTwo)) {
+        try (Repair repair = Repair.open(left, DIRECTORY, JournalFixture.IDENTITY, oneOfTwo)) {
             assertThat(repair.needs()).containsExactly(new MissingData.Entries(2, LAST - 2));
             assertThat(repair.offer(RepairFixture.ofPeer(entries, 2, LAST), LAST))
                     .isTrue();
@@ -144,17 +135,17 @@ final class RepairTailTest {
             Entry[] pair = entries.subList(first - 1, first + 1).toArray(Entry[]::new);
             JournalFixture.write(journal, JournalFixture.append(first + 1, first, pair));
         }
-        return disk.afterCrash(Unforced.SURVIVES, new Random(1));
+        return disk.afterCrash(Unsynced.SURVIVES, new Random(1));
     }
 
     /** The length in a corrupt record is ignored once the record is replaced. */
     @Test
     void entriesAfterACorruptRecordAreKept() {
-        byte[] records = crashed.content(FOLDER + "/logs.idx");
+        byte[] records = crashed.content(DIRECTORY + "/logs.idx");
         for (int at = 2 * 48; at < 2 * 48 + 16; at++) {
             records[at] ^= 0x55;
         }
-        crashed.setContent(FOLDER + "/logs.idx", records);
+        crashed.setContent(DIRECTORY + "/logs.idx", records);
         try (Repair repair = RepairFixture.repair(crashed)) {
             assertThat(repair.needs()).containsExactly(new MissingData.Entries(3, 4));
             assertThat(repair.offer(RepairFixture.ofPeer(entries, 3, 3), COMMITTED))
@@ -167,9 +158,9 @@ final class RepairTailTest {
     /** A snapshot is the fallback when no peer's log has the corrupt entry any more. */
     @Test
     void aSnapshotReplacesTheLogOnlyIfItCoversAllOfIt() throws IOException {
-        byte[] records = crashed.content(FOLDER + "/logs.idx");
+        byte[] records = crashed.content(DIRECTORY + "/logs.idx");
         records[2 * 48 + 20] ^= 1;
-        crashed.setContent(FOLDER + "/logs.idx", records);
+        crashed.setContent(DIRECTORY + "/logs.idx", records);
         EntryId tooEarly = new EntryId(LAST - 1, 1);
         EntryId last = new EntryId(LAST, 1);
         try (Repair repair = RepairFixture.repair(crashed)) {
@@ -200,9 +191,9 @@ final class RepairTailTest {
             Journal journal = JournalFixture.open(disk, new JournalLimits(1 << 10, 1 << 20));
             JournalFixture.write(journal, JournalFixture.append(1, 1, many.toArray(Entry[]::new)));
             JournalFixture.write(journal, JournalFixture.append(2, count + 1L, set(count + 1, 1)));
-            journal.noteCommit(count);
+            journal.recordCommit(count);
             journal.close();
-            disk.remove(FOLDER + '/' + lost);
+            disk.remove(DIRECTORY + '/' + lost);
             long begin = System.nanoTime();
             try (Repair repair = RepairFixture.repair(disk)) {
                 assertThat(repair.problemCount()).as(lost).isEqualTo(count);
@@ -214,8 +205,8 @@ final class RepairTailTest {
                 }
             }
             assertThat(System.nanoTime() - begin).as(lost).isLessThan(TimeUnit.SECONDS.toNanos(20));
-            assertThat(JournalCheck.check(disk, FOLDER).problems()).isEmpty();
-            assertThat(JournalCheck.check(disk, FOLDER).entries()).isEqualTo(count + 1L);
+            assertThat(JournalCheck.check(disk, DIRECTORY).problems()).isEmpty();
+            assertThat(JournalCheck.check(disk, DIRECTORY).entries()).isEqualTo(count + 1L);
         }
     }
 
@@ -232,39 +223,33 @@ final class RepairTailTest {
                             last, first + 1L, entries.subList(first, last).toArray(Entry[]::new)));
         }
         int line = entries.get(COMMITTED - 1).length();
-        CrashDisk whole = disk.afterCrash(Unforced.SURVIVES, new Random(1));
+        CrashDisk whole = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
         for (String file : List.of("logs-1.txt", "logs-1.idx")) {
-            String path = FOLDER + '/' + file;
+            String path = DIRECTORY + '/' + file;
             int size = whole.content(path).length;
             for (int bit = (size - (file.endsWith("idx") ? 48 : line)) * 8; bit < size * 8; bit++) {
-                CrashDisk left = whole.afterCrash(Unforced.SURVIVES, new Random(1));
+                CrashDisk left = whole.afterCrash(Unsynced.SURVIVES, new Random(1));
                 byte[] bytes = left.content(path);
                 bytes[bit / 8] ^= (byte) (1 << bit % 8);
                 left.setContent(path, bytes);
                 keepsAll(left, file + " bit " + bit);
             }
         }
-        whole.remove(FOLDER + "/logs-1.idx");
+        whole.remove(DIRECTORY + "/logs-1.idx");
         keepsAll(whole, "no logs-1.idx");
     }
 
     private void keepsAll(CrashDisk left, String where) {
-        repairFromEntries(left);
-        try (Journal journal = JournalFixture.open(left)) {
-            assertThat(JournalFixture.readAll(journal).stream()
-                            .map(JournalFixture::line)
-                            .toList())
-                    .as(where)
-                    .isEqualTo(entries.stream().map(JournalFixture::line).toList());
-        }
+        RepairFixture.repairFrom(left, entries, COMMITTED);
+        RepairFixture.assertLines(left, entries, where);
     }
 
     /** Lines with missing or torn index records are kept locally, but cannot be verified for a peer. */
     @Test
     void onlyVerifiedEntriesAreServedToPeers() {
-        byte[] records = crashed.content(FOLDER + "/logs.idx");
+        byte[] records = crashed.content(DIRECTORY + "/logs.idx");
         records[2 * 48 + 20] ^= 1;
-        crashed.setContent(FOLDER + "/logs.idx", JournalFixture.concat(records, new byte[48]));
+        crashed.setContent(DIRECTORY + "/logs.idx", JournalFixture.concat(records, new byte[48]));
         try (Repair repair = RepairFixture.repair(crashed)) {
             assertThat(repair.needs()).containsExactly(new MissingData.Entries(3, 3));
             assertThat(repair.source().read(1, 1000).entries()).hasSize(2);
@@ -273,7 +258,7 @@ final class RepairTailTest {
             assertThat(repair.source().read(COMMITTED + 1L, 1000).entries()).isEmpty();
             assertThat(repair.source().read(LAST, 1000).entries()).isEmpty();
         }
-        crashed.remove(FOLDER + "/logs.idx");
+        crashed.remove(DIRECTORY + "/logs.idx");
         try (Repair repair = RepairFixture.repair(crashed)) {
             assertThat(repair.isDone()).isFalse();
             assertThat(repair.source().read(COMMITTED + 1L, 1000).entries()).isEmpty();
@@ -284,19 +269,8 @@ final class RepairTailTest {
         CrashDisk peer = new CrashDisk();
         JournalFixture.open(peer).close();
         SnapshotFileTest.write(peer, new SnapshotHeader(last, 2500, 0, 0), List.of(), new TreeMap<>(Map.of("a", "1")));
-        byte[] bytes = peer.content(FOLDER + "/snapshot.tmp");
+        byte[] bytes = peer.content(DIRECTORY + "/snapshot.tmp");
         repair.offerSnapshot(new SnapshotChunk(last, bytes.length, 0, bytes));
-    }
-
-    private void repairFromEntries(CrashDisk left) {
-        try (Repair repair = RepairFixture.repair(left)) {
-            for (int round = 0; !repair.isDone(); round++) {
-                assertThat(round).as("%s %s", repair.needs(), repair.problems()).isLessThan(10);
-                MissingData.Entries need = (MissingData.Entries) repair.needs().get(0);
-                int end = (int) Math.min(LAST, need.lastIndex() + 1);
-                repair.offer(RepairFixture.ofPeer(entries, need.firstIndex(), end), COMMITTED);
-            }
-        }
     }
 
     private static int bytesIn(String file, Entry entry) {

@@ -1,6 +1,6 @@
 package io.tenure.storage.repair;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.set;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +11,7 @@ import io.tenure.raft.HardState;
 import io.tenure.raft.Persist;
 import io.tenure.raft.SnapshotChunk;
 import io.tenure.storage.disk.CrashDisk;
-import io.tenure.storage.disk.CrashDisk.Unforced;
+import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.StorageException;
@@ -51,7 +51,7 @@ final class RepairTest {
         CrashDisk peer = new CrashDisk();
         JournalFixture.open(peer).close();
         takeSnapshot(peer, PEER_SNAPSHOT);
-        peerSnapshot = peer.content(FOLDER + "/snapshot.tmp");
+        peerSnapshot = peer.content(DIRECTORY + "/snapshot.tmp");
 
         Journal journal = JournalFixture.open(disk, LIMITS);
         JournalFixture.write(journal, JournalFixture.state(1, 2, 1));
@@ -65,7 +65,7 @@ final class RepairTest {
                 assertThat(journal.compact(20).index()).isBetween(8L, 19L);
             }
         }
-        journal.noteCommit(COMMITTED);
+        journal.recordCommit(COMMITTED);
         journal.close();
         assertThat(files(disk)).hasSizeGreaterThanOrEqualTo(9);
     }
@@ -82,7 +82,7 @@ final class RepairTest {
     }
 
     private CrashDisk copy() {
-        return disk.afterCrash(Unforced.SURVIVES, new Random(1));
+        return disk.afterCrash(Unsynced.SURVIVES, new Random(1));
     }
 
     /** Offers the missing data until the repair is done, and returns the number of rounds. */
@@ -118,7 +118,7 @@ final class RepairTest {
     private long check(CrashDisk left, String where) {
         SnapshotFileTest.Seen seen = new SnapshotFileTest.Seen();
         try (Journal journal =
-                Journal.open(left, FOLDER, JournalFixture.IDENTITY, LIMITS, JournalFixture.random(), seen)) {
+                Journal.open(left, DIRECTORY, JournalFixture.IDENTITY, LIMITS, JournalFixture.random(), seen)) {
             long first = journal.base().index() + 1;
             List<Entry> found = new ArrayList<>();
             while (first + found.size() <= journal.lastIndex()) {
@@ -133,7 +133,7 @@ final class RepairTest {
             assertThat(journal.recovery().hardState()).as(where).isEqualTo(new HardState(2, 1, 2500));
             return journal.lastIndex();
         } finally {
-            assertThat(JournalCheck.check(left, FOLDER).problems()).as(where).isEmpty();
+            assertThat(JournalCheck.check(left, DIRECTORY).problems()).as(where).isEmpty();
         }
     }
 
@@ -146,7 +146,7 @@ final class RepairTest {
                 continue;
             }
             CrashDisk left = copy();
-            left.setContent(FOLDER + "/snapshot.txt", peerSnapshot);
+            left.setContent(DIRECTORY + "/snapshot.txt", peerSnapshot);
             flip(left, file, 2);
             long first = Long.parseLong(file.replaceAll(".*logs-(\\d+)\\.txt", "$1"));
             try (Repair repair = RepairFixture.repair(left)) {
@@ -185,7 +185,7 @@ final class RepairTest {
                     .isEqualTo(new HardState(entries.get(LAST - 1).term(), HardState.NO_VOTE, 3000, true));
             assertThat(journal.recovery().tagsLostUpTo()).isGreaterThanOrEqualTo(LAST);
         }
-        assertThat(JournalCheck.check(left, FOLDER).problems()).isEmpty();
+        assertThat(JournalCheck.check(left, DIRECTORY).problems()).isEmpty();
     }
 
     /** Only the metadata had the term before the log's first entry, and a guess could be wrong. */
@@ -200,12 +200,12 @@ final class RepairTest {
             assertThat(journal.recovery().incarnation()).isEqualTo(77);
             assertThat(journal.recovery().commitIndex()).isEqualTo(SNAPSHOT.index());
         }
-        assertThat(JournalCheck.check(left, FOLDER).problems()).isEmpty();
+        assertThat(JournalCheck.check(left, DIRECTORY).problems()).isEmpty();
     }
 
     private void loseMetadata(CrashDisk left) {
         for (String name : List.of("metadata.txt", "metadata.copy.txt")) {
-            flip(left, FOLDER + '/' + name, 77);
+            flip(left, DIRECTORY + '/' + name, 77);
         }
         repair(left, 0);
     }
@@ -224,7 +224,7 @@ final class RepairTest {
                 flips++;
                 boolean opens = true;
                 try {
-                    JournalFixture.open(left.afterCrash(Unforced.SURVIVES, new Random(1)), LIMITS);
+                    JournalFixture.open(left.afterCrash(Unsynced.SURVIVES, new Random(1)), LIMITS);
                 } catch (StorageException e) {
                     opens = false;
                 }
@@ -239,7 +239,7 @@ final class RepairTest {
                     assertThat(last)
                             .as(where)
                             .isGreaterThanOrEqualTo(
-                                    JournalCheck.check(disk, FOLDER).mark());
+                                    JournalCheck.check(disk, DIRECTORY).syncedUpTo());
                 }
             }
         }

@@ -1,6 +1,6 @@
 package io.tenure.storage.repair;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.set;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,12 +22,12 @@ final class ReplacementsTest {
 
     @Test
     void replacementsRoundTripWithAnyBufferSize() throws IOException {
-        disk.createFolder("data");
-        disk.createFolder(FOLDER);
+        disk.createDirectory("data");
+        disk.createDirectory(DIRECTORY);
         for (int bytes : new int[] {10, 44, 200, 1 << 20}) {
             Random random = new Random(bytes);
             TreeMap<Long, Replacement> expected = new TreeMap<>();
-            try (Replacements replacements = new Replacements(disk, FOLDER, bytes)) {
+            try (Replacements replacements = new Replacements(disk, DIRECTORY, bytes)) {
                 for (int round = 0; round < 2; round++) {
                     for (int run = 0; run < 40; run++) {
                         long index = 1L + random.nextInt(400);
@@ -54,7 +54,7 @@ final class ReplacementsTest {
                             .findFirst()
                             .orElseThrow());
                     assertThat(replacements.areProven(proven)).isFalse();
-                    boolean isOnDisk = disk.contents().containsKey(FOLDER + "/repair-lines.tmp");
+                    boolean isOnDisk = disk.contents().containsKey(DIRECTORY + "/repair-lines.tmp");
                     assertThat(isOnDisk).isEqualTo(bytes < 1 << 20);
                     expected.clear();
                     replacements.clear();
@@ -71,7 +71,7 @@ final class ReplacementsTest {
                         JournalFixture.describe(replacement.entry()),
                         replacement.entry().session(),
                         replacement.entry().number(),
-                        replacement.mark(),
+                        replacement.syncedUpTo(),
                         replacement.checksum(),
                         replacement.proven());
     }

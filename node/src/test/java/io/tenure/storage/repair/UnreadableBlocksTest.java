@@ -1,7 +1,7 @@
 package io.tenure.storage.repair;
 
 import static io.tenure.storage.disk.BadBlocksDisk.BLOCK;
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.INDEX;
 import static io.tenure.storage.wal.JournalFixture.TEXT;
 import static io.tenure.storage.wal.JournalFixture.append;
@@ -14,7 +14,7 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.HardState;
 import io.tenure.storage.disk.BadBlocksDisk;
 import io.tenure.storage.disk.CrashDisk;
-import io.tenure.storage.disk.CrashDisk.Unforced;
+import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.entry.IndexRecord;
 import io.tenure.storage.format.CorruptionException;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 /** An unreadable block in any file is corruption: it is detected and repaired from a peer, and synced entries are kept. */
 final class UnreadableBlocksTest {
     private static final int LAST = 600;
-    private static final int MARK = 300;
+    private static final int SYNCED_UP_TO = 300;
 
     private final CrashDisk disk = new CrashDisk();
     private final List<Entry> entries = new ArrayList<>();
@@ -48,21 +48,23 @@ final class UnreadableBlocksTest {
             entries.add(set(i, 0));
         }
         Journal journal = JournalFixture.open(disk);
-        write(journal, append(1, 1, entries.subList(0, MARK).toArray(Entry[]::new)));
-        write(journal, append(2, MARK + 1, entries.subList(MARK, LAST).toArray(Entry[]::new)));
+        write(journal, append(1, 1, entries.subList(0, SYNCED_UP_TO).toArray(Entry[]::new)));
+        write(
+                journal,
+                append(2, SYNCED_UP_TO + 1, entries.subList(SYNCED_UP_TO, LAST).toArray(Entry[]::new)));
         assertThat(disk.content(TEXT).length).isGreaterThan(3 * BLOCK);
-        journal.forceIndex();
+        journal.syncIndex();
     }
 
     /** Returns a copy of the directory on a disk that can have bad blocks. */
     private BadBlocksDisk copy() {
-        return new BadBlocksDisk(disk.afterCrash(Unforced.SURVIVES, new Random(1)));
+        return new BadBlocksDisk(disk.afterCrash(Unsynced.SURVIVES, new Random(1)));
     }
 
-    private void noteAll() {
+    private void commitAll() {
         disk.afterKill();
         try (Journal journal = JournalFixture.open(disk)) {
-            journal.noteCommit(LAST);
+            journal.recordCommit(LAST);
         }
     }
 
@@ -81,7 +83,7 @@ final class UnreadableBlocksTest {
 
     @Test
     void anUnreadableLogBlockIsRepairedFromAPeer() {
-        noteAll();
+        commitAll();
         for (String file : List.of(TEXT, INDEX)) {
             int blocks = disk.content(file).length / BLOCK + 1;
             for (int block = 0; block < blocks; block++) {
@@ -105,7 +107,7 @@ final class UnreadableBlocksTest {
     @Test
     void aNodeThatLosesTheEndOfItsLogRejoins() {
         int blocks = disk.content(TEXT).length / BLOCK + 1;
-        int forgetful = 0;
+        int rejoins = 0;
         for (int block = 0; block < blocks; block++) {
             BadBlocksDisk left = copy();
             left.spoil(TEXT, block);
@@ -119,17 +121,15 @@ final class UnreadableBlocksTest {
                 assertThat(recovery.hardState().rejoining())
                         .as("block %d", block)
                         .isNotEqualTo(isWhole);
-                assertThat(recovery.bootCount())
-                        .as("it is another folder for its peers")
-                        .isEqualTo(isWhole ? 2 : 1);
+                assertThat(recovery.bootCount()).as("peers see a new directory").isEqualTo(isWhole ? 2 : 1);
                 assertThat(journal.lastIndex())
                         .as("all before the block")
                         .isGreaterThanOrEqualTo(Math.min(LAST, linesBefore(block * BLOCK)))
-                        .isGreaterThanOrEqualTo(MARK);
-                forgetful += isWhole ? 0 : 1;
+                        .isGreaterThanOrEqualTo(SYNCED_UP_TO);
+                rejoins += isWhole ? 0 : 1;
             }
         }
-        assertThat(forgetful).isPositive();
+        assertThat(rejoins).isPositive();
     }
 
     private long linesBefore(int end) {
@@ -150,9 +150,9 @@ final class UnreadableBlocksTest {
             for (int i = 1; i <= LAST; i++) {
                 write(journal, append(i, i, entries.get(i - 1)));
             }
-            journal.forceIndex();
+            journal.syncIndex();
         }
-        BadBlocksDisk left = new BadBlocksDisk(files.afterCrash(Unforced.SURVIVES, new Random(1)));
+        BadBlocksDisk left = new BadBlocksDisk(files.afterCrash(Unsynced.SURVIVES, new Random(1)));
         int block = files.content(TEXT).length / BLOCK;
         left.spoil(TEXT, block);
         left.spoil(INDEX, (int) linesBefore(block * BLOCK) * IndexRecord.LENGTH / BLOCK);
@@ -195,12 +195,12 @@ final class UnreadableBlocksTest {
     /** The others cannot elect a leader to restore this node, so the operator must decide. */
     @Test
     void withFewerThanThreeMembersNothingIsTruncated() {
-        CrashDisk files = disk.afterCrash(Unforced.SURVIVES, new Random(1));
+        CrashDisk files = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
         Map<String, String> before = files.contents();
         BadBlocksDisk left = new BadBlocksDisk(files);
         left.spoil(TEXT, disk.content(TEXT).length / BLOCK);
         LostMetadata alone = new LostMetadata(77, HardState.INITIAL, false, 0);
-        assertThatThrownBy(() -> Repair.open(left, FOLDER, JournalFixture.IDENTITY, alone))
+        assertThatThrownBy(() -> Repair.open(left, DIRECTORY, JournalFixture.IDENTITY, alone))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("the disk can't read " + TEXT + " from byte ")
                 .hasMessageContaining("restore a backup, as docs/backup.md#restore-a-backup describes");
@@ -210,12 +210,12 @@ final class UnreadableBlocksTest {
     /** A rejoining node would wait for a leader, which cannot be elected without its vote. */
     @Test
     void withTwoMembersLostMetadataIsNotRecreated() {
-        CrashDisk files = disk.afterCrash(Unforced.SURVIVES, new Random(1));
-        files.setContent(FOLDER + '/' + MetadataFiles.NAME, new byte[100]);
-        files.setContent(FOLDER + '/' + MetadataFiles.COPY_NAME, new byte[100]);
+        CrashDisk files = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
+        files.setContent(DIRECTORY + '/' + MetadataFiles.NAME, new byte[100]);
+        files.setContent(DIRECTORY + '/' + MetadataFiles.COPY_NAME, new byte[100]);
         Map<String, String> before = files.contents();
         LostMetadata oneOfTwo = new LostMetadata(77, HardState.forgotten(3000), false, 0);
-        assertThatThrownBy(() -> Repair.open(files, FOLDER, JournalFixture.IDENTITY, oneOfTwo))
+        assertThatThrownBy(() -> Repair.open(files, DIRECTORY, JournalFixture.IDENTITY, oneOfTwo))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("both copies of the metadata")
                 .hasMessageContaining("To recover: ");
@@ -234,32 +234,32 @@ final class UnreadableBlocksTest {
             } catch (CorruptionException e) {
                 assertThat((long) block * BLOCK / IndexRecord.LENGTH)
                         .as(e.getMessage())
-                        .isLessThan(MARK);
+                        .isLessThan(SYNCED_UP_TO);
             }
         }
     }
 
     @Test
     void oneCopyOfTheMetadataIsEnough() {
-        noteAll();
+        commitAll();
         for (String name : List.of(MetadataFiles.NAME, MetadataFiles.COPY_NAME)) {
             BadBlocksDisk left = copy();
-            left.spoil(FOLDER + '/' + name, 0);
+            left.spoil(DIRECTORY + '/' + name, 0);
             try (Journal journal = JournalFixture.open(left)) {
                 assertThat(journal.recovery().bootCount()).isEqualTo(3);
             }
-            assertThat(JournalCheck.check(left, FOLDER).problems()).isEmpty();
+            assertThat(JournalCheck.check(left, DIRECTORY).problems()).isEmpty();
         }
     }
 
     /** A brief disk outage, which may hit all nodes at once, must not make a node discard its vote. */
     @Test
     void unreadableMetadataIsNotRecreated() {
-        CrashDisk files = disk.afterCrash(Unforced.SURVIVES, new Random(1));
+        CrashDisk files = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
         Map<String, String> before = files.contents();
         BadBlocksDisk left = new BadBlocksDisk(files);
-        left.spoil(FOLDER + '/' + MetadataFiles.NAME, 0);
-        left.spoil(FOLDER + '/' + MetadataFiles.COPY_NAME, 0);
+        left.spoil(DIRECTORY + '/' + MetadataFiles.NAME, 0);
+        left.spoil(DIRECTORY + '/' + MetadataFiles.COPY_NAME, 0);
         assertThatThrownBy(() -> JournalFixture.open(left)).isInstanceOf(CorruptionException.class);
         assertThatThrownBy(() -> repair(left))
                 .isInstanceOf(StorageException.class)
@@ -271,10 +271,10 @@ final class UnreadableBlocksTest {
 
     @Test
     void theScrubFindsAnUnreadableBlock() {
-        noteAll();
+        commitAll();
         BadBlocksDisk left = copy();
         left.spoil(TEXT, 1);
-        try (Scrub scrub = new Scrub(left, FOLDER, problem -> {})) {
+        try (Scrub scrub = new Scrub(left, DIRECTORY, problem -> {})) {
             assertThatThrownBy(() -> onePass(scrub))
                     .isInstanceOf(CorruptionException.class)
                     .hasMessageContaining(TEXT + ", line ");

@@ -1,6 +1,6 @@
 package io.tenure.storage.snapshot;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The format of a snapshot: what is written comes back, and nothing else is accepted. */
 public final class SnapshotFileTest {
-    private static final String FILE = FOLDER + "/snapshot.tmp";
+    private static final String FILE = DIRECTORY + "/snapshot.tmp";
     private static final SnapshotHeader HEADER = new SnapshotHeader(new EntryId(90, 4), 2500, 30, 12);
     private static final List<SessionRecord> SESSIONS = List.of(
             new SessionRecord(-7, 30, 3, 60, List.of(60L, 0L, 12L)),
@@ -39,8 +39,8 @@ public final class SnapshotFileTest {
     private final CrashDisk disk = new CrashDisk();
 
     @BeforeEach
-    void makeFolder() throws IOException {
-        new LogDirectory(disk, FOLDER).create();
+    void createDirectory() throws IOException {
+        new LogDirectory(disk, DIRECTORY).create();
     }
 
     /** Records everything that it is given. */
@@ -70,7 +70,7 @@ public final class SnapshotFileTest {
 
     public static void write(Disk disk, SnapshotHeader header, List<SessionRecord> sessions, Map<String, String> values)
             throws IOException {
-        try (SnapshotWriter writer = new SnapshotWriter(disk, FOLDER, header)) {
+        try (SnapshotWriter writer = new SnapshotWriter(disk, DIRECTORY, header)) {
             for (SessionRecord session : sessions) {
                 writer.session(session);
             }
@@ -226,7 +226,7 @@ public final class SnapshotFileTest {
 
     @Test
     void keysMustAscend() throws IOException {
-        try (SnapshotWriter writer = new SnapshotWriter(disk, FOLDER, HEADER)) {
+        try (SnapshotWriter writer = new SnapshotWriter(disk, DIRECTORY, HEADER)) {
             writer.value(KeyValue.of("b", "1"));
             assertThatThrownBy(() -> writer.value(KeyValue.of("b", "2"))).isInstanceOf(IllegalArgumentException.class);
             assertThatThrownBy(() -> writer.session(SESSIONS.get(0))).isInstanceOf(IllegalStateException.class);

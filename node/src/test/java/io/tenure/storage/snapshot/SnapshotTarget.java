@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
 
 /** Fuzzes snapshots: the input must be rejected with file and line, or round-trip. It is tried as it is, and with valid checksums. */
 public final class SnapshotTarget {
-    private static final String FOLDER = "data";
-    private static final String FILE = FOLDER + "/snapshot.txt";
+    private static final String DIRECTORY = "data";
+    private static final String FILE = DIRECTORY + "/snapshot.txt";
 
     private SnapshotTarget() {}
 
@@ -30,7 +30,7 @@ public final class SnapshotTarget {
 
     private static void read(byte[] bytes) throws IOException {
         CrashDisk disk = new CrashDisk();
-        disk.createFolder(FOLDER);
+        disk.createDirectory(DIRECTORY);
         disk.setContent(FILE, bytes);
         Content content = new Content();
         try {
@@ -41,7 +41,7 @@ public final class SnapshotTarget {
             require(e.file().equals(FILE) && e.line() >= 0, "a refusal that does not help: " + e.getMessage());
             return;
         }
-        try (SnapshotWriter writer = new SnapshotWriter(disk, FOLDER, content.header)) {
+        try (SnapshotWriter writer = new SnapshotWriter(disk, DIRECTORY, content.header)) {
             for (SessionRecord session : content.sessions) {
                 writer.session(session);
             }
@@ -50,7 +50,7 @@ public final class SnapshotTarget {
             }
             writer.finish();
         }
-        require(Arrays.equals(disk.content(FOLDER + "/snapshot.tmp"), bytes), "written otherwise");
+        require(Arrays.equals(disk.content(DIRECTORY + "/snapshot.tmp"), bytes), "written otherwise");
     }
 
     private static byte[] closed(byte[] input) {

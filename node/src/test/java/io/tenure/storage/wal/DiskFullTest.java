@@ -1,6 +1,6 @@
 package io.tenure.storage.wal;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.INDEX;
 import static io.tenure.storage.wal.JournalFixture.TEXT;
 import static io.tenure.storage.wal.JournalFixture.append;
@@ -29,7 +29,7 @@ import io.tenure.raft.Persist;
 import io.tenure.raft.TimeReading;
 import io.tenure.stage.Inbox;
 import io.tenure.storage.disk.CrashDisk;
-import io.tenure.storage.disk.CrashDisk.Unforced;
+import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.entry.IndexRecord;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.ConfigurationFile;
@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Test;
 final class DiskFullTest {
     private static final long RESERVE_BYTES = 10_000;
     private static final long ENDLESS = Long.MAX_VALUE;
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(DiskWatch.FULL_LOOK_MILLIS);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(DiskWatch.FULL_CHECK_MILLIS);
     private static final JournalLimits SMALL = new JournalLimits(150, 1 << 20);
 
     private final CrashDisk disk = new CrashDisk();
@@ -71,19 +71,19 @@ final class DiskFullTest {
                 new LogAgent.SnapshotQueues(0, written, received -> {}),
                 new LogAgent.Peers(
                         List::of,
-                        noted -> {},
+                        stored -> {},
                         new PeerRepairs(() -> {}, () -> {}),
                         answer -> {},
                         new MemberFormats(2, Map.of(), () -> {}),
-                        new FormatsFile(disk, FOLDER),
+                        new FormatsFile(disk, DIRECTORY),
                         () -> MemberView.of(Configuration.ofVoters(List.of(0))),
-                        ConfigurationFile.read(disk, FOLDER)),
+                        ConfigurationFile.read(disk, DIRECTORY)),
                 new LogAgent.Keys(
                         new PendingClusterTime(TimeReading.ZERO, () -> {}),
-                        new TimeFile(disk, FOLDER),
+                        new TimeFile(disk, DIRECTORY),
                         new HistoryFeed(2 << 20, () -> {}, () -> {}),
                         read -> {}),
-                new DiskWatch(disk, FOLDER, () -> nowNanos, RESERVE_BYTES, () -> 0, spaces::add));
+                new DiskWatch(disk, DIRECTORY, () -> nowNanos, RESERVE_BYTES, () -> 0, spaces::add));
     }
 
     private static List<String> lines(Journal journal) {
@@ -107,29 +107,29 @@ final class DiskFullTest {
                 replace(14, 5, set(55, 1), set(56, 1)),
                 state(15, 2, 0));
         boolean refused = true;
-        for (int room = 0; refused; room += room < 500 ? 1 : 13) {
+        for (int freeBytes = 0; refused; freeBytes += freeBytes < 500 ? 1 : 13) {
             CrashDisk full = new CrashDisk();
             Journal journal = JournalFixture.open(full, SMALL);
             write(journal, append(10, 1, set(1, 0), set(2, 0), set(3, 0)));
-            full.limitTo(room);
+            full.limitTo(freeBytes);
             refused = !journal.write(group);
             if (refused) {
                 assertThat(full.content(INDEX).length / IndexRecord.LENGTH)
-                        .as("room %d", room)
+                        .as("%d bytes free", freeBytes)
                         .isEqualTo((int) journal.lastIndex());
                 assertThat(new String(full.content(TEXT), StandardCharsets.UTF_8))
-                        .as("room %d", room)
+                        .as("%d bytes free", freeBytes)
                         .isEqualTo(String.join("\n", lines(journal)) + "\n");
-                CrashDisk after = full.afterCrash(Unforced.SURVIVES_IN_PART, new Random(room));
+                CrashDisk after = full.afterCrash(Unsynced.SURVIVES_IN_PART, new Random(freeBytes));
                 assertThat(lines(JournalFixture.open(after)))
-                        .as("room %d", room)
+                        .as("%d bytes free", freeBytes)
                         .startsWith("SET key\\s1 value1 0", "SET key\\s2 value2 0");
                 assertThat(journal.finishWrite()).as("still full").isFalse();
                 full.limitTo(ENDLESS);
                 assertThat(journal.finishWrite()).isTrue();
             }
             assertThat(lines(journal))
-                    .as("room %d", room)
+                    .as("%d bytes free", freeBytes)
                     .containsExactly(
                             "SET key\\s1 value1 0",
                             "SET key\\s2 value2 0",
@@ -141,7 +141,7 @@ final class DiskFullTest {
             RecoveredState recovery = JournalFixture.open(full).recovery();
             assertThat(recovery.hardState()).isEqualTo(new HardState(2, 0, 2500));
             assertThat(recovery.tagsLostUpTo()).isZero();
-            assertThat(JournalCheck.check(full, FOLDER).problems()).isEmpty();
+            assertThat(JournalCheck.check(full, DIRECTORY).problems()).isEmpty();
         }
     }
 
@@ -152,21 +152,21 @@ final class DiskFullTest {
         write(journal, append(1, 1, set(1, 0), set(2, 0), set(3, 0), set(4, 0), set(5, 0), set(6, 0), set(7, 0)));
         write(journal, append(2, 8, set(8, 0)));
         disk.refuseNewFiles(true);
-        journal.noteCommit(3);
-        assertThat(journal.notedCommit()).isZero();
+        journal.recordCommit(3);
+        assertThat(journal.storedCommit()).isZero();
         assertThat(journal.write(List.of(append(3, 9, set(9, 0)), state(4, 1, 0))))
                 .as("the log would roll")
                 .isFalse();
         assertThat(journal.finishWrite()).isFalse();
         assertThat(lines(journal)).as("reads go on").hasSize(8);
-        journal.forceIndex();
+        journal.syncIndex();
         disk.refuseNewFiles(false);
         assertThat(journal.finishWrite()).isTrue();
-        assertThat(disk.contents()).containsKey(FOLDER + "/logs-1.txt").doesNotContainKey(TEXT + ".tmp");
+        assertThat(disk.contents()).containsKey(DIRECTORY + "/logs-1.txt").doesNotContainKey(TEXT + ".tmp");
         assertThat(lines(journal)).hasSize(9);
         journal.close();
         assertThat(lines(JournalFixture.open(disk))).hasSize(9);
-        assertThat(JournalCheck.check(disk, FOLDER).problems()).isEmpty();
+        assertThat(JournalCheck.check(disk, DIRECTORY).problems()).isEmpty();
     }
 
     @Test
@@ -175,7 +175,7 @@ final class DiskFullTest {
         disk.limitTo(20);
         assertThat(journal.write(List.of(append(1, 1, set(1, 0))))).isFalse();
         disk.limitTo(ENDLESS);
-        disk.fail("force");
+        disk.fail("sync");
         assertThatThrownBy(journal::finishWrite).isInstanceOf(JournalFailure.class);
         assertThat(journal.hasFailed()).isTrue();
     }
@@ -185,18 +185,18 @@ final class DiskFullTest {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, set(1, 0), set(2, 0)));
         disk.limitTo(10);
-        journal.noteCommit(2);
-        assertThat(journal.notedCommit()).isZero();
+        journal.recordCommit(2);
+        assertThat(journal.storedCommit()).isZero();
         EntryId last = new EntryId(40, 0);
         assertThat(journal.receive(last, 30, 0, new byte[8])).isEqualTo(8);
         assertThat(journal.receive(last, 30, 8, new byte[20]))
                 .as("wanted again")
                 .isEqualTo(8);
-        assertThat(disk.content(FOLDER + "/snapshot.in")).hasSize(8);
+        assertThat(disk.content(DIRECTORY + "/snapshot.in")).hasSize(8);
         disk.limitTo(ENDLESS);
         assertThat(journal.receive(last, 30, 8, new byte[20])).isEqualTo(28);
-        journal.noteCommit(2);
-        assertThat(journal.notedCommit()).isEqualTo(2);
+        journal.recordCommit(2);
+        assertThat(journal.storedCommit()).isEqualTo(2);
     }
 
     @Test
@@ -209,7 +209,7 @@ final class DiskFullTest {
         disk.limitTo(70);
         persists.offer(append(2, 2, set(2, 0), set(3, 0)));
         agent.doWork();
-        assertThat(spaces.get(0)).isEqualTo(new DiskSpace(FOLDER, nowNanos, 0, RESERVE_BYTES, 0));
+        assertThat(spaces.get(0)).isEqualTo(new DiskSpace(DIRECTORY, nowNanos, 0, RESERVE_BYTES, 0));
         assertThat(persisted).containsExactly(1L);
         assertThat(agent.wakeAtNanos() - nowNanos).isEqualTo(RETRY_NANOS);
 
@@ -227,7 +227,7 @@ final class DiskFullTest {
         disk.limitTo(ENDLESS);
         nowNanos += RETRY_NANOS;
         agent.doWork();
-        assertThat(persisted).as("told before there is said to be room").containsExactly(1L, 2L);
+        assertThat(persisted).as("acknowledged after the retry").containsExactly(1L, 2L);
         assertThat(spaces.get(spaces.size() - 1).isFull()).isFalse();
         agent.doWork();
         assertThat(persisted).containsExactly(1L, 2L, 3L);
@@ -247,7 +247,7 @@ final class DiskFullTest {
         agent.doWork();
         nowNanos += RETRY_NANOS / 2;
         agent.doWork();
-        assertThat(spaces).last().isEqualTo(new DiskSpace(FOLDER, refusedNanos, 0, RESERVE_BYTES, 0));
+        assertThat(spaces).last().isEqualTo(new DiskSpace(DIRECTORY, refusedNanos, 0, RESERVE_BYTES, 0));
         agent.onClose();
     }
 
@@ -259,11 +259,11 @@ final class DiskFullTest {
         agent.doWork();
         assertThat(spaces)
                 .as("at once")
-                .containsExactly(new DiskSpace(FOLDER, nowNanos, RESERVE_BYTES - 1, RESERVE_BYTES, 0));
+                .containsExactly(new DiskSpace(DIRECTORY, nowNanos, RESERVE_BYTES - 1, RESERVE_BYTES, 0));
         persists.offer(append(1, 1, set(1, 0)));
         persists.offer(state(2, 4, 1));
         agent.doWork();
-        assertThat(persisted).as("what was under way, and votes").containsExactly(2L);
+        assertThat(persisted).as("accepted writes and votes").containsExactly(2L);
         disk.limitTo(RESERVE_BYTES);
         nowNanos += RETRY_NANOS;
         agent.doWork();
@@ -291,10 +291,10 @@ final class DiskFullTest {
         nowNanos += TimeUnit.SECONDS.toNanos(5);
         agent.doWork();
         agent.doWork();
-        assertThat(journal.notedCommit()).isZero();
+        assertThat(journal.storedCommit()).isZero();
         agent.onClose();
         disk.limitTo(ENDLESS);
-        assertThat(JournalFixture.open(disk).notedCommit()).isZero();
+        assertThat(JournalFixture.open(disk).storedCommit()).isZero();
     }
 
     /** A write that is queued behind the blocked group may replace entries too. */
@@ -313,18 +313,18 @@ final class DiskFullTest {
         disk.limitTo(ENDLESS);
         agent.doWork();
         assertThat(persisted).containsExactly(1L, 2L);
-        assertThat(journal.notedCommit()).isZero();
+        assertThat(journal.storedCommit()).isZero();
         for (int turn = 0; turn < 3; turn++) {
             nowNanos += TimeUnit.SECONDS.toNanos(5);
             agent.doWork();
         }
         assertThat(persisted).containsExactly(1L, 2L, 3L);
-        assertThat(journal.notedCommit()).isEqualTo(2);
+        assertThat(journal.storedCommit()).isEqualTo(2);
         agent.onClose();
     }
 
     /** Writes nine entries, finishes a snapshot up to {@code last}, and then blocks a write on a full disk. */
-    private LogAgent agentWithoutRoomButWithSnapshot(Journal journal, EntryId last) throws IOException {
+    private LogAgent blockedAgentWithSnapshot(Journal journal, EntryId last) throws IOException {
         LogAgent agent = agent(journal);
         for (int i = 1; i <= 9; i++) {
             persists.offer(append(i, i, set(i, 0)));
@@ -345,11 +345,11 @@ final class DiskFullTest {
     void theLogIsCompactedWhileAWriteIsBlocked() throws IOException {
         Journal journal = JournalFixture.open(disk, SMALL);
         EntryId last = new EntryId(8, 0);
-        LogAgent agent = agentWithoutRoomButWithSnapshot(journal, last);
+        LogAgent agent = blockedAgentWithSnapshot(journal, last);
         agent.doWork();
         assertThat(journal.snapshot()).isEqualTo(last);
         assertThat(journal.base().index()).isBetween(4L, 8L);
-        assertThat(journal.notedCommit()).isEqualTo(8);
+        assertThat(journal.storedCommit()).isEqualTo(8);
         assertThat(done).containsExactly(new Input.SnapshotWritten(last, 100, journal.base()));
         assertThat(persisted).as("the group still waits").last().isEqualTo(9L);
         disk.limitTo(ENDLESS);
@@ -365,14 +365,14 @@ final class DiskFullTest {
     void aSnapshotIsNotAdoptedWhileTheLogConflictsWithIt() throws IOException {
         Journal journal = JournalFixture.open(disk, SMALL);
         EntryId last = new EntryId(8, 1);
-        LogAgent agent = agentWithoutRoomButWithSnapshot(journal, last);
+        LogAgent agent = blockedAgentWithSnapshot(journal, last);
         persists.offer(replace(11, 8, set(88, 1)));
         for (int turn = 0; turn < 3; turn++) {
             agent.doWork();
             nowNanos += RETRY_NANOS;
         }
         assertThat(journal.snapshot()).isEqualTo(EntryId.NONE);
-        assertThat(journal.notedCommit()).isZero();
+        assertThat(journal.storedCommit()).isZero();
         disk.limitTo(ENDLESS);
         for (int turn = 0; turn < 3; turn++) {
             nowNanos += RETRY_NANOS;
@@ -388,12 +388,12 @@ final class DiskFullTest {
     void aCompactionThatFailsOnAFullDiskIsRetried() throws IOException {
         Journal journal = JournalFixture.open(disk, SMALL);
         EntryId last = new EntryId(8, 0);
-        LogAgent agent = agentWithoutRoomButWithSnapshot(journal, last);
-        journal.noteCommit(8);
+        LogAgent agent = blockedAgentWithSnapshot(journal, last);
+        journal.recordCommit(8);
         disk.refuseNewFiles(true);
         agent.doWork();
         agent.doWork();
-        assertThat(journal.snapshot()).as("takes no room").isEqualTo(last);
+        assertThat(journal.snapshot()).as("needs no space").isEqualTo(last);
         assertThat(journal.base()).isEqualTo(EntryId.NONE);
         assertThat(done).isEmpty();
         disk.refuseNewFiles(false);

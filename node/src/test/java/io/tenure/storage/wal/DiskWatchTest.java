@@ -1,6 +1,6 @@
 package io.tenure.storage.wal;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.storage.disk.CrashDisk;
@@ -10,23 +10,23 @@ final class DiskWatchTest {
     private static final long RESERVE_BYTES = 1 << 20;
 
     private final CrashDisk disk = new CrashDisk();
-    private final DiskWatch watch = new DiskWatch(disk, FOLDER, () -> 0, RESERVE_BYTES, () -> 0, space -> {});
+    private final DiskWatch watch = new DiskWatch(disk, DIRECTORY, () -> 0, RESERVE_BYTES, () -> 0, space -> {});
 
     @Test
     void aDiskThatFillsUpAtOnceIsNoticedAfterTheNextWrite() {
         disk.limitTo(1L << 40);
-        watch.look(true, false, false);
+        watch.check(true, false, false);
         assertThat(watch.isShort()).isFalse();
         disk.limitTo(0);
-        watch.look(true, false, false);
+        watch.check(true, false, false);
         assertThat(watch.isShort()).isTrue();
     }
 
     @Test
     void aRefusedWriteCountsAtOnce() {
         disk.limitTo(1L << 40);
-        watch.look(true, false, false);
-        watch.look(false, true, false);
+        watch.check(true, false, false);
+        watch.check(false, true, false);
         assertThat(watch.isShort()).isTrue();
     }
 }

@@ -1,18 +1,19 @@
 package io.tenure.storage.wal;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.TEXT;
 import static io.tenure.storage.wal.JournalFixture.append;
+import static io.tenure.storage.wal.JournalFixture.lineEnd;
+import static io.tenure.storage.wal.JournalFixture.lines;
 import static io.tenure.storage.wal.JournalFixture.set;
 import static io.tenure.storage.wal.JournalFixture.state;
 import static io.tenure.storage.wal.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.raft.Entry;
 import io.tenure.raft.HardState;
 import io.tenure.storage.disk.CrashDisk;
-import io.tenure.storage.disk.CrashDisk.Unforced;
+import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.StorageException;
@@ -40,9 +41,9 @@ final class JournalCorruptionTest {
         int proven = lineEnd(text, 4);
         for (int at = 0; at < proven; at++) {
             for (int bit = 0; bit < 8; bit++) {
-                byte[] rotten = text.clone();
-                rotten[at] ^= (byte) (1 << bit);
-                expectRot(rotten, "byte " + at + " bit " + bit);
+                byte[] flipped = text.clone();
+                flipped[at] ^= (byte) (1 << bit);
+                expectCorruption(flipped, "byte " + at + " bit " + bit);
             }
         }
     }
@@ -61,9 +62,9 @@ final class JournalCorruptionTest {
                     List.of(Arrays.copyOf(text, size), Arrays.copyOf(Arrays.copyOf(text, size), text.length))) {
                 String where = size + " bytes of " + left.length;
                 if (size < proven) {
-                    expectRot(left, where);
+                    expectCorruption(left, where);
                 } else {
-                    CrashDisk crashed = disk.afterCrash(Unforced.SURVIVES, new Random(1));
+                    CrashDisk crashed = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
                     crashed.setContent(TEXT, left);
                     Journal again = JournalFixture.open(crashed);
                     assertThat(again.lastIndex()).as(where).isEqualTo(size < lineEnd(text, 9) ? 8 : 9);
@@ -83,11 +84,11 @@ final class JournalCorruptionTest {
         byte[] text = Arrays.copyOf(disk.content(TEXT), lineEnd(disk.content(TEXT), 3) + 5);
         byte[] records = disk.content(JournalFixture.INDEX);
         for (int bit = 3 * 48 * 8; bit < records.length * 8; bit++) {
-            byte[] rotten = records.clone();
-            rotten[bit / 8] ^= (byte) (1 << bit % 8);
-            CrashDisk left = disk.afterCrash(Unforced.SURVIVES, new Random(1));
+            byte[] flipped = records.clone();
+            flipped[bit / 8] ^= (byte) (1 << bit % 8);
+            CrashDisk left = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
             left.setContent(TEXT, text);
-            left.setContent(JournalFixture.INDEX, rotten);
+            left.setContent(JournalFixture.INDEX, flipped);
             Journal again = JournalFixture.open(left);
             assertThat(again.lastIndex()).as("bit %d", bit).isEqualTo(3);
             again.close();
@@ -101,18 +102,18 @@ final class JournalCorruptionTest {
         write(journal, append(1, 1, set(1, 0), set(2, 0), set(3, 0), set(4, 0)));
         byte[] records = disk.content(JournalFixture.INDEX);
         for (int bit = 2 * 48 * 8; bit < 3 * 48 * 8; bit++) {
-            CrashDisk left = disk.afterCrash(Unforced.SURVIVES, new Random(1));
+            CrashDisk left = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
             Journal again = JournalFixture.open(left);
-            byte[] rotten = records.clone();
-            rotten[bit / 8] ^= (byte) (1 << bit % 8);
-            left.setContent(JournalFixture.INDEX, rotten);
+            byte[] flipped = records.clone();
+            flipped[bit / 8] ^= (byte) (1 << bit % 8);
+            left.setContent(JournalFixture.INDEX, flipped);
             byte[] text = left.content(TEXT);
             assertThatThrownBy(() -> write(again, JournalFixture.replace(2, 4, set(44, 1))))
                     .as("bit %d", bit)
                     .isInstanceOf(CorruptionException.class)
                     .hasMessageContaining("line 3 (entry 3)");
             assertThat(left.content(TEXT)).as("bit %d", bit).isEqualTo(text);
-            assertThat(left.content(JournalFixture.INDEX)).as("bit %d", bit).isEqualTo(rotten);
+            assertThat(left.content(JournalFixture.INDEX)).as("bit %d", bit).isEqualTo(flipped);
             again.close();
         }
     }
@@ -124,17 +125,17 @@ final class JournalCorruptionTest {
         write(journal, append(1, 1, LineEncoder.noOp(0)));
         write(journal, append(2, 2, LineEncoder.noOp(5)));
         write(journal, append(3, 3, set(3, 5)));
-        expectRot("NO-OP 1\nNO-OP 5\nSET key\\s3 value3 5\n".getBytes(StandardCharsets.US_ASCII), "first term");
-        expectRot("NO-OP 0\nNO-OP 4\nSET key\\s3 value3 5\n".getBytes(StandardCharsets.US_ASCII), "second term");
+        expectCorruption("NO-OP 1\nNO-OP 5\nSET key\\s3 value3 5\n".getBytes(StandardCharsets.US_ASCII), "first term");
+        expectCorruption("NO-OP 0\nNO-OP 4\nSET key\\s3 value3 5\n".getBytes(StandardCharsets.US_ASCII), "second term");
     }
 
     @Test
     void theStoredCommitIndexAloneRevealsATruncatedEntry() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, LineEncoder.noOp(0), set(2, 0), set(3, 0)));
-        journal.noteCommit(2);
+        journal.recordCommit(2);
         byte[] text = disk.content(TEXT);
-        CrashDisk left = disk.afterCrash(Unforced.VANISHES, new Random(1));
+        CrashDisk left = disk.afterCrash(Unsynced.VANISHES, new Random(1));
         left.setContent(TEXT, Arrays.copyOf(text, lineEnd(text, 2) - 1));
         assertThatThrownBy(() -> JournalFixture.open(left))
                 .isInstanceOf(StorageException.class)
@@ -152,10 +153,10 @@ final class JournalCorruptionTest {
         byte[] text = disk.content(TEXT);
         List<String> whole = lines(JournalFixture.readAll(journal));
         for (int at = lineEnd(text, 2); at < text.length; at++) {
-            byte[] damaged = text.clone();
-            damaged[at] ^= 1;
-            CrashDisk left = disk.afterCrash(Unforced.SURVIVES, new Random(1));
-            left.setContent(TEXT, damaged);
+            byte[] corrupt = text.clone();
+            corrupt[at] ^= 1;
+            CrashDisk left = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
+            left.setContent(TEXT, corrupt);
             Journal again = JournalFixture.open(left);
             List<String> found = lines(JournalFixture.readAll(again));
             assertThat(found).as("byte %d", at).hasSizeBetween(2, 3).isEqualTo(whole.subList(0, found.size()));
@@ -171,23 +172,23 @@ final class JournalCorruptionTest {
         }
         journal.close();
         assertThat(disk.contents())
-                .containsKeys(FOLDER + "/logs-1.txt", FOLDER + "/logs-4.idx", FOLDER + "/logs-7.txt");
+                .containsKeys(DIRECTORY + "/logs-1.txt", DIRECTORY + "/logs-4.idx", DIRECTORY + "/logs-7.txt");
         for (String file : List.of("/logs-4.txt", "/logs-4.idx")) {
-            byte[] bytes = disk.content(FOLDER + file);
+            byte[] bytes = disk.content(DIRECTORY + file);
             for (int at = 0; at < bytes.length; at += 3) {
-                byte[] rotten = bytes.clone();
-                rotten[at] ^= 4;
-                CrashDisk left = disk.afterCrash(Unforced.SURVIVES, new Random(1));
-                left.setContent(FOLDER + file, rotten);
+                byte[] flipped = bytes.clone();
+                flipped[at] ^= 4;
+                CrashDisk left = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
+                left.setContent(DIRECTORY + file, flipped);
                 assertThatThrownBy(() -> JournalFixture.open(left, limits))
                         .isInstanceOf(StorageException.class)
                         .hasMessageMatching(
                                 "Corrupt data: data/logs_node_0/logs-4.txt, line [123] \\(entry [456]\\): .*");
             }
         }
-        CrashDisk left = disk.afterCrash(Unforced.SURVIVES, new Random(1));
-        left.remove(FOLDER + "/logs-4.txt");
-        left.remove(FOLDER + "/logs-4.idx");
+        CrashDisk left = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
+        left.remove(DIRECTORY + "/logs-4.txt");
+        left.remove(DIRECTORY + "/logs-4.idx");
         assertThatThrownBy(() -> JournalFixture.open(left, limits))
                 .hasMessageStartingWith("Corrupt data: data/logs_node_0/logs-7.txt starts after entry"
                         + " 3, and the log segments before it are missing");
@@ -197,22 +198,22 @@ final class JournalCorruptionTest {
     void oneCorruptCopyOfTheMetadataIsReplaced() {
         Journal journal = JournalFixture.open(disk);
         write(journal, state(1, 3, 1), append(2, 1, set(1, 3)));
-        journal.noteCommit(1);
+        journal.recordCommit(1);
         journal.close();
         for (String copy : List.of("/metadata.txt", "/metadata.copy.txt")) {
-            CrashDisk left = disk.afterCrash(Unforced.SURVIVES, new Random(1));
-            left.setContent(FOLDER + copy, "term 7\n".getBytes(StandardCharsets.US_ASCII));
+            CrashDisk left = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
+            left.setContent(DIRECTORY + copy, "term 7\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(JournalFixture.open(left).recovery().hardState()).isEqualTo(new HardState(3, 1, 2500));
-            assertThat(left.content(FOLDER + copy)).asString().contains("bootCount 2");
+            assertThat(left.content(DIRECTORY + copy)).asString().contains("bootCount 2");
         }
-        disk.setContent(FOLDER + "/metadata.txt", new byte[0]);
-        disk.setContent(FOLDER + "/metadata.copy.txt", new byte[] {'x'});
+        disk.setContent(DIRECTORY + "/metadata.txt", new byte[0]);
+        disk.setContent(DIRECTORY + "/metadata.copy.txt", new byte[] {'x'});
         assertThatThrownBy(() -> JournalFixture.open(disk))
                 .isInstanceOf(StorageException.class)
                 .hasMessageStartingWith("Corrupt data: data/logs_node_0/metadata.txt: the checksum line is missing;"
                         + " data/logs_node_0/metadata.copy.txt: the checksum line is missing. No intact copy");
-        disk.remove(FOLDER + "/metadata.txt");
-        disk.remove(FOLDER + "/metadata.copy.txt");
+        disk.remove(DIRECTORY + "/metadata.txt");
+        disk.remove(DIRECTORY + "/metadata.copy.txt");
         assertThatThrownBy(() -> JournalFixture.open(disk))
                 .hasMessageStartingWith("Corrupt data: data/logs_node_0/metadata.txt and its copy are missing");
     }
@@ -223,7 +224,7 @@ final class JournalCorruptionTest {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, set(1, 0)));
         journal.close();
-        disk.remove(FOLDER + file);
+        disk.remove(DIRECTORY + file);
         assertThatThrownBy(() -> JournalFixture.open(disk))
                 .hasMessageStartingWith("Corrupt data: data/logs_node_0" + file + " is missing. Nothing was changed");
     }
@@ -234,30 +235,30 @@ final class JournalCorruptionTest {
         for (int i = 1; i <= 8; i++) {
             write(journal, append(i, i, i == 5 ? LineEncoder.noOp(1) : set(i, i / 5)));
         }
-        journal.noteCommit(3);
+        journal.recordCommit(3);
         journal.close();
-        JournalCheck.Report good = JournalCheck.check(disk, FOLDER);
+        JournalCheck.Report good = JournalCheck.check(disk, DIRECTORY);
         assertThat(good.problems()).isEmpty();
         assertThat(good.entries()).isEqualTo(8);
         assertThat(good.terms()).isEqualTo(2);
-        assertThat(good.mark()).isEqualTo(7);
+        assertThat(good.syncedUpTo()).isEqualTo(7);
         assertThat(good.notes()).containsExactly("node 0 of cluster 'tenure', boot 1, term -1, committed 3");
 
-        CrashDisk oneCopy = disk.afterCrash(Unforced.SURVIVES, new Random(1));
-        oneCopy.remove(FOLDER + "/metadata.txt");
-        assertThat(JournalCheck.check(oneCopy, FOLDER).problems())
+        CrashDisk oneCopy = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
+        oneCopy.remove(DIRECTORY + "/metadata.txt");
+        assertThat(JournalCheck.check(oneCopy, DIRECTORY).problems())
                 .extracting(JournalCheck.Problem::toString)
                 .containsExactly("data/logs_node_0: data/logs_node_0/metadata.txt: it is missing. The"
                         + " other copy is intact; the next start replaces this one");
 
         byte[] text = disk.content(TEXT);
         disk.setContent(TEXT, JournalFixture.concat(text, "SET half".getBytes(StandardCharsets.US_ASCII)));
-        byte[] rolled = disk.content(FOLDER + "/logs-1.txt");
+        byte[] rolled = disk.content(DIRECTORY + "/logs-1.txt");
         rolled[5] = 'K';
-        disk.setContent(FOLDER + "/logs-1.txt", rolled);
+        disk.setContent(DIRECTORY + "/logs-1.txt", rolled);
         Map<String, String> before = disk.contents();
-        JournalCheck.Report bad = JournalCheck.check(disk, FOLDER);
-        assertThat(bad.isDamaged()).isTrue();
+        JournalCheck.Report bad = JournalCheck.check(disk, DIRECTORY);
+        assertThat(bad.isCorrupt()).isTrue();
         assertThat(bad.problems())
                 .extracting(JournalCheck.Problem::toString)
                 .containsExactly(
@@ -266,8 +267,8 @@ final class JournalCorruptionTest {
         assertThat(disk.contents()).isEqualTo(before);
     }
 
-    private void expectRot(byte[] text, String where) {
-        CrashDisk left = disk.afterCrash(Unforced.SURVIVES, new Random(1));
+    private void expectCorruption(byte[] text, String where) {
+        CrashDisk left = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
         left.setContent(TEXT, text);
         Map<String, String> before = left.contents();
         assertThatThrownBy(() -> JournalFixture.open(left))
@@ -275,19 +276,5 @@ final class JournalCorruptionTest {
                 .isInstanceOf(StorageException.class)
                 .hasMessageMatching("Corrupt data: data/logs_node_0/logs.txt, line [1-8] \\(entry [1-8]\\): .*");
         assertThat(left.contents()).as(where).isEqualTo(before);
-    }
-
-    private static List<String> lines(List<Entry> entries) {
-        return entries.stream().map(JournalFixture::line).toList();
-    }
-
-    private static int lineEnd(byte[] text, int line) {
-        int at = 0;
-        for (int i = 0; i < line; at++) {
-            if (text[at] == '\n') {
-                i++;
-            }
-        }
-        return at;
     }
 }

@@ -1,6 +1,7 @@
 package io.tenure.storage.wal;
 
 import static io.tenure.storage.wal.JournalFixture.append;
+import static io.tenure.storage.wal.JournalFixture.lines;
 import static io.tenure.storage.wal.JournalFixture.replace;
 import static io.tenure.storage.wal.JournalFixture.set;
 import static io.tenure.storage.wal.JournalFixture.state;
@@ -10,7 +11,7 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.HardState;
 import io.tenure.raft.Persist;
 import io.tenure.storage.disk.CrashDisk;
-import io.tenure.storage.disk.CrashDisk.Unforced;
+import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.StorageException;
 import java.util.ArrayList;
@@ -26,21 +27,22 @@ import org.junit.jupiter.api.Test;
  */
 final class JournalCrashTest {
     private static final JournalLimits LIMITS = new JournalLimits(200, 1 << 20);
-    private static final int PARTIAL_SEEDS = Integer.getInteger("journal.crash.seeds", 12);
 
     /** The acknowledged and in-flight state, from the point of view of the journal's caller. */
     private static final class Known {
         final List<Entry> acknowledged = new ArrayList<>();
         final List<Persist> inFlight = new ArrayList<>();
         HardState hardState = HardState.INITIAL;
-        long noted;
-        long notedInFlight;
-        long tagsForcedUpTo;
+        long commitIndex;
+        long commitInFlight;
+        long tagsSyncedUpTo;
         boolean truncating;
         long bootCount;
         long incarnation;
     }
 
+    private final CrashScenario<Known> scenario =
+            new CrashScenario<>(LIMITS, Known::new, this::runWorkload, this::check);
     private long seq;
 
     private Journal open(CrashDisk disk, Known known) {
@@ -55,7 +57,7 @@ final class JournalCrashTest {
         for (Persist persist : persists) {
             if (persist.truncateFrom() > 0) {
                 known.truncating = true;
-                known.tagsForcedUpTo = Math.min(known.tagsForcedUpTo, persist.truncateFrom() - 1);
+                known.tagsSyncedUpTo = Math.min(known.tagsSyncedUpTo, persist.truncateFrom() - 1);
             }
         }
         journal.write(known.inFlight);
@@ -74,37 +76,37 @@ final class JournalCrashTest {
         log.addAll(persist.entries());
     }
 
-    private static void note(Journal journal, Known known, long commit) {
-        known.notedInFlight = commit;
-        journal.noteCommit(commit);
-        known.noted = commit;
+    private static void recordCommit(Journal journal, Known known, long commit) {
+        known.commitInFlight = commit;
+        journal.recordCommit(commit);
+        known.commitIndex = commit;
     }
 
-    private static void forceIndex(Journal journal, Known known) {
-        journal.forceIndex();
-        known.tagsForcedUpTo = known.acknowledged.size();
+    private static void syncIndex(Journal journal, Known known) {
+        journal.syncIndex();
+        known.tagsSyncedUpTo = known.acknowledged.size();
     }
 
     /** The workload is long enough for three rolls, and truncates back across two of them. */
-    private void live(CrashDisk disk, Known known) {
+    private void runWorkload(CrashDisk disk, Known known) {
         Journal journal = open(disk, known);
         write(journal, known, state(++seq, 0, 0));
         write(journal, known, append(++seq, 1, LineEncoder.noOp(0)));
         write(journal, known, append(++seq, 2, set(2, 0), set(3, 0)), append(++seq, 4, set(4, 0)));
-        forceIndex(journal, known);
+        syncIndex(journal, known);
         write(journal, known, append(++seq, 5, set(5, 0), set(6, 0), set(7, 0)), state(++seq, 1, 2));
-        note(journal, known, 4);
+        recordCommit(journal, known, 4);
         write(journal, known, replace(++seq, 6, LineEncoder.noOp(1), set(8, 1)));
         write(journal, known, append(++seq, 8, set(9, 1)), replace(++seq, 8, LineEncoder.noOp(2)), state(++seq, 2, -1));
         for (int i = 9; i < 30; i += 3) {
             write(journal, known, append(++seq, i, set(i, 2), set(i + 1, 2), set(i + 2, 2)));
         }
-        note(journal, known, 10);
+        recordCommit(journal, known, 10);
         write(journal, known, state(++seq, 3, 1), replace(++seq, 12, LineEncoder.noOp(3), set(40, 3)));
         for (int i = 14; i < 20; i++) {
             write(journal, known, append(++seq, i, set(i + 100, 3)));
         }
-        note(journal, known, 19);
+        recordCommit(journal, known, 19);
         // Large enough that its first line can be torn and its last one whole.
         write(
                 journal,
@@ -113,7 +115,7 @@ final class JournalCrashTest {
                         ++seq,
                         20,
                         IntStream.range(20, 36).mapToObj(i -> set(i, 3)).toArray(Entry[]::new)));
-        forceIndex(journal, known);
+        syncIndex(journal, known);
         journal.close();
         journal = open(disk, known);
         write(journal, known, append(++seq, 36, set(200, 3)), state(++seq, 4, 0));
@@ -124,25 +126,16 @@ final class JournalCrashTest {
     void withoutACrashTheLogRollsAndKeepsEveryEntry() {
         CrashDisk disk = new CrashDisk();
         Known known = new Known();
-        live(disk, known);
+        runWorkload(disk, known);
         assertThat(disk.contents().keySet().stream().filter(name -> name.contains("logs-")))
                 .hasSizeGreaterThanOrEqualTo(2);
-        check(disk, known, Unforced.SURVIVES, "no crash");
+        check(disk, known, Unsynced.SURVIVES, "no crash");
     }
 
     @Test
     @Tag("full")
     void nothingAcknowledgedIsLostAtAnyCall() {
-        CrashDisk whole = new CrashDisk();
-        live(whole, new Known());
-        assertThat(whole.calls).isGreaterThan(200);
-        for (int call = 1; call <= whole.calls; call++) {
-            crashAt(call, Unforced.VANISHES, 0);
-            crashAt(call, Unforced.SURVIVES, 0);
-            for (int seed = 0; seed < PARTIAL_SEEDS; seed++) {
-                crashAt(call, Unforced.SURVIVES_IN_PART, seed);
-            }
-        }
+        assertThat(scenario.crashAtEveryCall()).isGreaterThan(200);
     }
 
     /**
@@ -153,12 +146,12 @@ final class JournalCrashTest {
     void aRollThatWasKilledIsDurableBeforeTheNextStep() {
         int partly = 0;
         CrashDisk whole = new CrashDisk();
-        live(whole, new Known());
+        runWorkload(whole, new Known());
         for (int call = 1; call <= whole.calls; call++) {
-            if (whole.kinds.get(call - 1).equals("forceFolder")
+            if (whole.kinds.get(call - 1).equals("syncDirectory")
                     && whole.kinds.get(call - 2).equals("rename")) {
                 for (int seed = 3; seed < 200; seed += 4) {
-                    crashAt(call, Unforced.SURVIVES_IN_PART, seed);
+                    scenario.crashAt(call, Unsynced.SURVIVES_IN_PART, seed);
                     partly++;
                 }
             }
@@ -166,44 +159,8 @@ final class JournalCrashTest {
         assertThat(partly).isGreaterThan(500);
     }
 
-    private void crashAt(int call, Unforced unforced, int seed) {
-        String where = "call " + call + ", unforced " + unforced + ", seed " + seed;
-        Random random = new Random(call * 1_000_003L + seed);
-        CrashDisk disk = new CrashDisk();
-        disk.crashAt = call;
-        Known known = new Known();
-        try {
-            live(disk, known);
-        } catch (CrashDisk.Crash e) {
-            assertThat(disk.calls).as(where).isEqualTo(call);
-        }
-        CrashDisk left;
-        if (seed % 4 == 3) {
-            // It is killed, and the power fails in the recovery, with all that neither of them has forced.
-            where += ", killed";
-            disk.afterKill();
-            left = disk;
-        } else {
-            left = disk.afterCrash(unforced, random);
-        }
-        int recoveryCalls = left.calls;
-        if (seed % 2 == 1) {
-            // The recovery breaks off as well, somewhere.
-            CrashDisk measured = left.afterCrash(Unforced.SURVIVES, random);
-            JournalFixture.open(measured, LIMITS);
-            left.crashAt = recoveryCalls + 1 + random.nextInt(measured.calls);
-            try {
-                JournalFixture.open(left, LIMITS);
-            } catch (CrashDisk.Crash e) {
-                where += ", and in recovery at " + left.crashAt;
-            }
-            left = left.afterCrash(unforced, random);
-        }
-        check(left, known, unforced, where);
-    }
-
     /** Recovers and checks the journal, then writes another entry and checks it again after a second power failure. */
-    private void check(CrashDisk disk, Known known, Unforced unforced, String where) {
+    private void check(CrashDisk disk, Known known, Unsynced unsynced, String where) {
         List<Entry> found = new ArrayList<>();
         List<Boolean> lost = new ArrayList<>();
         List<Boolean> committed = new ArrayList<>();
@@ -211,7 +168,7 @@ final class JournalCrashTest {
         try {
             journal = Journal.open(
                     disk,
-                    JournalFixture.FOLDER,
+                    JournalFixture.DIRECTORY,
                     JournalFixture.IDENTITY,
                     LIMITS,
                     JournalFixture.random(),
@@ -225,10 +182,12 @@ final class JournalCrashTest {
             throw new AssertionError(where + ": " + e.getMessage(), e);
         }
         RecoveredState recovery = journal.recovery();
-        checkLog(known, unforced, found, lost, recovery, where);
+        checkLog(known, unsynced, found, lost, recovery, where);
         checkState(known, found, recovery, where);
         assertThat(committed.stream().filter(c -> c).count()).as(where).isEqualTo(recovery.commitIndex());
-        assertThat(recovery.commitIndex()).as(where).isBetween(known.noted, Math.max(known.noted, known.notedInFlight));
+        assertThat(recovery.commitIndex())
+                .as(where)
+                .isBetween(known.commitIndex, Math.max(known.commitIndex, known.commitInFlight));
         assertThat(JournalFixture.describe(JournalFixture.readAll(journal)))
                 .as(where)
                 .isEqualTo(JournalFixture.describe(found));
@@ -236,7 +195,7 @@ final class JournalCrashTest {
         long term = recovery.log().term(found.size());
         Entry more = set(999, Math.max(term, 0));
         JournalFixture.write(journal, append(1, found.size() + 1L, more));
-        CrashDisk left = disk.afterCrash(Unforced.VANISHES, new Random(1));
+        CrashDisk left = disk.afterCrash(Unsynced.VANISHES, new Random(1));
         Journal again = JournalFixture.open(left, LIMITS);
         List<Entry> after = JournalFixture.readAll(again);
         assertThat(JournalFixture.describe(after.subList(0, found.size())))
@@ -245,7 +204,7 @@ final class JournalCrashTest {
         assertThat(JournalFixture.line(after.get(found.size()))).as(where).isEqualTo(JournalFixture.line(more));
         assertThat(again.recovery().bootCount()).as(where).isEqualTo(recovery.bootCount() + 1);
         assertThat(again.recovery().incarnation()).as(where).isEqualTo(recovery.incarnation());
-        assertThat(JournalCheck.check(left, JournalFixture.FOLDER).problems())
+        assertThat(JournalCheck.check(left, JournalFixture.DIRECTORY).problems())
                 .as(where)
                 .isEmpty();
     }
@@ -253,7 +212,7 @@ final class JournalCrashTest {
     /** The log must be the acknowledged one, plus some prefix of the in-flight changes. */
     private static void checkLog(
             Known known,
-            Unforced unforced,
+            Unsynced unsynced,
             List<Entry> found,
             List<Boolean> lost,
             RecoveredState recovery,
@@ -284,8 +243,8 @@ final class JournalCrashTest {
             long index = i + 1L;
             if (lost.get(i)) {
                 assertThat(recovery.tagsLostUpTo()).as(where).isGreaterThanOrEqualTo(index);
-                assertThat(index).as(where + ": tags were forced").isGreaterThan(known.tagsForcedUpTo);
-                boolean processOnly = unforced == Unforced.SURVIVES && !known.truncating;
+                assertThat(index).as(where + ": request IDs were synced").isGreaterThan(known.tagsSyncedUpTo);
+                boolean processOnly = unsynced == Unsynced.SURVIVES && !known.truncating;
                 assertThat(processOnly)
                         .as(where + ": tags lost without a power failure")
                         .isFalse();
@@ -320,11 +279,5 @@ final class JournalCrashTest {
             assertThat(recovery.incarnation()).as(where).isEqualTo(known.incarnation);
         }
         assertThat(recovery.log().lastIndex()).as(where).isEqualTo(found.size());
-    }
-
-    private static List<String> lines(List<Entry> entries) {
-        List<String> lines = new ArrayList<>();
-        entries.forEach(entry -> lines.add(JournalFixture.line(entry)));
-        return lines;
     }
 }

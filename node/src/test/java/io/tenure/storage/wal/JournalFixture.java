@@ -14,9 +14,9 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
 public final class JournalFixture {
-    public static final String FOLDER = "data/logs_node_0";
-    public static final String TEXT = FOLDER + "/logs.txt";
-    public static final String INDEX = FOLDER + "/logs.idx";
+    public static final String DIRECTORY = "data/logs_node_0";
+    public static final String TEXT = DIRECTORY + "/logs.txt";
+    public static final String INDEX = DIRECTORY + "/logs.idx";
     public static final DirectoryIdentity IDENTITY = new DirectoryIdentity("tenure", 0);
 
     private JournalFixture() {}
@@ -26,7 +26,7 @@ public final class JournalFixture {
     }
 
     public static Journal open(Disk disk, JournalLimits limits) {
-        return Journal.open(disk, FOLDER, IDENTITY, limits, random(), (index, entry, committed, tagLost) -> {});
+        return Journal.open(disk, DIRECTORY, IDENTITY, limits, random(), (index, entry, committed, tagLost) -> {});
     }
 
     public static RandomGenerator random() {
@@ -58,7 +58,22 @@ public final class JournalFixture {
         return new String(entry.bytes(), entry.offset(), entry.length(), StandardCharsets.UTF_8);
     }
 
-    /** Text, kind, term, tags and hash, to be compared. */
+    public static List<String> lines(List<Entry> entries) {
+        return entries.stream().map(JournalFixture::line).toList();
+    }
+
+    /** Returns the offset after a line, counted from 1. */
+    static int lineEnd(byte[] text, int line) {
+        int at = 0;
+        for (int i = 0; i < line; at++) {
+            if (text[at] == '\n') {
+                i++;
+            }
+        }
+        return at;
+    }
+
+    /** Returns all fields of an entry as text, for comparisons. */
     public static String describe(Entry entry) {
         return entry + " " + entry.keyHash() + " " + line(entry);
     }

@@ -26,14 +26,14 @@ final class JournalOnFilesTest {
     @TempDir
     private Path temporary;
 
-    private String folder() {
+    private String directory() {
         return temporary + "/data/logs_node_0";
     }
 
     private Journal open(JournalLimits limits) {
         return Journal.open(
                 new FileDisk(),
-                folder(),
+                directory(),
                 JournalFixture.IDENTITY,
                 limits,
                 JournalFixture.random(),
@@ -49,16 +49,16 @@ final class JournalOnFilesTest {
                 write(journal, append(i, i, set(i, 0)));
             }
             write(journal, JournalFixture.replace(20, 12, set(30, 1)), JournalFixture.state(21, 1, 2));
-            journal.noteCommit(12);
+            journal.recordCommit(12);
             assertThat(JournalFixture.readAll(journal)).hasSize(12);
         }
-        assertThat(Files.readString(Path.of(folder(), "logs-1.txt"))).startsWith("NO-OP 0\nSET key\\s2 value2 0\n");
+        assertThat(Files.readString(Path.of(directory(), "logs-1.txt"))).startsWith("NO-OP 0\nSET key\\s2 value2 0\n");
         try (Journal journal = open(limits)) {
             assertThat(journal.lastIndex()).isEqualTo(12);
             assertThat(journal.recovery().commitIndex()).isEqualTo(12);
             assertThat(journal.recovery().bootCount()).isEqualTo(2);
         }
-        JournalCheck.Report report = JournalCheck.check(new FileDisk(), folder());
+        JournalCheck.Report report = JournalCheck.check(new FileDisk(), directory());
         assertThat(report.problems()).isEmpty();
         assertThat(report.entries()).isEqualTo(12);
     }
@@ -68,7 +68,7 @@ final class JournalOnFilesTest {
         try (Journal journal = open(JournalLimits.DEFAULT)) {
             assertThatThrownBy(() -> open(JournalLimits.DEFAULT))
                     .isInstanceOf(StorageException.class)
-                    .hasMessage("Can't use " + folder() + ": " + folder() + " is in use by process "
+                    .hasMessage("Can't use " + directory() + ": " + directory() + " is in use by process "
                             + ProcessHandle.current().pid()
                             + ": only one node can use a data directory. Stop that process, or set another dataDir");
             write(journal, append(1, 1, set(1, 0)));
@@ -78,13 +78,13 @@ final class JournalOnFilesTest {
 
     @Test
     void nodeInAnotherProcessIsNamed() throws IOException, InterruptedException {
-        Files.createDirectories(Path.of(folder()));
+        Files.createDirectories(Path.of(directory()));
         Process holder = new ProcessBuilder(List.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
                         System.getProperty("java.class.path"),
                         Holder.class.getName(),
-                        folder()))
+                        directory()))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader output = holder.inputReader(StandardCharsets.UTF_8)) {
@@ -103,7 +103,7 @@ final class JournalOnFilesTest {
         Files.writeString(temporary.resolve("data"), "a file");
         assertThatThrownBy(() -> open(JournalLimits.DEFAULT))
                 .isInstanceOf(StorageException.class)
-                .hasMessageStartingWith("Can't use " + folder() + ": FileSystemException: ");
+                .hasMessageStartingWith("Can't use " + directory() + ": FileSystemException: ");
     }
 
     /** A process that locks the directory until it is killed. */

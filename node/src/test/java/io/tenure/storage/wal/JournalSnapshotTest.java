@@ -1,6 +1,6 @@
 package io.tenure.storage.wal;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.append;
 import static io.tenure.storage.wal.JournalFixture.replace;
 import static io.tenure.storage.wal.JournalFixture.set;
@@ -20,7 +20,7 @@ import io.tenure.raft.Persist;
 import io.tenure.raft.SnapshotChunk;
 import io.tenure.stage.Inbox;
 import io.tenure.storage.disk.CrashDisk;
-import io.tenure.storage.disk.CrashDisk.Unforced;
+import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.StorageException;
@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Adopting, sending, receiving and installing snapshots, compaction, and recovery after each of them. */
 final class JournalSnapshotTest {
     private static final JournalLimits LIMITS = new JournalLimits(50, 1 << 20);
-    private static final String SNAPSHOT = FOLDER + "/snapshot.txt";
+    private static final String SNAPSHOT = DIRECTORY + "/snapshot.txt";
 
     private final CrashDisk disk = new CrashDisk();
 
@@ -72,7 +72,7 @@ final class JournalSnapshotTest {
     }
 
     private static Journal open(CrashDisk disk, SnapshotFileTest.Seen seen) {
-        return Journal.open(disk, FOLDER, JournalFixture.IDENTITY, LIMITS, JournalFixture.random(), seen);
+        return Journal.open(disk, DIRECTORY, JournalFixture.IDENTITY, LIMITS, JournalFixture.random(), seen);
     }
 
     @Test
@@ -85,7 +85,7 @@ final class JournalSnapshotTest {
 
         SnapshotFileTest.Seen seen = new SnapshotFileTest.Seen();
         RecoveredState recovery =
-                open(disk.afterCrash(Unforced.VANISHES, new Random(1)), seen).recovery();
+                open(disk.afterCrash(Unsynced.VANISHES, new Random(1)), seen).recovery();
         assertThat(seen.all)
                 .containsExactly(
                         "SnapshotHeader[last=EntryId[index=8, term=1], leasePromisedMillisMax=2500, evictedUpTo=0, "
@@ -116,7 +116,7 @@ final class JournalSnapshotTest {
         assertThat(names()).contains("logs-7.txt").doesNotContain("logs-4.txt", "logs-4.idx");
         assertThat(journal.read(6, 1000)).isEmpty();
         assertThat(journal.read(7, 1000)).hasSizeGreaterThan(1);
-        assertThat(new String(disk.content(FOLDER + "/metadata.txt"), StandardCharsets.UTF_8))
+        assertThat(new String(disk.content(DIRECTORY + "/metadata.txt"), StandardCharsets.UTF_8))
                 .containsPattern("\nlogStart 6 1 120 [0-9a-f]{8}\ninstall none\n");
         journal.close();
 
@@ -124,7 +124,7 @@ final class JournalSnapshotTest {
         assertThat(again.recovery().log().base()).isEqualTo(new EntryId(6, 1));
         assertThat(again.recovery().log().last()).isEqualTo(new EntryId(10, 2));
         assertThat(again.base()).isEqualTo(new EntryId(6, 1));
-        JournalCheck.Report report = JournalCheck.check(disk, FOLDER);
+        JournalCheck.Report report = JournalCheck.check(disk, DIRECTORY);
         assertThat(report.problems()).isEmpty();
         assertThat(report.entries()).isEqualTo(4);
         assertThat(report.notes()).anyMatch(note -> note.contains("snapshot.txt: 1 keys, up to entry 8 of term 1"));
@@ -132,11 +132,11 @@ final class JournalSnapshotTest {
 
     @ParameterizedTest
     @EnumSource(names = {"VANISHES", "SURVIVES"})
-    void aPowerFailureDuringCompactionLosesNothing(CrashDisk.Unforced unforced) throws IOException {
+    void aPowerFailureDuringCompactionLosesNothing(CrashDisk.Unsynced unsynced) throws IOException {
         journalOfTen().close();
         boolean hasCrashed = true;
         for (int calls = 1; hasCrashed; calls++) {
-            CrashDisk copy = disk.afterCrash(CrashDisk.Unforced.SURVIVES, new Random(0));
+            CrashDisk copy = disk.afterCrash(CrashDisk.Unsynced.SURVIVES, new Random(0));
             Journal journal = JournalFixture.open(copy, LIMITS);
             take(copy, 8, 1, "a");
             journal.adoptSnapshot();
@@ -144,7 +144,7 @@ final class JournalSnapshotTest {
             hasCrashed = catchThrowableOfType(CrashDisk.Crash.class, () -> journal.compact(100)) != null;
 
             SnapshotFileTest.Seen seen = new SnapshotFileTest.Seen();
-            Journal restarted = open(copy.afterCrash(unforced, new Random(0)), seen);
+            Journal restarted = open(copy.afterCrash(unsynced, new Random(0)), seen);
             assertThat(seen.all).as("a crash at call %d", calls).contains("a=of 8");
             assertThat(restarted.recovery().log().last()).isEqualTo(new EntryId(10, 2));
         }
@@ -153,7 +153,7 @@ final class JournalSnapshotTest {
     @Test
     void aLongLogIsDeletedInSeveralTurns() throws IOException {
         Journal journal = JournalFixture.open(disk, LIMITS);
-        String value = "v".repeat((int) SnapshotWork.DROPPED_BYTES_A_TURN / 2);
+        String value = "v".repeat((int) SnapshotWork.DROPPED_BYTES_PER_TURN / 2);
         for (int i = 1; i <= 7; i++) {
             write(journal, append(i, i, LineEncoder.set("k", value, 7, i, 0)));
         }
@@ -161,17 +161,17 @@ final class JournalSnapshotTest {
         EntryId last = new EntryId(5, 0);
         Inbox<WrittenSnapshot> written = new Inbox<>(4, () -> {});
         written.offer(new WrittenSnapshot(last, 1));
-        List<Input> told = new ArrayList<>();
+        List<Input> reported = new ArrayList<>();
         AtomicLong now = new AtomicLong();
-        SnapshotWork work = new SnapshotWork(journal, now::get, 0, written, received -> {}, told::add);
+        SnapshotWork work = new SnapshotWork(journal, now::get, 0, written, received -> {}, reported::add);
         for (long base : List.of(2L, 4L, 5L)) {
-            assertThat(told).isEmpty();
+            assertThat(reported).isEmpty();
             assertThat(work.adopt(false)).isPositive();
             assertThat(work.adopt(false)).as("before its time").isZero();
             assertThat(journal.base().index()).isEqualTo(base);
             now.set(work.wakeAtNanos());
         }
-        assertThat(told).containsExactly(new Input.SnapshotWritten(last, 1, last));
+        assertThat(reported).containsExactly(new Input.SnapshotWritten(last, 1, last));
     }
 
     @Test
@@ -183,7 +183,7 @@ final class JournalSnapshotTest {
         assertThat(journal.base()).isEqualTo(new EntryId(3, 0));
         write(journal, replace(11, 5, set(50, 3)));
         assertThat(journal.lastIndex()).isEqualTo(5);
-        CrashDisk left = disk.afterCrash(Unforced.SURVIVES, new Random(1));
+        CrashDisk left = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
         assertThat(JournalFixture.open(left, LIMITS).recovery().log().last()).isEqualTo(new EntryId(5, 3));
         assertThatThrownBy(() -> write(journal, replace(12, 4, set(51, 4)))).isInstanceOf(IllegalStateException.class);
     }
@@ -219,7 +219,7 @@ final class JournalSnapshotTest {
                 .hasMessageStartingWith("Corrupt data: data/logs_node_0/snapshot.txt, line 8: the checksum of"
                         + " the preceding 7 lines is wrong. The log was not changed")
                 .hasMessageNotContaining("rejoin");
-        assertThat(JournalCheck.check(disk, FOLDER).problems())
+        assertThat(JournalCheck.check(disk, DIRECTORY).problems())
                 .extracting(JournalCheck.Problem::toString)
                 .containsExactly(
                         "data/logs_node_0/snapshot.txt, line 8: the checksum of the preceding 7 lines is wrong");
@@ -227,7 +227,7 @@ final class JournalSnapshotTest {
         assertThatThrownBy(() -> JournalFixture.open(disk, LIMITS))
                 .hasMessageStartingWith(
                         "Corrupt data: data/logs_node_0/snapshot.txt is missing, though the log begins after entry 6");
-        assertThat(JournalCheck.check(disk, FOLDER).isDamaged()).isTrue();
+        assertThat(JournalCheck.check(disk, DIRECTORY).isCorrupt()).isTrue();
     }
 
     @Test
@@ -266,7 +266,7 @@ final class JournalSnapshotTest {
         assertThatThrownBy(receiver::verifyReceived).isInstanceOf(IllegalStateException.class);
         receiver.close();
         Journal again = JournalFixture.open(otherDisk, LIMITS);
-        assertThat(otherDisk.contents()).doesNotContainKey(FOLDER + "/snapshot.in");
+        assertThat(otherDisk.contents()).doesNotContainKey(DIRECTORY + "/snapshot.in");
 
         long offset = 0;
         while (offset < first.totalBytes()) {
@@ -274,7 +274,7 @@ final class JournalSnapshotTest {
             assertThat(chunk.last()).as("goes on with the file it began with").isEqualTo(old);
             offset = again.receive(old, chunk.totalBytes(), chunk.offset(), chunk.bytes());
         }
-        assertThat(otherDisk.content(FOLDER + "/snapshot.in")).isEqualTo(oldBytes);
+        assertThat(otherDisk.content(DIRECTORY + "/snapshot.in")).isEqualTo(oldBytes);
         assertThat(again.verifyReceived().header().last()).isEqualTo(old);
         sender.close();
     }
@@ -310,7 +310,7 @@ final class JournalSnapshotTest {
         sender.readSnapshot(1, EntryId.NONE, 0, 40);
         take(disk, 6, 1, "a");
         sender.adoptSnapshot();
-        assertThat(sender.readSnapshot(1, old, 40, 40).last()).as("under way").isEqualTo(old);
+        assertThat(sender.readSnapshot(1, old, 40, 40).last()).as("in progress").isEqualTo(old);
         take(disk, 7, 1, "a");
         sender.adoptSnapshot();
         take(disk, 8, 1, "a");
@@ -330,7 +330,7 @@ final class JournalSnapshotTest {
         CrashDisk otherDisk = new CrashDisk();
         JournalFixture.open(otherDisk, LIMITS).close();
         take(otherDisk, 30, 5, "a", "b");
-        byte[] snapshot = otherDisk.content(FOLDER + "/snapshot.tmp");
+        byte[] snapshot = otherDisk.content(DIRECTORY + "/snapshot.tmp");
 
         Journal journal = journalOfTen();
         EntryId last = new EntryId(30, 5);
@@ -348,15 +348,15 @@ final class JournalSnapshotTest {
         assertThat(again.lastIndex()).isEqualTo(32);
         assertThat(again.read(1, 1000)).isEmpty();
         assertThat(again.read(31, 1000)).hasSize(2);
-        for (Unforced unforced : List.of(Unforced.VANISHES, Unforced.SURVIVES)) {
+        for (Unsynced unsynced : List.of(Unsynced.VANISHES, Unsynced.SURVIVES)) {
             SnapshotFileTest.Seen seen = new SnapshotFileTest.Seen();
-            CrashDisk left = disk.afterCrash(unforced, new Random(1));
+            CrashDisk left = disk.afterCrash(unsynced, new Random(1));
             RecoveredState recovery = open(left, seen).recovery();
             assertThat(seen.all).endsWith("b=of 30", "31 SET key\\s31 value31 5", "32 SET key\\s32 value32 6");
             assertThat(recovery.log().base()).isEqualTo(last);
             assertThat(recovery.snapshot()).isEqualTo(last);
             assertThat(recovery.commitIndex()).isEqualTo(30);
-            assertThat(JournalCheck.check(left, FOLDER).problems()).isEmpty();
+            assertThat(JournalCheck.check(left, DIRECTORY).problems()).isEmpty();
         }
     }
 
@@ -366,9 +366,9 @@ final class JournalSnapshotTest {
         CrashDisk otherDisk = new CrashDisk();
         JournalFixture.open(otherDisk, LIMITS).close();
         take(otherDisk, 30, 5, "a", "b");
-        byte[] snapshot = otherDisk.content(FOLDER + "/snapshot.tmp");
+        byte[] snapshot = otherDisk.content(DIRECTORY + "/snapshot.tmp");
         EntryId last = new EntryId(30, 5);
-        byte[] piece = Arrays.copyOf(snapshot, snapshot.length / 2);
+        byte[] chunk = Arrays.copyOf(snapshot, snapshot.length / 2);
         int inBetween = 0;
         boolean installed = false;
         for (int step = 1; !installed; step++) {
@@ -384,14 +384,14 @@ final class JournalSnapshotTest {
             } catch (CrashDisk.Crash e) {
                 // The crash is intended, and the state that it leaves is checked below.
             }
-            CrashDisk after = left.afterCrash(Unforced.SURVIVES, new Random(1));
-            String metadata = new String(after.content(FOLDER + "/metadata.txt"), StandardCharsets.UTF_8);
+            CrashDisk after = left.afterCrash(Unsynced.SURVIVES, new Random(1));
+            String metadata = new String(after.content(DIRECTORY + "/metadata.txt"), StandardCharsets.UTF_8);
             if (metadata.contains("\ninstall 30 5\n") && after.contents().containsKey(SNAPSHOT)) {
                 inBetween++;
-                after.setContent(FOLDER + "/snapshot.in", inBetween % 2 == 0 ? piece : new byte[0]);
+                after.setContent(DIRECTORY + "/snapshot.in", inBetween % 2 == 0 ? chunk : new byte[0]);
                 assertThat(JournalFixture.open(after, LIMITS).recovery().snapshot())
                         .isEqualTo(last);
-                assertThat(after.contents()).doesNotContainKey(FOLDER + "/snapshot.in");
+                assertThat(after.contents()).doesNotContainKey(DIRECTORY + "/snapshot.in");
             }
         }
         assertThat(inBetween).isGreaterThan(5);
@@ -402,7 +402,7 @@ final class JournalSnapshotTest {
         CrashDisk otherDisk = new CrashDisk();
         JournalFixture.open(otherDisk, LIMITS).close();
         take(otherDisk, 30, 5, "a", "b");
-        byte[] snapshot = otherDisk.content(FOLDER + "/snapshot.tmp");
+        byte[] snapshot = otherDisk.content(DIRECTORY + "/snapshot.tmp");
         EntryId last = new EntryId(30, 5);
         Journal journal = journalOfTen();
         byte[] bad = snapshot.clone();
@@ -425,7 +425,7 @@ final class JournalSnapshotTest {
         CrashDisk otherDisk = new CrashDisk();
         JournalFixture.open(otherDisk, LIMITS).close();
         take(otherDisk, 12, 2, "a", "b");
-        byte[] snapshot = otherDisk.content(FOLDER + "/snapshot.tmp");
+        byte[] snapshot = otherDisk.content(DIRECTORY + "/snapshot.tmp");
         Journal journal = journalOfTen();
         transfer(snapshot, new EntryId(12, 2), journal);
         assertThat(journal.verifyReceived()).isNotNull();

@@ -1,9 +1,11 @@
 package io.tenure.storage.wal;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.INDEX;
 import static io.tenure.storage.wal.JournalFixture.TEXT;
 import static io.tenure.storage.wal.JournalFixture.append;
+import static io.tenure.storage.wal.JournalFixture.lineEnd;
+import static io.tenure.storage.wal.JournalFixture.lines;
 import static io.tenure.storage.wal.JournalFixture.replace;
 import static io.tenure.storage.wal.JournalFixture.set;
 import static io.tenure.storage.wal.JournalFixture.state;
@@ -15,7 +17,7 @@ import io.tenure.cluster.KnownPeer;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Persist;
 import io.tenure.storage.disk.CrashDisk;
-import io.tenure.storage.disk.CrashDisk.Unforced;
+import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.entry.IndexRecord;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.DirectoryIdentity;
@@ -47,9 +49,9 @@ final class JournalTest {
     void metadataIsReadable() {
         Journal journal = JournalFixture.open(disk);
         write(journal, state(1, 4, 2), append(2, 1, LineEncoder.noOp(4)));
-        journal.noteCommit(9);
+        journal.recordCommit(9);
 
-        String text = new String(disk.content(FOLDER + "/metadata.txt"), StandardCharsets.UTF_8);
+        String text = new String(disk.content(DIRECTORY + "/metadata.txt"), StandardCharsets.UTF_8);
         assertThat(text.lines().filter(line -> !line.matches("(incarnation|write|checksum) .*")))
                 .containsExactly(
                         "format 2",
@@ -70,13 +72,13 @@ final class JournalTest {
     void knownPeersSurviveAPowerFailure() {
         List<KnownPeer> peers = List.of(new KnownPeer(1, 5, 6, 7), new KnownPeer(2, -8, KnownPeer.SHUT_OUT, 0));
         Journal journal = JournalFixture.open(disk);
-        journal.notePeers(List.of(new KnownPeer(1, 5, 6, 7)));
-        journal.notePeers(peers);
+        journal.recordPeers(List.of(new KnownPeer(1, 5, 6, 7)));
+        journal.recordPeers(peers);
         int calls = disk.calls;
-        journal.notePeers(List.copyOf(peers));
+        journal.recordPeers(List.copyOf(peers));
         assertThat(disk.calls).as("nothing new").isEqualTo(calls);
 
-        CrashDisk left = disk.afterCrash(Unforced.VANISHES, new Random(1));
+        CrashDisk left = disk.afterCrash(Unsynced.VANISHES, new Random(1));
         assertThat(JournalFixture.open(left).recovery().peers()).isEqualTo(peers);
     }
 
@@ -86,9 +88,9 @@ final class JournalTest {
         int before = disk.calls;
         write(journal, append(1, 1, set(1, 0)), append(2, 2, set(2, 0), set(3, 0)), append(3, 4, set(4, 0)));
         assertThat(disk.calls - before)
-                .as("index write, text write, text force")
+                .as("index write, text write, text fsync")
                 .isEqualTo(3);
-        CrashDisk left = disk.afterCrash(Unforced.VANISHES, new Random(1));
+        CrashDisk left = disk.afterCrash(Unsynced.VANISHES, new Random(1));
         assertThat(left.content(TEXT)).isEqualTo(disk.content(TEXT));
         assertThat(left.content(INDEX)).isEmpty();
     }
@@ -119,7 +121,7 @@ final class JournalTest {
         for (int i = 1; i <= 20; i++) {
             write(journal, append(i, i, set(i, 0)));
         }
-        journal.noteCommit(15);
+        journal.recordCommit(15);
         journal.close();
 
         RecoveredState recovery =
@@ -139,8 +141,8 @@ final class JournalTest {
         List<String> expected = JournalFixture.describe(List.of(set(1, 0), set(2, 2), set(3, 2)));
         assertThat(JournalFixture.describe(JournalFixture.readAll(journal))).isEqualTo(expected);
 
-        for (Unforced unforced : List.of(Unforced.VANISHES, Unforced.SURVIVES)) {
-            Journal again = JournalFixture.open(disk.afterCrash(unforced, new Random(1)));
+        for (Unsynced unsynced : List.of(Unsynced.VANISHES, Unsynced.SURVIVES)) {
+            Journal again = JournalFixture.open(disk.afterCrash(unsynced, new Random(1)));
             assertThat(lines(JournalFixture.readAll(again)))
                     .containsExactly("SET key\\s1 value1 0\n", "SET key\\s2 value2 2\n", "SET key\\s3 value3 2\n");
         }
@@ -157,9 +159,9 @@ final class JournalTest {
         int proven = lineEnd(text, 4);
         for (int size = proven; size <= text.length; size++) {
             for (boolean zeros : new boolean[] {false, true}) {
-                CrashDisk torn = disk.afterCrash(Unforced.SURVIVES, new Random(1));
-                byte[] cut = Arrays.copyOf(text, size);
-                torn.setContent(TEXT, zeros ? Arrays.copyOf(cut, text.length) : cut);
+                CrashDisk torn = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
+                byte[] truncated = Arrays.copyOf(text, size);
+                torn.setContent(TEXT, zeros ? Arrays.copyOf(truncated, text.length) : truncated);
                 Journal again = JournalFixture.open(torn);
                 int kept = size == text.length ? 6 : size >= lineEnd(text, 5) ? 5 : 4;
                 assertThat(again.lastIndex()).as("size %d", size).isEqualTo(kept);
@@ -178,11 +180,11 @@ final class JournalTest {
     void linesWithoutRecordsAreKeptWithoutRequestIds() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, LineEncoder.noOp(0), set(2, 0), set(3, 0)));
-        journal.forceIndex();
+        journal.syncIndex();
         write(journal, append(2, 4, set(4, 0)));
         write(journal, append(3, 5, set(5, 0), LineEncoder.noOp(0)));
 
-        CrashDisk left = disk.afterCrash(Unforced.VANISHES, new Random(1));
+        CrashDisk left = disk.afterCrash(Unsynced.VANISHES, new Random(1));
         List<String> seen = new ArrayList<>();
         for (int boot = 0; boot < 2; boot++) {
             seen.clear();
@@ -220,7 +222,7 @@ final class JournalTest {
         JournalFixture.open(disk).close();
         assertThatThrownBy(() -> Journal.open(
                         disk,
-                        FOLDER,
+                        DIRECTORY,
                         new DirectoryIdentity("other", 1),
                         JournalLimits.DEFAULT,
                         JournalFixture.random(),
@@ -242,7 +244,7 @@ final class JournalTest {
 
     /** A failed fsync is never retried. */
     @ParameterizedTest
-    @ValueSource(strings = {"force", "write"})
+    @ValueSource(strings = {"sync", "write"})
     void failureOfTheDiskIsFinal(String call) {
         Journal journal = JournalFixture.open(disk);
         disk.fail(call);
@@ -265,7 +267,7 @@ final class JournalTest {
     void recoveryRewritesEntriesAfterAFailedFsync() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, set(1, 0), set(2, 0)));
-        disk.fail("force");
+        disk.fail("sync");
         assertThatThrownBy(() -> write(journal, append(2, 3, set(3, 0), set(4, 0))))
                 .isInstanceOf(JournalFailure.class);
         disk.fail("");
@@ -273,7 +275,7 @@ final class JournalTest {
 
         assertThat(JournalFixture.open(disk).lastIndex()).isEqualTo(4);
 
-        Journal again = JournalFixture.open(disk.afterCrash(Unforced.VANISHES, new Random(1)));
+        Journal again = JournalFixture.open(disk.afterCrash(Unsynced.VANISHES, new Random(1)));
         assertThat(again.lastIndex()).isEqualTo(4);
         assertThat(again.recovery().tagsLostUpTo()).isZero();
     }
@@ -283,9 +285,9 @@ final class JournalTest {
     void recordingTheCommitSyncsTheIndexFileFirst() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, set(1, 0), set(2, 0)));
-        journal.noteCommit(1);
-        assertThat(journal.hasUnforcedIndex()).isFalse();
-        Journal again = JournalFixture.open(disk.afterCrash(Unforced.VANISHES, new Random(1)));
+        journal.recordCommit(1);
+        assertThat(journal.hasUnsyncedIndex()).isFalse();
+        Journal again = JournalFixture.open(disk.afterCrash(Unsynced.VANISHES, new Random(1)));
         assertThat(again.recovery().tagsLostUpTo()).isZero();
     }
 
@@ -294,20 +296,20 @@ final class JournalTest {
         JournalLimits limits = new JournalLimits(100, 1 << 20);
         Journal journal = JournalFixture.open(disk, limits);
         write(journal, append(1, 1, set(1, 0)));
-        journal.noteCommit(1);
+        journal.recordCommit(1);
         write(journal, append(2, 2, set(2, 0), set(3, 0)));
         write(journal, append(3, 4, set(4, 0), set(5, 0)));
-        disk.fail("force");
-        assertThatThrownBy(journal::forceIndex).isInstanceOf(JournalFailure.class);
+        disk.fail("sync");
+        assertThatThrownBy(journal::syncIndex).isInstanceOf(JournalFailure.class);
         disk.fail("");
         journal.close();
 
         Journal again = JournalFixture.open(disk, limits);
         write(again, append(4, 6, set(6, 0)));
 
-        CrashDisk left = disk.afterCrash(Unforced.VANISHES, new Random(1));
+        CrashDisk left = disk.afterCrash(Unsynced.VANISHES, new Random(1));
         Journal last = JournalFixture.open(left, limits);
-        assertThat(left.contents()).containsKey(FOLDER + "/logs-1.txt");
+        assertThat(left.contents()).containsKey(DIRECTORY + "/logs-1.txt");
         assertThat(last.lastIndex()).isEqualTo(6);
         assertThat(last.recovery().tagsLostUpTo())
                 .as("all but the last group's")
@@ -318,7 +320,7 @@ final class JournalTest {
     void committedEntriesCannotBeTruncated() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, set(1, 0), set(2, 0)));
-        journal.noteCommit(2);
+        journal.recordCommit(2);
         assertThatThrownBy(() -> write(journal, replace(2, 2, set(3, 1)))).isInstanceOf(IllegalStateException.class);
     }
 
@@ -327,34 +329,20 @@ final class JournalTest {
     void theStoredCommitIndexNeverExceedsTheSyncedLog() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, set(1, 0)));
-        journal.noteCommit(50);
-        assertThat(journal.notedCommit()).isEqualTo(1);
-        Journal again = JournalFixture.open(disk.afterCrash(Unforced.VANISHES, new Random(1)));
+        journal.recordCommit(50);
+        assertThat(journal.storedCommit()).isEqualTo(1);
+        Journal again = JournalFixture.open(disk.afterCrash(Unsynced.VANISHES, new Random(1)));
         assertThat(again.recovery().commitIndex()).isEqualTo(1);
     }
 
     private static Journal open(CrashDisk disk, List<String> seen) {
         return Journal.open(
                 disk,
-                FOLDER,
+                DIRECTORY,
                 JournalFixture.IDENTITY,
                 JournalLimits.DEFAULT,
                 JournalFixture.random(),
                 (index, entry, committed, tagLost) ->
                         seen.add(index + " session " + entry.session() + (tagLost ? " lost" : "")));
-    }
-
-    private static List<String> lines(List<Entry> entries) {
-        return entries.stream().map(JournalFixture::line).toList();
-    }
-
-    private static int lineEnd(byte[] text, int line) {
-        int at = 0;
-        for (int i = 0; i < line; at++) {
-            if (text[at] == '\n') {
-                i++;
-            }
-        }
-        return at;
     }
 }

@@ -1,6 +1,6 @@
 package io.tenure.storage.wal;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.INDEX;
 import static io.tenure.storage.wal.JournalFixture.append;
 import static io.tenure.storage.wal.JournalFixture.replace;
@@ -21,7 +21,7 @@ import io.tenure.raft.Persist;
 import io.tenure.raft.TimeReading;
 import io.tenure.stage.Inbox;
 import io.tenure.storage.disk.CrashDisk;
-import io.tenure.storage.disk.CrashDisk.Unforced;
+import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.entry.IndexRecord;
 import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.CorruptionException;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** The stage that owns the journal: groups, completions, reads and what it does in the background. */
 final class LogAgentTest {
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(DiskWatch.LOOK_MILLIS);
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(DiskWatch.CHECK_MILLIS);
 
     private final CrashDisk disk = new CrashDisk();
     private final Inbox<Persist> persists = new Inbox<>(64, () -> {});
@@ -50,8 +50,8 @@ final class LogAgentTest {
     private long commit;
     private final HistoryFeed history = new HistoryFeed(2 << 20, () -> {}, () -> {});
     private final PendingClusterTime time = new PendingClusterTime(TimeReading.ZERO, () -> {});
-    private final TimeFile timeFile = new TimeFile(disk, FOLDER);
-    private final List<Long> notedWhenPersisted = new ArrayList<>();
+    private final TimeFile timeFile = new TimeFile(disk, DIRECTORY);
+    private final List<Long> storedWhenPersisted = new ArrayList<>();
     private Journal journal = JournalFixture.open(disk);
     private LogAgent agent = agent(() -> commit);
 
@@ -65,21 +65,21 @@ final class LogAgentTest {
                         commitIndex,
                         seq -> {
                             persisted.add(seq);
-                            notedWhenPersisted.add(timeFile.noted().millis());
+                            storedWhenPersisted.add(timeFile.stored().millis());
                         },
                         each -> fetched.add((Input.Fetched) each)),
                 new LogAgent.SnapshotQueues(0, new Inbox<>(4, () -> {}), received -> {}),
                 new LogAgent.Peers(
                         List::of,
-                        noted -> {},
+                        stored -> {},
                         new PeerRepairs(() -> {}, () -> {}),
                         answer -> {},
                         new MemberFormats(2, Map.of(), () -> {}),
-                        new FormatsFile(disk, FOLDER),
+                        new FormatsFile(disk, DIRECTORY),
                         () -> MemberView.of(Configuration.ofVoters(List.of(0))),
-                        ConfigurationFile.read(disk, FOLDER)),
+                        ConfigurationFile.read(disk, DIRECTORY)),
                 new LogAgent.Keys(time, timeFile, history, history::answer),
-                new DiskWatch(disk, FOLDER, () -> nowNanos, 1 << 20, () -> 0, spaces::add));
+                new DiskWatch(disk, DIRECTORY, () -> nowNanos, 1 << 20, () -> 0, spaces::add));
     }
 
     @Test
@@ -98,17 +98,18 @@ final class LogAgentTest {
         time.offer(TimeReading.of(0, 5000));
         persists.offer(append(1, 1, set(1, 0)));
         agent.doWork();
-        assertThat(new TimeFile(disk, FOLDER).read(TimeReading.ZERO).millis()).isEqualTo(5000);
+        assertThat(new TimeFile(disk, DIRECTORY).read(TimeReading.ZERO).millis())
+                .isEqualTo(5000);
         time.offer(TimeReading.of(0, 3000));
         persists.offer(append(2, 2, set(2, 0)));
         agent.doWork();
-        assertThat(notedWhenPersisted).containsExactly(0L, 3000L);
+        assertThat(storedWhenPersisted).containsExactly(0L, 3000L);
     }
 
     @Test
     void allQueuedWritesFormOneGroupCommit() {
         assertThat(agent.doWork()).isZero();
-        assertThat(agent.wakeAtNanos() - nowNanos).as("for its disk").isEqualTo(LOOK_NANOS);
+        assertThat(agent.wakeAtNanos() - nowNanos).as("for its disk").isEqualTo(CHECK_NANOS);
         persists.offer(append(1, 1, set(1, 0)));
         persists.offer(append(2, 2, set(2, 0)));
         persists.offer(append(3, 3, set(3, 0)));
@@ -118,7 +119,7 @@ final class LogAgentTest {
 
         assertThat(persisted).containsExactly(3L);
         assertThat(disk.calls - before).isEqualTo(3);
-        assertThat(JournalFixture.open(disk.afterCrash(Unforced.VANISHES, new Random(1)))
+        assertThat(JournalFixture.open(disk.afterCrash(Unsynced.VANISHES, new Random(1)))
                         .lastIndex())
                 .isEqualTo(3);
     }
@@ -129,8 +130,8 @@ final class LogAgentTest {
         persists.offer(append(1, 1, set(1, 0)));
         agent.doWork();
         agent.doWork();
-        journal.forceIndex();
-        journal.noteCommit(1);
+        journal.syncIndex();
+        journal.recordCommit(1);
         nowNanos += TimeUnit.SECONDS.toNanos(100);
 
         assertThat(agent.doWork()).isZero();
@@ -140,7 +141,7 @@ final class LogAgentTest {
     @Test
     void nothingIsAcknowledgedIfTheFsyncFails() {
         persists.offer(append(1, 1, set(1, 0)));
-        disk.fail("force");
+        disk.fail("sync");
         assertThatThrownBy(() -> agent.doWork()).isInstanceOf(JournalFailure.class);
         assertThat(persisted).isEmpty();
         disk.fail("");
@@ -170,33 +171,33 @@ final class LogAgentTest {
     void aReadThatFindsCorruptionStopsTheStage() throws Exception {
         persists.offer(append(1, 1, set(1, 0), set(2, 0), set(3, 0)));
         agent.doWork();
-        String file = JournalFixture.FOLDER + "/logs.txt";
-        byte[] rotten = disk.content(file);
-        rotten[rotten.length - 4] ^= 1;
-        disk.setContent(file, rotten);
+        String file = JournalFixture.DIRECTORY + "/logs.txt";
+        byte[] flipped = disk.content(file);
+        flipped[flipped.length - 4] ^= 1;
+        disk.setContent(file, flipped);
         fetches.offer(new Output.Fetch(2, 1, 1000));
         assertThatThrownBy(() -> agent.doWork())
                 .isInstanceOf(CorruptionException.class)
                 .hasMessageContaining(file + ", line 3 (entry 3)");
         assertThat(fetched).isEmpty();
         agent.onClose();
-        assertThat(disk.content(file)).isEqualTo(rotten);
-        disk.lock(JournalFixture.FOLDER).close();
+        assertThat(disk.content(file)).isEqualTo(flipped);
+        disk.lock(JournalFixture.DIRECTORY).close();
     }
 
     @Test
     void theIndexFileIsSyncedInTheBackground() {
         persists.offer(append(1, 1, set(1, 0)));
         agent.doWork();
-        assertThat(forcedRecords()).isZero();
+        assertThat(syncedRecords()).isZero();
         assertThat(agent.wakeAtNanos() - nowNanos).isEqualTo(TimeUnit.MILLISECONDS.toNanos(100));
         nowNanos += TimeUnit.MILLISECONDS.toNanos(99);
         persists.offer(append(2, 2, set(2, 0)));
         agent.doWork();
-        assertThat(forcedRecords()).isZero();
+        assertThat(syncedRecords()).isZero();
         nowNanos += TimeUnit.MILLISECONDS.toNanos(1);
         agent.doWork();
-        assertThat(forcedRecords()).isEqualTo(2);
+        assertThat(syncedRecords()).isEqualTo(2);
     }
 
     @Test
@@ -206,21 +207,21 @@ final class LogAgentTest {
         commit = 1;
         nowNanos += TimeUnit.MILLISECONDS.toNanos(999);
         agent.doWork();
-        assertThat(journal.notedCommit()).isZero();
+        assertThat(journal.storedCommit()).isZero();
         nowNanos += TimeUnit.MILLISECONDS.toNanos(1);
         agent.doWork();
-        assertThat(journal.notedCommit()).isEqualTo(1);
+        assertThat(journal.storedCommit()).isEqualTo(1);
         commit = 2;
         nowNanos += TimeUnit.MILLISECONDS.toNanos(950);
         agent.doWork();
-        assertThat(journal.notedCommit()).isEqualTo(1);
+        assertThat(journal.storedCommit()).isEqualTo(1);
         assertThat(agent.wakeAtNanos() - nowNanos).isEqualTo(TimeUnit.MILLISECONDS.toNanos(50));
         nowNanos = agent.wakeAtNanos();
         agent.doWork();
-        assertThat(journal.notedCommit()).isEqualTo(2);
+        assertThat(journal.storedCommit()).isEqualTo(2);
         assertThat(agent.wakeAtNanos() - nowNanos)
                 .as("an idle journal sleeps, but for its disk")
-                .isLessThanOrEqualTo(LOOK_NANOS);
+                .isLessThanOrEqualTo(CHECK_NANOS);
     }
 
     @Test
@@ -229,7 +230,7 @@ final class LogAgentTest {
         commit = 2;
         agent.onClose();
         assertThat(persisted).containsExactly(1L);
-        CrashDisk left = disk.afterCrash(Unforced.VANISHES, new Random(1));
+        CrashDisk left = disk.afterCrash(Unsynced.VANISHES, new Random(1));
         RecoveredState recovery = JournalFixture.open(left).recovery();
         assertThat(recovery.commitIndex()).isEqualTo(2);
         assertThat(recovery.tagsLostUpTo()).isZero();
@@ -252,12 +253,12 @@ final class LogAgentTest {
         nowNanos += TimeUnit.SECONDS.toNanos(1);
         coreTakesTurn.set(true);
         agent.doWork();
-        assertThat(journal.notedCommit()).isEqualTo(2);
+        assertThat(journal.storedCommit()).isEqualTo(2);
 
         List<String> committed = new ArrayList<>();
         Journal.open(
-                disk.afterCrash(Unforced.VANISHES, new Random(1)),
-                FOLDER,
+                disk.afterCrash(Unsynced.VANISHES, new Random(1)),
+                DIRECTORY,
                 JournalFixture.IDENTITY,
                 JournalLimits.DEFAULT,
                 JournalFixture.random(),
@@ -265,7 +266,7 @@ final class LogAgentTest {
         assertThat(committed).containsExactly("SET key\\s1 value1 0\ntrue", "SET key\\s22 value22 1\ntrue");
     }
 
-    private int forcedRecords() {
-        return disk.afterCrash(Unforced.VANISHES, new Random(1)).content(INDEX).length / IndexRecord.LENGTH;
+    private int syncedRecords() {
+        return disk.afterCrash(Unsynced.VANISHES, new Random(1)).content(INDEX).length / IndexRecord.LENGTH;
     }
 }

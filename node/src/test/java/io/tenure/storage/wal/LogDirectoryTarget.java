@@ -21,7 +21,7 @@ public final class LogDirectoryTarget {
     private static final int GROUP = 3;
     private static final int COMMITTED = 18;
     private static final JournalLimits LIMITS = new JournalLimits(300, 1 << 20);
-    private static final String METADATA = JournalFixture.FOLDER + "/metadata.txt";
+    private static final String METADATA = JournalFixture.DIRECTORY + "/metadata.txt";
 
     private static final List<String> WRITTEN = new ArrayList<>();
     private static final Map<String, byte[]> FILES = files();
@@ -41,7 +41,7 @@ public final class LogDirectoryTarget {
                 JournalFixture.write(journal, JournalFixture.append(i, i, group));
             }
             JournalFixture.write(journal, JournalFixture.state(ENTRIES + 1, 5, 2));
-            journal.noteCommit(COMMITTED);
+            journal.recordCommit(COMMITTED);
         }
         Map<String, byte[]> files = new TreeMap<>();
         for (String path : disk.contents().keySet()) {
@@ -52,8 +52,8 @@ public final class LogDirectoryTarget {
 
     private static void prepare(CrashDisk disk) {
         try {
-            disk.createFolder("data");
-            disk.createFolder(JournalFixture.FOLDER);
+            disk.createDirectory("data");
+            disk.createDirectory(JournalFixture.DIRECTORY);
         } catch (java.io.IOException e) {
             throw new IllegalStateException(e);
         }
@@ -65,16 +65,16 @@ public final class LogDirectoryTarget {
         FILES.forEach(disk::setContent);
         spoil(disk, Choices.of(input));
         Map<String, String> before = disk.contents();
-        boolean damaged = JournalCheck.check(disk, JournalFixture.FOLDER).needsRepair();
+        boolean corrupt = JournalCheck.check(disk, JournalFixture.DIRECTORY).needsRepair();
         require(disk.contents().equals(before), "changed by verify");
         List<String> opened;
         try {
             opened = open(disk);
         } catch (StorageException e) {
-            require(damaged, "verify finds nothing, but: " + e.getMessage());
+            require(corrupt, "verify finds nothing, but: " + e.getMessage());
             return;
         }
-        require(!damaged, "verify finds damage, but it opens");
+        require(!corrupt, "verify finds corruption, but it opens");
         require(opened.size() >= COMMITTED, "committed entries are gone: " + opened.size());
         for (int i = 0; i < COMMITTED; i++) {
             require(opened.get(i).equals(WRITTEN.get(i)), "another entry " + (i + 1) + ": " + opened.get(i));

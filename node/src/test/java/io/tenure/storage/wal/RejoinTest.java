@@ -35,7 +35,7 @@ class RejoinTest {
         long incarnation = fill();
         String old = rejoin(new FileDisk(), 10_000);
 
-        assertThat(old).isEqualTo(folder() + ".old-1");
+        assertThat(old).isEqualTo(directory() + ".old-1");
         assertThat(Files.readString(Path.of(old, "logs.txt"))).isEqualTo(JournalFixture.line(JournalFixture.set(1, 2)));
         try (Journal journal = open()) {
             assertThat(journal.recovery().hardState()).isEqualTo(HardState.forgotten(10_000));
@@ -48,7 +48,7 @@ class RejoinTest {
         }
         assertThat(rejoin(new FileDisk(), 10_000))
                 .as("nothing is ever written over")
-                .isEqualTo(folder() + ".old-2");
+                .isEqualTo(directory() + ".old-2");
         assertThat(Files.exists(Path.of(old, "logs.txt"))).isTrue();
     }
 
@@ -73,7 +73,7 @@ class RejoinTest {
     void aDirectoryWithoutMetadataIsReplaced() throws IOException {
         fill();
         for (String name : List.of("metadata.txt", "metadata.copy.txt")) {
-            Files.writeString(Path.of(folder(), name), "rotten");
+            Files.writeString(Path.of(directory(), name), "corrupt");
         }
         assertThat(rejoin(new FileDisk(), 10_000)).isNotNull();
         open().close();
@@ -95,7 +95,7 @@ class RejoinTest {
     void anotherNodesDirectoryIsNotTouched() throws IOException {
         fill();
         assertThatThrownBy(() -> Rejoin.begin(
-                        new FileDisk(), folder(), new DirectoryIdentity("tenure", 1), 10_000, new Random(1)))
+                        new FileDisk(), directory(), new DirectoryIdentity("tenure", 1), 10_000, new Random(1)))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("belongs to");
         assertThat(names()).containsExactly("logs_node_0");
@@ -131,20 +131,20 @@ class RejoinTest {
     void aMountPointStaysWhereItIs() throws IOException {
         long incarnation = fill();
         String old = rejoin(disk(Integer.MAX_VALUE, true), 10_000);
-        assertThat(old).isEqualTo(folder() + "/old-1");
+        assertThat(old).isEqualTo(directory() + "/old-1");
         assertThat(names()).as("nothing is left beside it").containsExactly("logs_node_0");
         checkInside(old, incarnation);
-        assertThat(rejoin(disk(Integer.MAX_VALUE, true), 10_000)).isEqualTo(folder() + "/old-2");
+        assertThat(rejoin(disk(Integer.MAX_VALUE, true), 10_000)).isEqualTo(directory() + "/old-2");
     }
 
     @Test
     void aLinkStaysALink() throws IOException {
         long incarnation = fill();
         Path other = Files.createDirectory(data.resolve("other disk")).resolve("node");
-        Files.move(Path.of(folder()), other);
-        Files.createSymbolicLink(Path.of(folder()), other);
+        Files.move(Path.of(directory()), other);
+        Files.createSymbolicLink(Path.of(directory()), other);
         checkInside(rejoin(new FileDisk(), 10_000), incarnation);
-        assertThat(Path.of(folder())).isSymbolicLink();
+        assertThat(Path.of(directory())).isSymbolicLink();
         assertThat(other.resolve("old-1/logs.txt")).isNotEmptyFile();
         assertThat(names()).containsExactly("logs_node_0", "other disk");
     }
@@ -152,7 +152,7 @@ class RejoinTest {
     /** The disk with the node's data may not be mounted yet. */
     @Test
     void aDanglingLinkIsRefused() throws IOException {
-        Files.createSymbolicLink(Path.of(folder()), data.resolve("not mounted"));
+        Files.createSymbolicLink(Path.of(directory()), data.resolve("not mounted"));
         assertThatThrownBy(() -> rejoin(new FileDisk(), 10_000))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("is a symbolic link whose target does not exist");
@@ -183,7 +183,7 @@ class RejoinTest {
                         .as("%d calls", calls)
                         .isTrue();
             } catch (CorruptionException e) {
-                assertThat(Path.of(folder(), "metadata.txt")).content().contains("\nrejoining true\n");
+                assertThat(Path.of(directory(), "metadata.txt")).content().contains("\nrejoining true\n");
             }
             rejoin(disk(Integer.MAX_VALUE, true), 10_000);
             try (Journal journal = open()) {
@@ -205,8 +205,8 @@ class RejoinTest {
                     if (left[0]-- == 0) {
                         throw new IOException("gone");
                     }
-                    if (isMounted && method.getName().equals("rename") && args[0].equals(folder())) {
-                        throw new FileSystemException(folder(), (String) args[1], "Device or resource busy");
+                    if (isMounted && method.getName().equals("rename") && args[0].equals(directory())) {
+                        throw new FileSystemException(directory(), (String) args[1], "Device or resource busy");
                     }
                     try {
                         return method.invoke(disk, args);
@@ -230,7 +230,7 @@ class RejoinTest {
         try (Journal journal = open()) {
             JournalFixture.write(
                     journal, JournalFixture.state(1, 2, 1), JournalFixture.append(2, 1, JournalFixture.set(1, 2)));
-            journal.notePeers(List.of(PEER));
+            journal.recordPeers(List.of(PEER));
             return journal.recovery().incarnation();
         }
     }
@@ -238,7 +238,7 @@ class RejoinTest {
     private Journal open() {
         return Journal.open(
                 new FileDisk(),
-                folder(),
+                directory(),
                 IDENTITY,
                 JournalLimits.DEFAULT,
                 new Random(9),
@@ -246,10 +246,10 @@ class RejoinTest {
     }
 
     private String rejoin(Disk disk, long leaseMillisMax) {
-        return Rejoin.begin(disk, folder(), IDENTITY, leaseMillisMax, new Random());
+        return Rejoin.begin(disk, directory(), IDENTITY, leaseMillisMax, new Random());
     }
 
-    private String folder() {
+    private String directory() {
         return data.resolve("logs_node_0").toString();
     }
 

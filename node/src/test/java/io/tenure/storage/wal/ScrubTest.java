@@ -1,6 +1,6 @@
 package io.tenure.storage.wal;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.append;
 import static io.tenure.storage.wal.JournalFixture.replace;
 import static io.tenure.storage.wal.JournalFixture.set;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 final class ScrubTest {
     private static final JournalLimits LIMITS = new JournalLimits(120, 1 << 20);
     private static final int LAST = 47;
-    private static final int MARK = 45;
+    private static final int COMMITTED = 45;
 
     private final CrashDisk disk = new CrashDisk();
     private final List<String> badMetadata = new ArrayList<>();
@@ -42,7 +42,7 @@ final class ScrubTest {
         }
         takeSnapshot(20);
         assertThat(journal.compact(15).index()).isPositive();
-        journal.noteCommit(MARK);
+        journal.recordCommit(COMMITTED);
     }
 
     private void takeSnapshot(long index) throws IOException {
@@ -53,7 +53,7 @@ final class ScrubTest {
     }
 
     private Scrub scrub() {
-        return new Scrub(disk, FOLDER, badMetadata::add);
+        return new Scrub(disk, DIRECTORY, badMetadata::add);
     }
 
     private static int pass(Scrub scrub) {
@@ -66,7 +66,7 @@ final class ScrubTest {
     }
 
     /** Scrubs once with the file's contents replaced, and returns the location of the corruption, or null. */
-    private String verdict(String file, byte[] content) {
+    private String scrubWith(String file, byte[] content) {
         byte[] good = disk.content(file);
         disk.setContent(file, content);
         badMetadata.clear();
@@ -74,8 +74,8 @@ final class ScrubTest {
             pass(scrub);
             return badMetadata.isEmpty() ? null : badMetadata.get(0);
         } catch (CorruptionException e) {
-            assertThat(e.getMessage()).startsWith("Corrupt data: " + e.place() + ": ");
-            return e.place();
+            assertThat(e.getMessage()).startsWith("Corrupt data: " + e.location() + ": ");
+            return e.location();
         } finally {
             disk.setContent(file, good);
         }
@@ -106,7 +106,7 @@ final class ScrubTest {
             files += end > 0 ? 1 : 0;
             for (int at = 0; at < end; at++) {
                 int bit = at % 8;
-                assertThat(verdict(file, flipped(good, at, bit)))
+                assertThat(scrubWith(file, flipped(good, at, bit)))
                         .as("%s, bit %d of byte %d", file, bit, at)
                         .isNotNull()
                         .startsWith(file.replaceAll("idx$", "txt"));
@@ -118,7 +118,7 @@ final class ScrubTest {
 
     /** Returns how many bytes of the file are scrubbed: in the active segment, only those of committed entries. */
     private int safeBytes(String file, byte[] good) {
-        long entries = MARK - currentFirstIndex() + 1;
+        long entries = COMMITTED - currentFirstIndex() + 1;
         if (file.endsWith("/logs.idx")) {
             return (int) entries * 48;
         }
@@ -134,7 +134,7 @@ final class ScrubTest {
 
     private long currentFirstIndex() {
         return LAST
-                - new String(disk.content(FOLDER + "/logs.txt"), StandardCharsets.UTF_8)
+                - new String(disk.content(DIRECTORY + "/logs.txt"), StandardCharsets.UTF_8)
                         .lines()
                         .count()
                 + 1;
@@ -142,11 +142,11 @@ final class ScrubTest {
 
     @Test
     void corruptionAboveTheCommitIndexIsLeftToRecovery() {
-        for (String file : List.of(FOLDER + "/logs.txt", FOLDER + "/logs.idx")) {
+        for (String file : List.of(DIRECTORY + "/logs.txt", DIRECTORY + "/logs.idx")) {
             byte[] good = disk.content(file);
             assertThat(safeBytes(file, good)).isBetween(1, good.length - 2);
             for (int at = safeBytes(file, good); at < good.length; at++) {
-                assertThat(verdict(file, flipped(good, at, at % 8))).isNull();
+                assertThat(scrubWith(file, flipped(good, at, at % 8))).isNull();
             }
         }
     }
@@ -157,8 +157,10 @@ final class ScrubTest {
             byte[] good = disk.content(file);
             int end = safeBytes(file, good);
             for (int size = 0; size < end; size += 7) {
-                byte[] cut = Arrays.copyOf(good, size);
-                assertThat(verdict(file, cut)).as("%s cut to %d", file, size).isNotNull();
+                byte[] truncated = Arrays.copyOf(good, size);
+                assertThat(scrubWith(file, truncated))
+                        .as("%s truncated to %d", file, size)
+                        .isNotNull();
             }
         }
     }
@@ -192,7 +194,7 @@ final class ScrubTest {
     @Test
     void theJournalRepairsMetadataFromMemory() {
         for (String name : List.of(MetadataFiles.NAME, MetadataFiles.COPY_NAME)) {
-            disk.setContent(FOLDER + '/' + name, new byte[] {1, 2, 3});
+            disk.setContent(DIRECTORY + '/' + name, new byte[] {1, 2, 3});
         }
         try (Scrub scrub = scrub()) {
             assertThat(pass(scrub)).isOne();
@@ -203,7 +205,7 @@ final class ScrubTest {
         }
         journal.close();
         journal = JournalFixture.open(disk, LIMITS);
-        assertThat(journal.recovery().commitIndex()).isEqualTo(MARK);
+        assertThat(journal.recovery().commitIndex()).isEqualTo(COMMITTED);
     }
 
     /** Rolls, truncations, compactions and new snapshots between any two steps. */
@@ -215,14 +217,14 @@ final class ScrubTest {
         long term = 3;
         try (Scrub scrub = scrub()) {
             for (int i = 100; i < 6_000; i++) {
-                long safe = journal.notedCommit();
+                long safe = journal.storedCommit();
                 switch (random.nextInt(14)) {
                     case 0 -> {
                         term++;
                         last = safe + 1 + random.nextInt((int) (last - safe) + 1);
                         write(journal, replace(i, last, set(i, term)));
                     }
-                    case 1 -> journal.noteCommit(Math.max(safe, last - 3));
+                    case 1 -> journal.recordCommit(Math.max(safe, last - 3));
                     case 2 -> {
                         if (safe > journal.snapshot().index() && random.nextInt(10) == 0) {
                             takeSnapshot(safe);
@@ -246,21 +248,21 @@ final class ScrubTest {
     void aMovedSegmentBoundaryIsNotReportedAsCorruption() {
         boolean passIsOver = false;
         for (int steps = 0; !passIsOver; steps++) {
-            CrashDisk ofCut = new CrashDisk();
-            Journal cut = JournalFixture.open(ofCut, LIMITS);
+            CrashDisk otherDisk = new CrashDisk();
+            Journal truncated = JournalFixture.open(otherDisk, LIMITS);
             for (int i = 1; i <= 12; i++) {
-                write(cut, append(i, i, set(i, 1)));
+                write(truncated, append(i, i, set(i, 1)));
             }
-            cut.noteCommit(2);
-            try (Scrub scrub = new Scrub(ofCut, FOLDER, badMetadata::add)) {
+            truncated.recordCommit(2);
+            try (Scrub scrub = new Scrub(otherDisk, DIRECTORY, badMetadata::add)) {
                 for (int step = 0; step < steps && !passIsOver; step++) {
                     passIsOver = scrub.step(50);
                 }
-                write(cut, replace(13, 3, set(3, 2)));
+                write(truncated, replace(13, 3, set(3, 2)));
                 for (int i = 4; i <= 12; i++) {
-                    write(cut, append(10 + i, i, set(1_000_000 * i, 2)));
+                    write(truncated, append(10 + i, i, set(1_000_000 * i, 2)));
                 }
-                cut.noteCommit(12);
+                truncated.recordCommit(12);
                 pass(scrub);
             }
         }
@@ -271,23 +273,25 @@ final class ScrubTest {
     @Test
     void aPassWithoutMetadataDoesNotCountAsComplete() {
         try (Scrub scrub = scrub()) {
-            assertThat(scrub.judgedAll()).isFalse();
+            assertThat(scrub.hasVerifiedAll()).isFalse();
             pass(scrub);
-            assertThat(scrub.judgedAll()).isTrue();
-            byte[] metadata = disk.content(FOLDER + "/metadata.txt");
-            byte[] copy = disk.content(FOLDER + "/metadata.copy.txt");
+            assertThat(scrub.hasVerifiedAll()).isTrue();
+            byte[] metadata = disk.content(DIRECTORY + "/metadata.txt");
+            byte[] copy = disk.content(DIRECTORY + "/metadata.copy.txt");
             for (int goodSteps : new int[] {0, 1, 3}) {
                 for (int step = 0; step < goodSteps; step++) {
                     assertThat(scrub.step(50)).isFalse();
                 }
-                disk.setContent(FOLDER + "/metadata.txt", new byte[0]);
-                disk.setContent(FOLDER + "/metadata.copy.txt", new byte[0]);
+                disk.setContent(DIRECTORY + "/metadata.txt", new byte[0]);
+                disk.setContent(DIRECTORY + "/metadata.copy.txt", new byte[0]);
                 pass(scrub);
-                assertThat(scrub.judgedAll()).as("%d good steps", goodSteps).isFalse();
-                disk.setContent(FOLDER + "/metadata.txt", metadata);
-                disk.setContent(FOLDER + "/metadata.copy.txt", copy);
+                assertThat(scrub.hasVerifiedAll())
+                        .as("%d good steps", goodSteps)
+                        .isFalse();
+                disk.setContent(DIRECTORY + "/metadata.txt", metadata);
+                disk.setContent(DIRECTORY + "/metadata.copy.txt", copy);
                 pass(scrub);
-                assertThat(scrub.judgedAll()).isTrue();
+                assertThat(scrub.hasVerifiedAll()).isTrue();
             }
         }
     }

@@ -1,6 +1,6 @@
 package io.tenure.storage.wal;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.append;
 import static io.tenure.storage.wal.JournalFixture.replace;
 import static io.tenure.storage.wal.JournalFixture.set;
@@ -12,7 +12,7 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Persist;
 import io.tenure.storage.disk.CrashDisk;
-import io.tenure.storage.disk.CrashDisk.Unforced;
+import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.snapshot.SnapshotFileTest;
@@ -34,7 +34,6 @@ import org.junit.jupiter.api.Test;
  */
 final class SnapshotCrashTest {
     private static final JournalLimits LIMITS = new JournalLimits(120, 1 << 20);
-    private static final int PARTIAL_SEEDS = Integer.getInteger("journal.crash.seeds", 12);
     private static final EntryId INSTALLED = new EntryId(60, 7);
 
     /** The state that the journal's caller knows to be durable, and the step that is in progress. */
@@ -57,6 +56,8 @@ final class SnapshotCrashTest {
         }
     }
 
+    private final CrashScenario<Known> scenario = new CrashScenario<>(
+            LIMITS, Known::new, this::runWorkload, (disk, known, unsynced, where) -> check(disk, known, where));
     private long seq;
 
     private static Map<String, String> values(EntryId last) {
@@ -80,7 +81,7 @@ final class SnapshotCrashTest {
         CrashDisk peer = new CrashDisk();
         JournalFixture.open(peer).close();
         takeSnapshot(peer, INSTALLED);
-        return peer.content(FOLDER + "/snapshot.tmp");
+        return peer.content(DIRECTORY + "/snapshot.tmp");
     }
 
     private void write(Journal journal, Known known, Persist... persists) {
@@ -112,7 +113,7 @@ final class SnapshotCrashTest {
         known.done();
     }
 
-    private void live(CrashDisk disk, Known known) {
+    private void runWorkload(CrashDisk disk, Known known) {
         Journal journal = JournalFixture.open(disk, LIMITS);
         known.begun = true;
         for (int i = 1; i <= 19; i += 2) {
@@ -120,7 +121,7 @@ final class SnapshotCrashTest {
         }
         snapshot(disk, journal, known, 13, 9);
         write(journal, known, replace(++seq, 16, set(16, 1)), append(++seq, 17, set(17, 1)));
-        journal.noteCommit(15);
+        journal.recordCommit(15);
         for (int i = 18; i <= 30; i += 2) {
             write(journal, known, append(++seq, i, set(i, 2), set(i + 1, 2)));
         }
@@ -153,7 +154,7 @@ final class SnapshotCrashTest {
     void withoutACrashTheFinalStateIsRecovered() {
         CrashDisk disk = new CrashDisk();
         Known known = new Known();
-        live(disk, known);
+        runWorkload(disk, known);
         assertThat(known.base).isGreaterThan(60);
         check(disk, known, "no crash");
     }
@@ -161,61 +162,17 @@ final class SnapshotCrashTest {
     @Test
     @Tag("full")
     void everyCrashLeavesAConsistentState() {
-        CrashDisk whole = new CrashDisk();
-        live(whole, new Known());
-        assertThat(whole.calls).isGreaterThan(300);
-        for (int call = 1; call <= whole.calls; call++) {
-            crashAt(call, Unforced.VANISHES, 0);
-            crashAt(call, Unforced.SURVIVES, 0);
-            for (int seed = 0; seed < PARTIAL_SEEDS; seed++) {
-                crashAt(call, Unforced.SURVIVES_IN_PART, seed);
-            }
-        }
-    }
-
-    private void crashAt(int call, Unforced unforced, int seed) {
-        String where = "call " + call + ", unforced " + unforced + ", seed " + seed;
-        Random random = new Random(call * 1_000_003L + seed);
-        CrashDisk disk = new CrashDisk();
-        disk.crashAt = call;
-        Known known = new Known();
-        try {
-            live(disk, known);
-        } catch (CrashDisk.Crash e) {
-            assertThat(disk.calls).as(where).isEqualTo(call);
-        }
-        CrashDisk left;
-        if (seed % 4 == 3) {
-            // It is killed, and the power fails in the recovery, with all that neither of them has forced.
-            where += ", killed";
-            disk.afterKill();
-            left = disk;
-        } else {
-            left = disk.afterCrash(unforced, random);
-        }
-        if (seed % 2 == 1) {
-            // The recovery breaks off as well, somewhere.
-            CrashDisk measured = left.afterCrash(Unforced.SURVIVES, random);
-            JournalFixture.open(measured, LIMITS);
-            left.crashAt = 1 + random.nextInt(measured.calls);
-            try {
-                JournalFixture.open(left, LIMITS);
-            } catch (CrashDisk.Crash e) {
-                where += ", and in recovery at " + left.crashAt;
-            }
-            left = left.afterCrash(unforced, random);
-        }
-        check(left, known, where);
+        assertThat(scenario.crashAtEveryCall()).isGreaterThan(300);
     }
 
     private static void check(CrashDisk disk, Known known, String where) {
         if (known.begun) {
-            assertThat(JournalCheck.check(disk, FOLDER).problems()).as(where).isEmpty();
+            assertThat(JournalCheck.check(disk, DIRECTORY).problems()).as(where).isEmpty();
         }
         SnapshotFileTest.Seen seen = new SnapshotFileTest.Seen();
         Journal journal;
         try {
-            journal = Journal.open(disk, FOLDER, JournalFixture.IDENTITY, LIMITS, JournalFixture.random(), seen);
+            journal = Journal.open(disk, DIRECTORY, JournalFixture.IDENTITY, LIMITS, JournalFixture.random(), seen);
         } catch (StorageException e) {
             throw new AssertionError(where + ": " + e.getMessage(), e);
         }
@@ -236,12 +193,12 @@ final class SnapshotCrashTest {
         long next = journal.lastIndex() + 1;
         Entry more = set(999, 9);
         JournalFixture.write(journal, append(1, next, more));
-        CrashDisk left = disk.afterCrash(Unforced.VANISHES, new Random(1));
+        CrashDisk left = disk.afterCrash(Unsynced.VANISHES, new Random(1));
         Journal again = JournalFixture.open(left, LIMITS);
         assertThat(again.base().index()).as(where).isEqualTo(base);
         assertThat(again.snapshot()).as(where).isEqualTo(recovery.snapshot());
         assertThat(again.lastIndex()).as(where).isEqualTo(next);
-        assertThat(JournalCheck.check(left, FOLDER).problems()).as(where).isEmpty();
+        assertThat(JournalCheck.check(left, DIRECTORY).problems()).as(where).isEmpty();
     }
 
     private static void checkState(Known known, RecoveredState recovery, String where) {
@@ -330,17 +287,17 @@ final class SnapshotCrashTest {
             JournalFixture.write(journal, append(i, i, set(i, 0)));
         }
         takeSnapshot(disk, new EntryId(8, 0));
-        disk.rename(FOLDER + "/snapshot.tmp", FOLDER + "/snapshot.txt");
-        disk.forceFolder(FOLDER);
+        disk.rename(DIRECTORY + "/snapshot.tmp", DIRECTORY + "/snapshot.txt");
+        disk.syncDirectory(DIRECTORY);
         boolean finished = false;
         for (int call = 1; !finished; call++) {
-            CrashDisk left = disk.afterCrash(Unforced.VANISHES, new Random(1));
+            CrashDisk left = disk.afterCrash(Unsynced.VANISHES, new Random(1));
             left.crashAt = call;
             try {
                 JournalFixture.open(left).close();
                 finished = true;
             } catch (CrashDisk.Crash e) {
-                Journal next = JournalFixture.open(left.afterCrash(Unforced.VANISHES, new Random(1)));
+                Journal next = JournalFixture.open(left.afterCrash(Unsynced.VANISHES, new Random(1)));
                 assertThat(next.lastIndex()).as("call %d", call).isEqualTo(10);
             }
         }

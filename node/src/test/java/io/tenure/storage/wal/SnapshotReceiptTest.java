@@ -1,6 +1,6 @@
 package io.tenure.storage.wal;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.model.ReceivedSnapshot;
@@ -48,19 +48,19 @@ class SnapshotReceiptTest {
                         new Input.ChunkStored(LAST, first.length, true),
                         new Input.ChunkStored(LAST, second.length, true));
         assertThat(received).extracting(each -> each.sessions().get(0).id()).containsExactly(7L, 1234L);
-        assertThat(disk.content(FOLDER + "/snapshot.txt")).isEqualTo(second);
+        assertThat(disk.content(DIRECTORY + "/snapshot.txt")).isEqualTo(second);
         journal.close();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {4099, 1 << 16, 1 << 18})
-    void littleIsLeftToVerifyAfterTheLastChunk(int pieceBytes) throws IOException {
+    void littleIsLeftToVerifyAfterTheLastChunk(int chunkBytes) throws IOException {
         byte[] bytes = snapshot(7, manyValues());
-        int offset = storeAllButLast(bytes, pieceBytes);
+        int offset = storeAllButLast(bytes, chunkBytes);
         // Corrupt the verified prefix, which would be noticed if it were read again.
-        byte[] stored = disk.content(FOLDER + "/snapshot.in");
+        byte[] stored = disk.content(DIRECTORY + "/snapshot.in");
         Arrays.fill(stored, 0, offset - (1 << 17), (byte) 0);
-        disk.setContent(FOLDER + "/snapshot.in", stored);
+        disk.setContent(DIRECTORY + "/snapshot.in", stored);
         store(bytes, offset, bytes.length);
         assertThat(completions).endsWith(new Input.ChunkStored(LAST, bytes.length, true));
         assertThat(received)
@@ -72,19 +72,19 @@ class SnapshotReceiptTest {
     @ValueSource(doubles = {0, 0.2, 0.7, 0.99, 1})
     void corruptionInAnyChunkRestartsTheTransfer(double where) throws IOException {
         byte[] bytes = snapshot(7, manyValues());
-        byte[] damaged = bytes.clone();
-        damaged[(int) (where * (bytes.length - 1))] ^= 1;
-        store(damaged, storeAllButLast(damaged, 50_000), bytes.length);
+        byte[] corrupt = bytes.clone();
+        corrupt[(int) (where * (bytes.length - 1))] ^= 1;
+        store(corrupt, storeAllButLast(corrupt, 50_000), bytes.length);
         assertThat(completions).endsWith(new Input.ChunkStored(LAST, 0, false));
         assertThat(received).isEmpty();
         store(bytes, storeAllButLast(bytes, 50_000), bytes.length);
         assertThat(received).hasSize(1);
     }
 
-    private int storeAllButLast(byte[] bytes, int pieceBytes) {
+    private int storeAllButLast(byte[] bytes, int chunkBytes) {
         int offset = 0;
-        for (; offset + pieceBytes < bytes.length; offset += pieceBytes) {
-            store(bytes, offset, offset + pieceBytes);
+        for (; offset + chunkBytes < bytes.length; offset += chunkBytes) {
+            store(bytes, offset, offset + chunkBytes);
         }
         return offset;
     }
@@ -114,6 +114,6 @@ class SnapshotReceiptTest {
                 new SnapshotHeader(LAST, 2500, 0, 0),
                 List.of(new SessionRecord(session, 0, 1, 1, List.of(1L))),
                 values);
-        return other.content(FOLDER + "/snapshot.tmp");
+        return other.content(DIRECTORY + "/snapshot.tmp");
     }
 }

@@ -1,6 +1,6 @@
 package io.tenure.storage.wal;
 
-import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.set;
 import static io.tenure.storage.wal.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,9 +23,9 @@ import org.junit.jupiter.api.Test;
 /** Sending a snapshot to a peer, and the log that is kept during the transfer. */
 final class SnapshotTransferTest {
     private static final JournalLimits LIMITS = new JournalLimits(50, 1 << 20);
-    private static final String SNAPSHOT = FOLDER + "/snapshot.txt";
+    private static final String SNAPSHOT = DIRECTORY + "/snapshot.txt";
     private static final int PEER = 1;
-    private static final int PIECE = 10_000;
+    private static final int CHUNK = 10_000;
 
     private final CrashDisk disk = new CrashDisk();
 
@@ -62,7 +62,7 @@ final class SnapshotTransferTest {
         EntryId of = EntryId.NONE;
         long total = end;
         while (sent.size() < Math.min(end, total)) {
-            SnapshotChunk chunk = journal.readSnapshot(PEER, of, sent.size(), PIECE);
+            SnapshotChunk chunk = journal.readSnapshot(PEER, of, sent.size(), CHUNK);
             assertThat(chunk.offset()).isEqualTo(sent.size());
             of = chunk.last();
             total = chunk.totalBytes();
@@ -90,14 +90,14 @@ final class SnapshotTransferTest {
         byte[] good = disk.content(SNAPSHOT);
         assertThat(good.length).isGreaterThan(3 * (64 << 10));
         for (int at = 3; at < good.length; at += 6007) {
-            rotAndSend(good, at);
+            corruptAndSend(good, at);
         }
         for (int fromEnd = 1; fromEnd < 20; fromEnd++) {
-            rotAndSend(good, good.length - fromEnd);
+            corruptAndSend(good, good.length - fromEnd);
         }
     }
 
-    private void rotAndSend(byte[] good, int at) throws IOException {
+    private void corruptAndSend(byte[] good, int at) throws IOException {
         byte[] bad = good.clone();
         bad[at] ^= 4;
         disk.setContent(SNAPSHOT, good);
@@ -107,7 +107,7 @@ final class SnapshotTransferTest {
             assertThatThrownBy(() -> {
                         EntryId of = EntryId.NONE;
                         while (sent.size() < good.length) {
-                            SnapshotChunk chunk = journal.readSnapshot(PEER, of, sent.size(), PIECE);
+                            SnapshotChunk chunk = journal.readSnapshot(PEER, of, sent.size(), CHUNK);
                             of = chunk.last();
                             sent.write(chunk.bytes());
                         }
@@ -127,12 +127,12 @@ final class SnapshotTransferTest {
     void aResumedTransferDoesNotReadTheSkippedBytes() throws IOException {
         try (Journal journal = journal(10, 20_000)) {
             byte[] content = disk.content(SNAPSHOT);
-            EntryId of = journal.readSnapshot(PEER, EntryId.NONE, 0, PIECE).last();
+            EntryId of = journal.readSnapshot(PEER, EntryId.NONE, 0, CHUNK).last();
             byte[] bad = content.clone();
             bad[content.length / 2] ^= 4;
             disk.setContent(SNAPSHOT, bad);
-            int from = content.length - PIECE;
-            assertThat(journal.readSnapshot(PEER, of, from, PIECE).bytes())
+            int from = content.length - CHUNK;
+            assertThat(journal.readSnapshot(PEER, of, from, CHUNK).bytes())
                     .isEqualTo(Arrays.copyOfRange(content, from, content.length));
         }
     }
@@ -142,7 +142,7 @@ final class SnapshotTransferTest {
     void compactionKeepsWhatFollowsASnapshotThatIsBeingSent() throws IOException {
         Journal journal = journal(20, 2000);
         byte[] first = disk.content(SNAPSHOT);
-        byte[] begun = transfer(journal, PIECE);
+        byte[] begun = transfer(journal, CHUNK);
         append(journal, 21, 40);
         adopt(journal, 35, 1);
         assertThat(journal.compact(journal.firstIndexKeeping(0, 1 << 20)).index())
@@ -155,7 +155,7 @@ final class SnapshotTransferTest {
         ByteArrayOutputStream sent = new ByteArrayOutputStream();
         sent.write(begun);
         while (sent.size() < first.length) {
-            SnapshotChunk chunk = journal.readSnapshot(PEER, of, sent.size(), PIECE);
+            SnapshotChunk chunk = journal.readSnapshot(PEER, of, sent.size(), CHUNK);
             assertThat(chunk.last()).isEqualTo(of);
             sent.write(chunk.bytes());
         }
@@ -173,10 +173,10 @@ final class SnapshotTransferTest {
     @Test
     void compactionDoesNotKeepTheLogForAPeerForEver() throws IOException {
         Journal journal = journal(20, 0);
-        SnapshotChunk piece = journal.readSnapshot(PEER, EntryId.NONE, 0, 10);
+        SnapshotChunk chunk = journal.readSnapshot(PEER, EntryId.NONE, 0, 10);
         append(journal, 21, 100);
         adopt(journal, 100, 1);
-        long bound = 2 * piece.totalBytes();
+        long bound = 2 * chunk.totalBytes();
         long first = journal.firstIndexKeeping(0, 60);
         assertThat(first).isBetween(12L, 98L);
         assertThat((100 - first) * 15).as("text kept").isLessThan(bound + 200);

@@ -70,7 +70,7 @@ public final class OldPeer {
         carrying(
                         2,
                         LineEncoder.formatUpgrade(Format.SECOND, 3),
-                        line("NO-OP 3", SessionTag.judged(7, false)),
+                        line("NO-OP 3", SessionTag.ofTransaction(7, false)),
                         line("DEL a 3", Entry.NO_SESSION),
                         line("SET a \\xff 3", Entry.NO_SESSION))
                 .forEach(message -> one.links.send(2, message));
