@@ -263,15 +263,14 @@ final class ReplicaStorage {
 
     private SnapshotStage newSnapshotStage(Inbox<SnapshotTask> tasks) {
         return new SnapshotStage(
-                dependencies.disk(),
-                settings.nodeFolder(),
+                new SnapshotStage.Destination(
+                        dependencies.disk(),
+                        settings.nodeFolder(),
+                        settings.snapshots().bytesPerSecondMax(),
+                        settings.limits().diskReserveBytes() / 2),
                 dependencies.clock(),
-                settings.snapshots().bytesPerSecondMax(),
-                settings.limits().diskReserveBytes() / 2,
                 tasks,
-                store,
-                dependencies.background(),
-                wakeups.applier,
+                new SnapshotStage.Store(store, dependencies.background(), wakeups.applier),
                 afterDisk(this::onSnapshotWritten));
     }
 

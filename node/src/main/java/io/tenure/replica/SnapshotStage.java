@@ -34,15 +34,16 @@ final class SnapshotStage implements Stage {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-    private final Disk disk;
-    private final String folder;
+    /** Where snapshots are written. One is abandoned below {@code freeBytesMin}, which may be less than the log's reserve because it frees log. */
+    record Destination(Disk disk, String directory, long bytesPerSecondMax, long freeBytesMin) {}
+
+    /** The state machine, the executor that helps to load a snapshot into it, and the wakeup of the stage that applies entries. */
+    record Store(StateMachine machine, Executor background, Wakeup applierWakeup) {}
+
+    private final Destination destination;
     private final Clock clock;
-    private final long bytesPerSecondMax;
-    private final long leftBytesMin;
     private final Inbox<SnapshotTask> tasks;
-    private final StateMachine store;
-    private final Executor background;
-    private final Wakeup applierWakeup;
+    private final Store store;
     private final Consumer<WrittenSnapshot> written;
 
     private SnapshotTask.Write writing;
@@ -57,32 +58,16 @@ final class SnapshotStage implements Stage {
 
     private long finishedIndex;
 
-    /**
-     * Makes the stage.
-     *
-     * @param leftBytesMin with less room on the disk, a snapshot is given up; it may be less than the log leaves, as snapshots
-     *     let the log shrink
-     */
     SnapshotStage(
-            Disk disk,
-            String folder,
+            Destination destination,
             Clock clock,
-            long bytesPerSecondMax,
-            long leftBytesMin,
             Inbox<SnapshotTask> tasks,
-            StateMachine store,
-            Executor background,
-            Wakeup applierWakeup,
+            Store store,
             Consumer<WrittenSnapshot> written) {
-        this.disk = disk;
-        this.folder = folder;
+        this.destination = destination;
         this.clock = clock;
-        this.bytesPerSecondMax = bytesPerSecondMax;
-        this.leftBytesMin = leftBytesMin;
         this.tasks = tasks;
         this.store = store;
-        this.background = background;
-        this.applierWakeup = applierWakeup;
         this.written = written;
     }
 
@@ -118,18 +103,18 @@ final class SnapshotStage implements Stage {
             }
             return writing == null || clock.nanoTime() - pacedNanos < 0 ? 0 : writeSome();
         } catch (DiskFullException e) {
-            return giveUpForLackOfRoom();
+            return abandonOnFullDisk();
         } catch (IOException e) {
-            throw Snapshots.failure(folder, e);
+            throw Snapshots.failure(destination.directory(), e);
         }
     }
 
-    private int giveUpForLackOfRoom() {
+    private int abandonOnFullDisk() {
         try {
-            giveUp();
+            abandon();
             return 1;
         } catch (IOException e) {
-            throw Snapshots.failure(folder, e);
+            throw Snapshots.failure(destination.directory(), e);
         }
     }
 
@@ -137,9 +122,9 @@ final class SnapshotStage implements Stage {
     @Override
     public void onClose() {
         try {
-            giveUp();
+            abandon();
         } catch (IOException e) {
-            throw Snapshots.failure(folder, e);
+            throw Snapshots.failure(destination.directory(), e);
         }
     }
 
@@ -149,31 +134,31 @@ final class SnapshotStage implements Stage {
             return;
         }
         try {
-            giveUp();
+            abandon();
             if (task instanceof SnapshotTask.Load load) {
                 loading = load;
             } else if (task instanceof SnapshotTask.Write write) {
                 writing = write;
-                checkRoom();
-                writer = new SnapshotWriter(disk, folder, write.header());
+                checkFreeSpace();
+                writer = new SnapshotWriter(destination.disk(), destination.directory(), write.header());
                 sessions = write.sessions().iterator();
                 pacedNanos = clock.nanoTime();
             }
         } catch (DiskFullException e) {
-            giveUpForLackOfRoom();
+            abandonOnFullDisk();
         } catch (IOException e) {
-            throw Snapshots.failure(folder, e);
+            throw Snapshots.failure(destination.directory(), e);
         }
     }
 
-    private void checkRoom() throws IOException {
-        if (disk.usableBytes(folder) < leftBytesMin) {
+    private void checkFreeSpace() throws IOException {
+        if (destination.disk().usableBytes(destination.directory()) < destination.freeBytesMin()) {
             throw new DiskFullException("the disk has no free space beyond its reserve");
         }
     }
 
     private int writeSome() throws IOException {
-        checkRoom();
+        checkFreeSpace();
         long beginNanos = clock.nanoTime();
         long bytesBefore = writer.bytes();
         if (!writing.values().prepare()) {
@@ -187,7 +172,8 @@ final class SnapshotStage implements Stage {
         writtenBytes = writer.bytes();
         long endNanos = clock.nanoTime();
         long tookNanos = endNanos - beginNanos;
-        long dueNanos = (long) ((writer.bytes() - bytesBefore) * (double) NANOS_PER_SECOND / bytesPerSecondMax);
+        long dueNanos =
+                (long) ((writer.bytes() - bytesBefore) * (double) NANOS_PER_SECOND / destination.bytesPerSecondMax());
         // The writer never catches up on lost time, because a burst would delay the log's fsyncs.
         boolean isForBackup = finishedIndex < backupIndex
                 && backupIndex <= writing.header().last().index();
@@ -214,7 +200,7 @@ final class SnapshotStage implements Stage {
         writer.finish();
         finishedIndex = writing.header().last().index();
         writing.values().close();
-        applierWakeup.wake(); // The applier can now free the memory that the snapshot has pinned.
+        store.applierWakeup().wake(); // The applier can now free the memory that the snapshot has pinned.
         written.accept(new WrittenSnapshot(writing.header().last(), writer.bytes()));
         writing = null;
         writer = null;
@@ -222,12 +208,12 @@ final class SnapshotStage implements Stage {
     }
 
     /** Abandons the snapshot in progress, because the leader has sent one, the disk is full, or the node stops. */
-    private void giveUp() throws IOException {
+    private void abandon() throws IOException {
         if (writing == null) {
             return;
         }
         writing.values().close();
-        applierWakeup.wake(); // The applier can now free the memory that the snapshot has pinned.
+        store.applierWakeup().wake(); // The applier can now free the memory that the snapshot has pinned.
         if (writer != null) {
             writer.abandon();
         }
@@ -239,21 +225,22 @@ final class SnapshotStage implements Stage {
 
     private void load() throws IOException {
         StoreLoader filling = new StoreLoader(
-                store,
-                background,
+                store.machine(),
+                store.background(),
                 () -> new JournalFailure("The leader's snapshot can't be loaded: " + StoreLoader.heapTooSmall(), null));
-        SnapshotHeader header = Snapshots.readInstalled(disk, folder, new Loading(filling));
+        SnapshotHeader header =
+                Snapshots.readInstalled(destination.disk(), destination.directory(), new Loading(filling));
         if (header.last().index() < loading.last().index()) {
             throw new JournalFailure(
-                    folder + ": the snapshot ends at " + header.last() + ", but the installed one ended at "
-                            + loading.last(),
+                    destination.directory() + ": the snapshot ends at " + header.last()
+                            + ", but the installed one ended at " + loading.last(),
                     null);
         }
         loading = null;
-        store.loadHeader(header);
+        store.machine().loadHeader(header);
         filling.finishLoad(header.last().index());
         filling.finish();
-        applierWakeup.wake();
+        store.applierWakeup().wake();
     }
 
     private record Loading(StoreLoader filling) implements SnapshotVisitor {

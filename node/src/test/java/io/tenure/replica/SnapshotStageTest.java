@@ -42,15 +42,10 @@ final class SnapshotStageTest {
 
     private SnapshotStage stage() {
         return new SnapshotStage(
-                disk,
-                folder.toString(),
+                new SnapshotStage.Destination(disk, folder.toString(), 1L << 40, LEFT_BYTES_MIN),
                 () -> nowNanos,
-                1L << 40,
-                LEFT_BYTES_MIN,
                 tasks,
-                new StateMachine(),
-                Runnable::run,
-                new Wakeup(),
+                new SnapshotStage.Store(new StateMachine(), Runnable::run, new Wakeup()),
                 written::add);
     }
 
