@@ -130,20 +130,14 @@ public final class PeerFrames {
     private Message reply(long term) {
         boolean success = choices.flip();
         long match = success ? choices.below(INDEX_MAX) : 0;
-        return new Message.AppendEntryReply(
-                term,
-                choices.below(64),
-                choices.flip(),
-                success,
-                match,
-                success ? match + choices.below(4) : 0,
-                success ? EntryId.NONE : id(term),
-                choices.flip(),
-                choices.below(64),
-                choices.flip(),
-                choices.below(64),
-                choices.flip(),
-                DiskRoom.PLENTY);
+        long seq = choices.below(64);
+        boolean granted = choices.flip();
+        long received = success ? match + choices.below(4) : 0;
+        EntryId hint = success ? EntryId.NONE : id(term);
+        boolean full = choices.flip();
+        long stamp = choices.below(64);
+        var capacity = new Message.Capacity(full, choices.flip(), choices.below(64), choices.flip(), DiskRoom.PLENTY);
+        return new Message.AppendEntryReply(term, seq, granted, success, match, received, hint, stamp, capacity);
     }
 
     private Message voteReply(long term) {

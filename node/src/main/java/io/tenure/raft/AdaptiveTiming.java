@@ -17,15 +17,15 @@ final class AdaptiveTiming {
     private static final long PLANNED_NANOS_MIN = 87_500_000;
 
     private final boolean adaptive;
-    private final Timing told;
+    private final Timing configured;
     private Timing timing;
     private long fittedNanos;
     private boolean fitted;
 
     AdaptiveTiming(Parameters parameters) {
         this.adaptive = parameters.adaptiveTiming();
-        this.told = parameters.timing();
-        this.timing = told;
+        this.configured = parameters.timing();
+        this.timing = configured;
     }
 
     Timing get() {
@@ -44,8 +44,8 @@ final class AdaptiveTiming {
      * only a leader measures, so each attempt gets more time.
      */
     void lengthen() {
-        if (adaptive && timing.leaseMillis() < told.leaseMillis()) {
-            timing = told;
+        if (adaptive && timing.leaseMillis() < configured.leaseMillis()) {
+            timing = configured;
         } else if (adaptive) {
             long planned = Timing.roundTripNanosOf(timing.leaseMillis());
             timing = Timing.fitting(Math.min(2 * planned + STEP_NANOS_MIN, Timing.ROUND_TRIP_NANOS_MAX));

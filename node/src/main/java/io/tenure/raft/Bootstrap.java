@@ -33,7 +33,7 @@ final class Bootstrap {
         return log.last().equals(EntryId.NONE) ? new ArrayList<>(awaited) : List.of();
     }
 
-    boolean mayStand() {
+    boolean mayCampaign() {
         return awaited.isEmpty() || !log.last().equals(EntryId.NONE);
     }
 }

@@ -18,9 +18,9 @@ final class ClusterTime {
 
     private long leaseEndNanos;
 
-    ClusterTime(TimeReading noted) {
-        reading = noted;
-        durable = noted;
+    ClusterTime(TimeReading persisted) {
+        reading = persisted;
+        durable = persisted;
     }
 
     TimeReading reading() {
@@ -47,8 +47,8 @@ final class ClusterTime {
             leaseEndNanos = 0;
             return;
         }
-        boolean hasStood = leaseEndNanos == countedNanos || now - leaseEndNanos > 0;
-        countedNanos = hasStood ? now : countedNanos;
+        boolean wasPaused = leaseEndNanos == countedNanos || now - leaseEndNanos > 0;
+        countedNanos = wasPaused ? now : countedNanos;
         leaseEndNanos = lease.endNanos();
     }
 

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  */
 final class CommitNotice {
     /** How long a new commit index waits for entries to carry it, before it is sent in an empty AppendEntry. */
-    private static final long PATIENCE_NANOS = 2 * Timing.NANOS_PER_MILLI;
+    private static final long DELAY_NANOS = 2 * Timing.NANOS_PER_MILLI;
 
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -27,22 +27,22 @@ final class CommitNotice {
     /**
      * Sends the commit index if that is due, and schedules the next notice.
      *
-     * @param tellable the highest commit index that followers may be sent; it is polled, because its rise does not wake the core
+     * @param sendableIndex the highest commit index that followers may be sent; it is polled, because its rise does not wake the core
      */
-    void turn(long now, long commitIndex, long tellable, Progress[] followers, Consumer<Progress> tell) {
-        if (dueNanos != NEVER && now - dueNanos >= 0 && tellable < index) {
-            dueNanos = now + PATIENCE_NANOS;
+    void turn(long now, long commitIndex, long sendableIndex, Progress[] followers, Consumer<Progress> send) {
+        if (dueNanos != NEVER && now - dueNanos >= 0 && sendableIndex < index) {
+            dueNanos = now + DELAY_NANOS;
         } else if (dueNanos != NEVER && now - dueNanos >= 0) {
             for (Progress follower : followers) {
                 if (follower.lacksCommit(index)) {
-                    tell.accept(follower);
+                    send.accept(follower);
                 }
             }
             dueNanos = NEVER;
         }
         if (dueNanos == NEVER && index < commitIndex && followers.length > 0) {
             index = commitIndex;
-            dueNanos = now + PATIENCE_NANOS;
+            dueNanos = now + DELAY_NANOS;
         }
     }
 }

@@ -99,7 +99,7 @@ final class Durability {
     }
 
     /** Rewrites the unchanged hard state, to check that the disk responds. */
-    void prove(long now, HardState hardState) {
+    void checkDisk(long now, HardState hardState) {
         open(now);
         pendingHardState = hardState;
     }

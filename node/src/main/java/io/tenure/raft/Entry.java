@@ -48,14 +48,14 @@ public final class Entry {
     static final long OVERHEAD_BYTES = 128;
 
     private final EntryBatch batch;
-    private final int place;
+    private final int slot;
 
     /** 0 until the changes are counted. Racing threads compute the same value. */
     private int countedChanges;
 
-    public Entry(EntryBatch batch, int place) {
+    public Entry(EntryBatch batch, int slot) {
         this.batch = batch;
-        this.place = place;
+        this.slot = slot;
     }
 
     public Kind kind() {
@@ -73,31 +73,31 @@ public final class Entry {
 
     /** Returns the 64-bit hash of the written key. The core needs only hashes, to build a {@code Lease.Limbo}. */
     public long keyHash() {
-        return batch.keyHash(place);
+        return batch.keyHash(slot);
     }
 
     /** Hashes of the keys of an entry of {@link #MANY_KEYS}; none if it concerns all. */
     public long[] keyHashes() {
-        return batch.keyHashes(place);
+        return batch.keyHashes(slot);
     }
 
     /** The configuration that this entry puts in force, without its position; null for any other entry. */
     public Configuration configuration() {
-        return keyHash() == MANY_KEYS ? batch.configuration(place) : null;
+        return keyHash() == MANY_KEYS ? batch.configuration(slot) : null;
     }
 
     /** Whether a node accepts it with a full disk. Such entries are few and small, and a cluster cannot recover without them. */
     boolean usesDiskReserve() {
-        return kind() == Kind.NO_OP || (keyHash() == MANY_KEYS && batch.isAdministrative(place));
+        return kind() == Kind.NO_OP || (keyHash() == MANY_KEYS && batch.isAdministrative(slot));
     }
 
     /** Returns the client's session as it is stored. For a transaction it includes two flag bits, which the core ignores. */
     public long session() {
-        return batch.session(place);
+        return batch.session(slot);
     }
 
     public long number() {
-        return batch.number(place);
+        return batch.number(slot);
     }
 
     /** The shared backing array; read {@link #length} bytes from {@link #offset}, never write. */
@@ -106,12 +106,12 @@ public final class Entry {
     }
 
     public int offset() {
-        return batch.lineOffset(place);
+        return batch.lineOffset(slot);
     }
 
     /** Length of the line in bytes, line feed included. */
     public int length() {
-        return batch.lineLength(place);
+        return batch.lineLength(slot);
     }
 
     /** Estimates the entry's memory. Memory limits use this instead of the length, because the overhead often exceeds the text. */
@@ -126,7 +126,7 @@ public final class Entry {
         }
         int counted = countedChanges;
         if (counted == 0) {
-            counted = batch.changeCount(place);
+            counted = batch.changeCount(slot);
             countedChanges = counted;
         }
         return counted;

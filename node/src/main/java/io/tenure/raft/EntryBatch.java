@@ -11,25 +11,25 @@ public interface EntryBatch {
     byte[] text();
 
     /** Where a line begins in {@link #text}. */
-    int lineOffset(int place);
+    int lineOffset(int slot);
 
     /** Length of a line, line feed included. */
-    int lineLength(int place);
+    int lineLength(int slot);
 
-    long keyHash(int place);
+    long keyHash(int slot);
 
-    long session(int place);
+    long session(int slot);
 
-    long number(int place);
+    long number(int slot);
 
-    long[] keyHashes(int place);
+    long[] keyHashes(int slot);
 
     /** How many keys an entry of {@link Entry#MANY_KEYS} changes. It reads the whole line, but does not check it. */
-    int changeCount(int place);
+    int changeCount(int slot);
 
     /** {@link Entry#configuration}, of an entry of {@link Entry#MANY_KEYS}. */
-    Configuration configuration(int place);
+    Configuration configuration(int slot);
 
     /** Whether an entry of {@link Entry#MANY_KEYS} changes the format, the members or the users, rather than keys. */
-    boolean isAdministrative(int place);
+    boolean isAdministrative(int slot);
 }

@@ -42,7 +42,7 @@ final class Follower implements RoleState {
     }
 
     /** Postpones this node's next election by {@code nanos}, unless it learns that the leader is gone. */
-    void rest(long nanos) {
+    void postponeElection(long nanos) {
         electionDeadlineNanos = Math.max(electionDeadlineNanos, node.now + nanos);
     }
 
@@ -52,7 +52,7 @@ final class Follower implements RoleState {
     }
 
     /** Campaigns after at most {@code nanos}, unless a leader makes contact first. */
-    void stand(long nanos) {
+    void campaignWithin(long nanos) {
         electionDeadlineNanos = Math.min(electionDeadlineNanos, node.now + nanos);
     }
 
@@ -251,7 +251,7 @@ final class Follower implements RoleState {
 
     /** Charges the entry to the disk reserve if it fits. Its size in memory is an upper bound of its size on disk. */
     private boolean takeFromReserve(Entry entry) {
-        if (hasOutgrownMemory() || entry.memoryBytes() > node.diskSpareBytes) {
+        if (isOutOfMemory() || entry.memoryBytes() > node.diskSpareBytes) {
             return false;
         }
         node.diskSpareBytes -= entry.memoryBytes();
@@ -288,21 +288,22 @@ final class Follower implements RoleState {
                 success ? acknowledgedIndex : 0,
                 success ? verifiedIndex : 0,
                 hint,
-                isFull(),
-                node.appliedIndex == NodeState.NOT_TOLD ? 0 : node.stamps.next(node.now),
-                node.isLagging() || node.isRejoining(),
-                node.memory.toTell(),
-                !node.diskFull && hasOutgrownMemory(),
-                node.diskRoom);
+                node.appliedIndex == NodeState.NOT_REPORTED ? 0 : node.stamps.next(node.now),
+                new Message.Capacity(
+                        isFull(),
+                        node.isLagging() || node.isRejoining(),
+                        node.memory.limitToReport(),
+                        !node.diskFull && isOutOfMemory(),
+                        node.diskRoom));
     }
 
     /** Whether new writes are rejected for lack of disk space or memory. */
     private boolean isFull() {
-        return node.diskFull || hasOutgrownMemory();
+        return node.diskFull || isOutOfMemory();
     }
 
     /** False while a snapshot loads, because the data that it replaces is about to be freed. */
-    private boolean hasOutgrownMemory() {
+    private boolean isOutOfMemory() {
         return node.memory.isExhausted() && node.appliedIndex >= node.log.base().index();
     }
 }

@@ -20,9 +20,9 @@ import java.util.Set;
 final class FollowerReads {
     private static final int PENDING_MAX = 65_536;
     /** Limits the ReadIndex requests in flight. Reads that arrive at the limit share the next request. */
-    private static final int QUESTIONS_MAX = 64;
+    private static final int REQUESTS_MAX = 64;
     /** How many election timeouts a read may wait for the leader's reply and the local commit. */
-    private static final int PATIENCE_TIMEOUTS = 1;
+    private static final int WAIT_TIMEOUTS = 1;
 
     private static final long UNKNOWN = -1;
 
@@ -48,10 +48,10 @@ final class FollowerReads {
 
     private final NodeState node;
     private final ArrayDeque<Leased> leased = new ArrayDeque<>();
-    private List<Long> unasked = new ArrayList<>();
-    private final Map<Long, Waiting> questions = new HashMap<>();
+    private List<Long> unsent = new ArrayList<>();
+    private final Map<Long, Waiting> requests = new HashMap<>();
     private final PriorityQueue<Waiting> byIndex = new PriorityQueue<>(Comparator.comparingLong(each -> each.index));
-    /** All waiting reads except those in {@link #unasked}, oldest first. */
+    /** All waiting reads except those in {@link #unsent}, oldest first. */
     private final Set<Waiting> byAge = new LinkedHashSet<>();
 
     private int size;
@@ -73,7 +73,7 @@ final class FollowerReads {
         } else {
             size++;
             if (newest) {
-                unasked.add(read.ticket());
+                unsent.add(read.ticket());
             } else {
                 byIndex.add(startWaiting(List.of(read.ticket()), read.index()));
             }
@@ -82,17 +82,17 @@ final class FollowerReads {
 
     /** Handles the leader's reply, and returns whether it has a valid commit index for a pending request. */
     boolean onReply(Message.ReadIndexReply reply) {
-        Waiting question = questions.remove(reply.number());
-        if (question == null) {
+        Waiting request = requests.remove(reply.number());
+        if (request == null) {
             return false;
         }
-        if (question.term != reply.term() || question.term != node.term() || reply.isRefusal()) {
-            giveUp(question);
+        if (request.term != reply.term() || request.term != node.term() || reply.isRefusal()) {
+            giveUp(request);
             return false;
         }
-        question.index = reply.index();
-        byIndex.add(question);
-        node.stamps.onConfirmed(question.sinceNanos, reply.index(), node.appliedIndex);
+        request.index = reply.index();
+        byIndex.add(request);
+        node.stamps.onConfirmed(request.sinceNanos, reply.index(), node.appliedIndex);
         return true;
     }
 
@@ -103,20 +103,20 @@ final class FollowerReads {
             answer(byIndex.poll());
         }
         boolean follows = node.leader != NodeState.NO_LEADER && !leads;
-        questions.values().removeIf(each -> {
+        requests.values().removeIf(each -> {
             boolean over = !follows || each.term != node.term() || node.now - each.deadlineNanos >= 0;
             if (over) {
                 giveUp(each);
             }
             return over;
         });
-        giveUpWhatIsLate();
-        if (!unasked.isEmpty() && !follows) {
-            unasked.forEach(ticket -> node.refuse(ticket, Outcome.LEADER_SILENT));
-            size -= unasked.size();
-            unasked.clear();
-        } else if (!unasked.isEmpty() && questions.size() < QUESTIONS_MAX) {
-            ask();
+        failExpired();
+        if (!unsent.isEmpty() && !follows) {
+            unsent.forEach(ticket -> node.refuse(ticket, Outcome.LEADER_SILENT));
+            size -= unsent.size();
+            unsent.clear();
+        } else if (!unsent.isEmpty() && requests.size() < REQUESTS_MAX) {
+            sendRequest();
         }
     }
 
@@ -132,7 +132,7 @@ final class FollowerReads {
                 size--;
                 node.output.ready.add(new Output.Ready(read.ticket, lease.readIndexFloor()));
             } else {
-                unasked.add(read.ticket);
+                unsent.add(read.ticket);
             }
         }
     }
@@ -145,21 +145,21 @@ final class FollowerReads {
         return byAge.isEmpty() ? Long.MAX_VALUE : byAge.iterator().next().deadlineNanos;
     }
 
-    private void ask() {
+    private void sendRequest() {
         lastNumber = lastNumber == 0 ? node.drawNumber() : lastNumber + 1;
-        questions.put(lastNumber, startWaiting(unasked, UNKNOWN));
-        unasked = new ArrayList<>();
+        requests.put(lastNumber, startWaiting(unsent, UNKNOWN));
+        unsent = new ArrayList<>();
         node.send(node.leader, new Message.ReadIndex(node.term(), lastNumber));
     }
 
     private Waiting startWaiting(List<Long> tickets, long index) {
-        long patience = PATIENCE_TIMEOUTS * node.timing().electionTimeoutMaxNanos();
-        Waiting waiting = new Waiting(tickets, node.term(), node.now, node.now + patience, index);
+        long timeoutNanos = WAIT_TIMEOUTS * node.timing().electionTimeoutMaxNanos();
+        Waiting waiting = new Waiting(tickets, node.term(), node.now, node.now + timeoutNanos, index);
         byAge.add(waiting);
         return waiting;
     }
 
-    private void giveUpWhatIsLate() {
+    private void failExpired() {
         boolean some = false;
         while (!byAge.isEmpty() && node.now - byAge.iterator().next().deadlineNanos >= 0) {
             giveUp(byAge.iterator().next());

@@ -48,7 +48,7 @@ final class FullDisks {
         for (Progress follower : followers.voters()) {
             anyFull |= follower.isDiskFull();
         }
-        return anyFull && !followers.areQuorum(true, follower -> hasRoomSince(follower, fresh));
+        return anyFull && !followers.areQuorum(true, follower -> hasSpaceSince(follower, fresh));
     }
 
     /**
@@ -59,12 +59,12 @@ final class FullDisks {
         long fresh = node.now - node.timing().electionTimeoutMinNanos();
         boolean any = node.diskRoom == DiskRoom.SCARCE;
         for (Progress follower : followers.voters()) {
-            any |= hasRoomSince(follower, fresh) && follower.diskRoom() == DiskRoom.SCARCE;
+            any |= hasSpaceSince(follower, fresh) && follower.diskRoom() == DiskRoom.SCARCE;
         }
         return any
                 && !followers.areQuorum(
                         node.diskRoom == DiskRoom.PLENTY,
-                        follower -> hasRoomSince(follower, fresh) && follower.diskRoom() == DiskRoom.PLENTY);
+                        follower -> hasSpaceSince(follower, fresh) && follower.diskRoom() == DiskRoom.PLENTY);
     }
 
     /**
@@ -107,7 +107,7 @@ final class FullDisks {
         long fresh = node.now - node.timing().electionTimeoutMinNanos();
         IntPredicate stores = id -> id == node.self()
                 ? !node.diskFull || node.durability.durableIndex() >= index
-                : followers.of(id).matchIndex() >= index || hasRoomSince(followers.of(id), fresh);
+                : followers.of(id).matchIndex() >= index || hasSpaceSince(followers.of(id), fresh);
         return node.configuration().isQuorum(stores)
                 ? List.of()
                 : node.configuration()
@@ -133,11 +133,12 @@ final class FullDisks {
 
     private boolean areReadySince(long sinceNanos) {
         return followers.areQuorum(
-                false, follower -> follower.matchIndex() == node.log.lastIndex() && hasRoomSince(follower, sinceNanos));
+                false,
+                follower -> follower.matchIndex() == node.log.lastIndex() && hasSpaceSince(follower, sinceNanos));
     }
 
     /** Whether the follower last reported free space, and has replied to a message sent at or after {@code sinceNanos}. */
-    private boolean hasRoomSince(Progress follower, long sinceNanos) {
+    private boolean hasSpaceSince(Progress follower, long sinceNanos) {
         return !follower.isDiskFull() && lease.hasPromisedSince(follower.slot, sinceNanos);
     }
 }

@@ -26,7 +26,7 @@ final class Leader implements RoleState {
     private final ReadHolders holders;
     private final Replication replication;
     private final FullDisks disks;
-    private final CommitWatch commitWatch;
+    private final CommitWatchdog commitWatchdog;
 
     private boolean noOpAppended;
     private boolean ownCommitted;
@@ -36,7 +36,7 @@ final class Leader implements RoleState {
     private long askedSinceNanos;
 
     private long heartbeatDueNanos;
-    private long diskProofDueNanos;
+    private long diskCheckDueNanos;
 
     /** Starts leading. {@code wait} has the earlier leaders' leases that the voters reported. */
     Leader(NodeState node, OldLeaseWait wait) {
@@ -55,13 +55,13 @@ final class Leader implements RoleState {
         this.followers = new Followers(node);
         this.holders = new ReadHolders(node, followers);
         this.disks = new FullDisks(node, followers, lease);
-        this.replication = new Replication(node, lease, holders, disks, this::vouches);
+        this.replication = new Replication(node, lease, holders, disks, this::isCommitIndexCurrent);
         this.reads = new LeaderReads(node);
-        this.commitWatch = new CommitWatch(node, followers);
+        this.commitWatchdog = new CommitWatchdog(node, followers);
         this.notice = new CommitNotice(node.commitIndex());
         this.askedSinceNanos = node.now;
         this.heartbeatDueNanos = node.now;
-        this.diskProofDueNanos = node.now + node.timing().electionTimeoutMaxNanos();
+        this.diskCheckDueNanos = node.now + node.timing().electionTimeoutMaxNanos();
         node.event(Event.Kind.BECAME_LEADER, node.self(), node.term());
         node.readLease.drop();
         limbo = node.limboOfUncommitted();
@@ -81,11 +81,11 @@ final class Leader implements RoleState {
     @Override
     public long wakeAtNanos() {
         long failsAt = leaseBaseNanos() + leaseLengthNanos() + 1;
-        long diskAt = node.durability.isIdle() ? diskProofDueNanos : node.diskHealthyUntilNanos() + 1;
+        long diskAt = node.durability.isIdle() ? diskCheckDueNanos : node.diskHealthyUntilNanos() + 1;
         long wakeAt = Math.min(Math.min(heartbeatDueNanos, failsAt), Math.min(wait.endsAtNanos(), diskAt));
         wakeAt = Math.min(wakeAt, Math.min(notice.dueNanos(), reads.wakeAtNanos()));
         wakeAt = Math.min(
-                wakeAt, Math.min(commitWatch.dueNanos(), holders.grants().wakeAtNanos()));
+                wakeAt, Math.min(commitWatchdog.dueNanos(), holders.grants().wakeAtNanos()));
         for (Progress follower : followers.all()) {
             if (follower.takesSnapshot()) {
                 wakeAt = Math.min(wakeAt, follower.sending().dueNanos(wakeAt));
@@ -200,7 +200,7 @@ final class Leader implements RoleState {
     void readIndex(int from, long number) {
         if (refusal() != null) {
             node.send(from, Message.ReadIndexReply.refusal(node.term(), number));
-        } else if (vouches()) {
+        } else if (isCommitIndexCurrent()) {
             readIndexFloor = Math.max(readIndexFloor, node.commitIndex());
             node.send(from, new Message.ReadIndexReply(node.term(), number, node.commitIndex()));
         } else {
@@ -209,7 +209,7 @@ final class Leader implements RoleState {
     }
 
     /** Whether the commit index is known to cover every write that any client has seen (docs/internals/lease.md, 8.4). */
-    private boolean vouches() {
+    private boolean isCommitIndexCurrent() {
         return ownCommitted && currentLease() != null;
     }
 
@@ -221,12 +221,12 @@ final class Leader implements RoleState {
             return;
         }
         follower.onReachable();
-        onAnswer(follower, reply.seq(), reply.leaseGranted());
-        if (follower.forgetIfWentBack(reply)) {
+        onReply(follower, reply.seq(), reply.leaseGranted());
+        if (follower.resetIfEntriesLost(reply)) {
             node.event(Event.Kind.FOLLOWER_WENT_BACK, from, node.term());
         }
         follower.onState(node.now, reply);
-        node.memory.onTold(from, reply.dataBytesMax());
+        node.memory.onLimitReported(from, reply.capacity().dataBytesMax());
         if (reply.success()) {
             long last = node.log.lastIndex();
             follower.onSuccess(
@@ -237,27 +237,27 @@ final class Leader implements RoleState {
         } else if (reply.seq() > 0) {
             onReject(follower, reply.hint());
         }
-        makeRoom(follower, reply.outgrown());
+        recoverFromFullMemory(follower, reply.capacity().outOfMemory());
     }
 
     /**
      * Recovers a follower that is out of memory. It accepts no entries, because they might add data. So once the leader's data has shrunk
      * enough to fit, the follower is sent a snapshot.
      */
-    private void makeRoom(Progress follower, boolean outgrown) {
-        boolean underWay = follower.sending() != null && follower.sending().makesRoom();
-        long index = node.commitIndexToTell();
-        if (underWay && !outgrown) {
+    private void recoverFromFullMemory(Progress follower, boolean outOfMemory) {
+        boolean isSending = follower.sending() != null && follower.sending().freesMemory();
+        long index = node.commitIndexForFollowers();
+        if (isSending && !outOfMemory) {
             follower.onInstalled(follower.matchIndex());
-        } else if (outgrown && !underWay && follower.matchIndex() < index && node.memory.hasRoomAt(follower.peer)) {
+        } else if (outOfMemory && !isSending && follower.matchIndex() < index && node.memory.fitsInto(follower.peer)) {
             follower.sendSnapshot(new SnapshotSending(parameters, node.timing(), node.now, index));
         }
     }
 
-    private void onAnswer(Progress follower, long seq, boolean granted) {
+    private void onReply(Progress follower, long seq, boolean granted) {
         long sentNanos = lease.onReply(follower.slot, seq, granted);
         if (sentNanos != LeaderLease.NEVER) {
-            roundTrips.onAnswer(follower.slot, node.now, sentNanos);
+            roundTrips.onReply(follower.slot, node.now, sentNanos);
         }
     }
 
@@ -280,7 +280,7 @@ final class Leader implements RoleState {
             return;
         }
         follower.onReachable();
-        onAnswer(follower, reply.seq(), reply.leaseGranted());
+        onReply(follower, reply.seq(), reply.leaseGranted());
         if (follower.sending() == null) {
             return;
         }
@@ -331,13 +331,13 @@ final class Leader implements RoleState {
     }
 
     /** Whether the follower is connected and has promised a lease within the last election timeout. */
-    boolean isAnsweredBy(Progress follower) {
+    boolean hasRecentPromiseFrom(Progress follower) {
         long since = node.now - node.timing().electionTimeoutMinNanos();
         return follower.isReachable() && lease.hasPromisedSince(follower.slot, since);
     }
 
     /** Gives up the lease and sends TimeoutNow, with a release so that the successor need not wait for the lease to expire. */
-    void handOverTo(Progress successor) {
+    void transferTo(Progress successor) {
         lease.suspend();
         // Send the commit index first, so that the successor can serve reads of all applied keys at once.
         replication.beat(successor);
@@ -348,7 +348,7 @@ final class Leader implements RoleState {
      * Resumes after an aborted transfer. If the lease was given up, the next one uses a new epoch, because a delayed TimeoutNow may still
      * release the old epoch.
      */
-    void leadOn() {
+    void resumeAfterTransfer() {
         if (lease.isSuspended()) {
             // A new epoch has no promises yet, so the timeout for stepping down counts from the last responses. The
             // members can change only after their new majority has made newer promises.
@@ -386,12 +386,12 @@ final class Leader implements RoleState {
         if (node.now - leaseBaseNanos() > leaseLengthNanos()) {
             return Event.Kind.LEASE_RENEWAL_FAILED;
         }
-        boolean nothingUnderWay = ownCommitted && node.commitIndex() == node.log.lastIndex();
-        boolean cedes = disks.othersAreReady() && nothingUnderWay;
+        boolean isAllCommitted = ownCommitted && node.commitIndex() == node.log.lastIndex();
+        boolean cedes = disks.othersAreReady() && isAllCommitted;
         if (!node.isDiskHealthy() || cedes) {
             return Event.Kind.STEPPING_DOWN;
         }
-        return commitWatch.isStuck() ? Event.Kind.COMMITS_NOTHING : null;
+        return commitWatchdog.isStuck() ? Event.Kind.COMMITS_NOTHING : null;
     }
 
     /** Appends the term's NO-OP when that is due, and commits if no earlier leader's lease can be valid. Called once per turn. */
@@ -399,7 +399,7 @@ final class Leader implements RoleState {
         boolean waiting = wait.isPending(node.now);
         openTerm(waiting);
         long reached = followers.quorumIndex();
-        commitWatch.look(reached, waiting);
+        commitWatchdog.checkProgress(reached, waiting);
         if (!waiting) {
             advanceCommit(holders.committable(reached));
         }
@@ -426,11 +426,11 @@ final class Leader implements RoleState {
                 replication.replicate(follower);
             }
         }
-        notice.turn(node.now, node.commitIndex(), node.commitIndexToTell(), followers.all(), replication::beat);
+        notice.turn(node.now, node.commitIndex(), node.commitIndexForFollowers(), followers.all(), replication::beat);
         if (followers.voters().length == 0) {
             answerReads();
         }
-        proveIdleDisk();
+        checkIdleDisk();
     }
 
     /** Completes confirmed reads. Followers may then serve entries not yet applied here, so local lease reads must wait for those. */
@@ -488,7 +488,8 @@ final class Leader implements RoleState {
             node.settleLeasePromised();
             node.adaptiveTiming.fit(node.now, roundTrips);
             heartbeatDueNanos = node.now + node.timing().heartbeatNanos();
-            if (vouches()) { // This lets the node serve reads with bounded staleness if it is partitioned later.
+            if (isCommitIndexCurrent()) { // This lets the node serve reads with bounded staleness if it is partitioned
+                // later.
                 node.stamps.onConfirmed(node.now, node.commitIndex(), node.appliedIndex);
             }
         }
@@ -501,12 +502,12 @@ final class Leader implements RoleState {
     }
 
     /** An idle leader writes once per election timeout, to detect a stalled disk. */
-    private void proveIdleDisk() {
-        if (node.durability.isIdle() && node.now - diskProofDueNanos >= 0) {
-            node.durability.prove(node.now, node.hardState());
+    private void checkIdleDisk() {
+        if (node.durability.isIdle() && node.now - diskCheckDueNanos >= 0) {
+            node.durability.checkDisk(node.now, node.hardState());
         }
         if (!node.durability.isIdle()) {
-            diskProofDueNanos = node.now + node.timing().electionTimeoutMaxNanos();
+            diskCheckDueNanos = node.now + node.timing().electionTimeoutMaxNanos();
         }
     }
 

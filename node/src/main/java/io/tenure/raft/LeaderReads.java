@@ -22,7 +22,7 @@ final class LeaderReads {
     private static final int NO_PEER = -1;
 
     /** A follower and its request number, or {@link #NO_PEER} and the ticket of a local client. */
-    private record Asker(int peer, long number) {}
+    private record Reader(int peer, long number) {}
 
     /** A read that waits for the leader's first lease. */
     private record Uncovered(long ticket, long keyHash, long askedNanos) {}
@@ -30,11 +30,11 @@ final class LeaderReads {
     /** See {@link Input.Confirm}. */
     private record Unconfirmed(long ticket, long index, long askedNanos) {}
 
-    private record Round(long seq, long readIndex, List<Asker> askers) {}
+    private record Round(long seq, long readIndex, List<Reader> readers) {}
 
     private final NodeState node;
     private final ArrayDeque<Round> rounds = new ArrayDeque<>();
-    private List<Asker> waiting = new ArrayList<>();
+    private List<Reader> waiting = new ArrayList<>();
     private final ArrayDeque<Uncovered> uncovered = new ArrayDeque<>();
     /** Requests that arrived after the last clock reading, which therefore cannot prove that the lease is valid for them. */
     private final ArrayDeque<Unconfirmed> justAsked = new ArrayDeque<>();
@@ -63,7 +63,7 @@ final class LeaderReads {
 
     /** Adds a read to the next ReadIndex round. */
     void addFor(int peer, long number) {
-        waiting.add(new Asker(peer, number));
+        waiting.add(new Reader(peer, number));
         size++;
     }
 
@@ -87,7 +87,7 @@ final class LeaderReads {
                 node.output.ready.add(new Output.Ready(ticket, node.commitIndex()));
                 size--;
             } else {
-                waiting.add(new Asker(NO_PEER, ticket));
+                waiting.add(new Reader(NO_PEER, ticket));
             }
         }
     }
@@ -115,7 +115,7 @@ final class LeaderReads {
             }
             uncovered.remove();
             if (ownCommitted || lease.limbo().contains(read.keyHash)) {
-                waiting.add(new Asker(NO_PEER, read.ticket));
+                waiting.add(new Reader(NO_PEER, read.ticket));
             } else {
                 node.output.ready.add(new Output.Ready(read.ticket, lease.readIndexFloor()));
                 size--;
@@ -140,25 +140,25 @@ final class LeaderReads {
 
     /** Completes the rounds up to {@code quorumSeq}. Returns the highest read index that it sent to a follower, or 0. */
     long onQuorum(long quorumSeq) {
-        long told = 0;
+        long sentIndex = 0;
         while (!rounds.isEmpty() && rounds.peek().seq <= quorumSeq) {
             Round round = rounds.poll();
-            for (Asker asker : round.askers) {
-                if (asker.peer == NO_PEER) {
-                    node.output.ready.add(new Output.Ready(asker.number, round.readIndex));
+            for (Reader reader : round.readers) {
+                if (reader.peer == NO_PEER) {
+                    node.output.ready.add(new Output.Ready(reader.number, round.readIndex));
                 } else {
-                    node.send(asker.peer, new Message.ReadIndexReply(node.term(), asker.number, round.readIndex));
-                    told = round.readIndex;
+                    node.send(reader.peer, new Message.ReadIndexReply(node.term(), reader.number, round.readIndex));
+                    sentIndex = round.readIndex;
                 }
             }
-            size -= round.askers.size();
+            size -= round.readers.size();
         }
-        return told;
+        return sentIndex;
     }
 
     /** Refuses the reads of local clients, which retry elsewhere. Followers drop their requests when the term changes. */
     void onLeadershipLost() {
-        rounds.forEach(round -> round.askers.forEach(this::refuse));
+        rounds.forEach(round -> round.readers.forEach(this::refuse));
         waiting.forEach(this::refuse);
         uncovered.forEach(read -> node.refuse(read.ticket, Outcome.NOT_LEADER));
         unconfirmed.addAll(justAsked);
@@ -171,9 +171,9 @@ final class LeaderReads {
         size = 0;
     }
 
-    private void refuse(Asker asker) {
-        if (asker.peer == NO_PEER) {
-            node.refuse(asker.number, Outcome.NOT_LEADER);
+    private void refuse(Reader reader) {
+        if (reader.peer == NO_PEER) {
+            node.refuse(reader.number, Outcome.NOT_LEADER);
         }
     }
 }

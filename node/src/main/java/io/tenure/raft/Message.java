@@ -138,7 +138,6 @@ public sealed interface Message extends PeerMessage {
      * @param receivedIndex on success, the last index that matches the leader's log, durable or not
      * @param hint on failure, the last entry before {@code prev} whose term is at most {@code prev.term}
      * @param stamp identifies the send time (see {@link Stamps}); 0 for none
-     * @param lagging whether the follower could not lead, because it is rejoining or far behind in applying
      */
     record AppendEntryReply(
             long term,
@@ -148,14 +147,10 @@ public sealed interface Message extends PeerMessage {
             long matchIndex,
             long receivedIndex,
             EntryId hint,
-            boolean diskFull,
             long stamp,
-            boolean lagging,
-            long dataBytesMax,
-            boolean outgrown,
-            DiskRoom diskRoom)
+            Capacity capacity)
             implements Message {
-        /** Of a follower that tells nothing of its memory. */
+        /** Creates a reply without a stamp, which reports only whether the follower is full. */
         public AppendEntryReply(
                 long term,
                 long seq,
@@ -164,36 +159,22 @@ public sealed interface Message extends PeerMessage {
                 long matchIndex,
                 long receivedIndex,
                 EntryId hint,
-                boolean diskFull,
-                long stamp,
-                boolean lagging) {
-            this(
-                    term,
-                    seq,
-                    leaseGranted,
-                    success,
-                    matchIndex,
-                    receivedIndex,
-                    hint,
-                    diskFull,
-                    stamp,
-                    lagging,
-                    0,
-                    false,
-                    DiskRoom.PLENTY);
+                boolean full) {
+            this(term, seq, leaseGranted, success, matchIndex, receivedIndex, hint, 0, new Capacity(full, false));
         }
+    }
 
-        /** Without a number of the follower's, which does not lag. */
-        public AppendEntryReply(
-                long term,
-                long seq,
-                boolean leaseGranted,
-                boolean success,
-                long matchIndex,
-                long receivedIndex,
-                EntryId hint,
-                boolean diskFull) {
-            this(term, seq, leaseGranted, success, matchIndex, receivedIndex, hint, diskFull, 0, false);
+    /**
+     * A follower's ability to accept more work.
+     *
+     * @param full whether its disk or memory is full, in which case it has dropped the request's new writes
+     * @param lagging whether it could not lead, because it is rejoining or far behind in applying
+     * @param dataBytesMax its memory limit for keys and values, or 0 if it reports none
+     * @param outOfMemory whether it is full only because its data exceeds its memory
+     */
+    record Capacity(boolean full, boolean lagging, long dataBytesMax, boolean outOfMemory, DiskRoom diskRoom) {
+        public Capacity(boolean full, boolean lagging) {
+            this(full, lagging, 0, false, DiskRoom.PLENTY);
         }
     }
 

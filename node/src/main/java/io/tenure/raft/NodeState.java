@@ -23,10 +23,10 @@ final class NodeState {
 
     static final int NO_LEADER = -1;
 
-    static final long NOT_TOLD = -1;
+    static final long NOT_REPORTED = -1;
 
     /** The last report of a full disk is never older than this: 100 ms between two attempts to write, and 100 ms between two reports. */
-    private static final long FULL_TOLD_WITHIN_NANOS = 250_000_000;
+    private static final long FULL_REPORT_AGE_NANOS_MAX = 250_000_000;
 
     /** Limits unapplied entries, in multiples of the replication window. */
     private static final long UNAPPLIED_WINDOWS_MAX = 4;
@@ -48,15 +48,16 @@ final class NodeState {
 
     final HeldLease readLease;
 
-    /** A lower bound of the applied index, or {@link #NOT_TOLD} before the first {@link Input.Applied}. */
-    long appliedIndex = NOT_TOLD;
+    /** A lower bound of the applied index, or {@link #NOT_REPORTED} before the first {@link Input.Applied}. */
+    long appliedIndex = NOT_REPORTED;
     /** An upper bound of the indexes that this node has acknowledged in this term. It survives role changes and restarts. */
     long acknowledgedInTerm;
     /** Committed entries that wait for the applier. They are tracked only once {@link #appliedIndex} has been reported. */
     final Unapplied unapplied = new Unapplied();
+
     Output output = new Output();
 
-    final MemoryRoom memory;
+    final MemoryLimits memory;
     final ClusterTime time;
     private final RandomGenerator random;
     private final EntryFactory entries;
@@ -74,6 +75,7 @@ final class NodeState {
     private long truncatedFrom;
     /** Whether a snapshot chunk is being written. */
     boolean storingChunk;
+
     private final LongestPromise promised;
 
     boolean diskFull;
@@ -84,7 +86,7 @@ final class NodeState {
     DiskRoom diskRoom = DiskRoom.PLENTY;
 
     /** When {@link #diskFull} was last checked. */
-    long diskLookedNanos;
+    long diskCheckedNanos;
 
     /** Time of the current step. */
     long now;
@@ -105,7 +107,7 @@ final class NodeState {
         this.quickElection = new QuickElection(parameters.nodeId(), members, adaptiveTiming, random);
         this.stamps = new Stamps(random);
         this.readLease = new HeldLease(parameters, members, stamps);
-        this.memory = new MemoryRoom(parameters.nodeId(), members);
+        this.memory = new MemoryLimits(parameters.nodeId(), members);
         this.time = new ClusterTime(recovered.time());
         this.entries = entries;
         this.random = random;
@@ -148,8 +150,8 @@ final class NodeState {
      * Returns the commit index to send to followers, capped at the applied index. Otherwise a read on a follower could see a write that a
      * later lease read on the leader misses.
      */
-    long commitIndexToTell() {
-        return appliedIndex == NOT_TOLD ? commitIndex : Math.min(commitIndex, appliedIndex);
+    long commitIndexForFollowers() {
+        return appliedIndex == NOT_REPORTED ? commitIndex : Math.min(commitIndex, appliedIndex);
     }
 
     void onApplied(Input.Applied applied) {
@@ -165,7 +167,7 @@ final class NodeState {
 
     /** Whether this node is too far behind to lead, because it is loading a snapshot or has many entries to apply. */
     boolean isLagging() {
-        return (appliedIndex != NOT_TOLD && appliedIndex < log.base().index()) || isApplierBehind();
+        return (appliedIndex != NOT_REPORTED && appliedIndex < log.base().index()) || isApplierBehind();
     }
 
     void refuse(long ticket, Outcome reason) {
@@ -228,9 +230,9 @@ final class NodeState {
 
     /** Persists the length of a lease promise, if necessary, before the promise is sent (docs/internals/lease.md, 7.1). */
     void ensureLeasePromised(long leaseMillis) {
-        long noted = hardState.leasePromisedMillisMax();
-        long longest = promised.onPromise(now, leaseMillis, noted, !hardState.rejoining());
-        if (longest != noted) {
+        long persisted = hardState.leasePromisedMillisMax();
+        long longest = promised.onPromise(now, leaseMillis, persisted, !hardState.rejoining());
+        if (longest != persisted) {
             changeHardState(new HardState(term(), votedFor(), longest, hardState.rejoining()));
         }
     }
@@ -365,7 +367,7 @@ final class NodeState {
             output.committed.add(entry);
         }
         members.onCommit(commitIndex);
-        if (bytes > 0 && appliedIndex != NOT_TOLD) {
+        if (bytes > 0 && appliedIndex != NOT_REPORTED) {
             unapplied.onCommit(index, bytes);
         }
     }
@@ -423,7 +425,7 @@ final class NodeState {
      */
     void evict(long neededFrom) {
         // Unapplied entries stay, because the conditions of transactions are evaluated against them.
-        long settled = Math.min(commitIndexToTell(), durability.durableIndex());
+        long settled = Math.min(commitIndexForFollowers(), durability.durableIndex());
         log.evict(Math.min(settled, neededFrom - 1), Math.min(RaftLog.SPARE_BYTES, parameters.logWindowBytesMax()));
         log.evict(settled, parameters.logWindowBytesMax());
     }
@@ -448,7 +450,7 @@ final class NodeState {
     /** Records the time of the check, not of its delivery, so that a late report cannot make a stalled disk look healthy. */
     void onDiskSpace(boolean full, long lookedNanos) {
         diskFull = full;
-        diskLookedNanos = lookedNanos;
+        diskCheckedNanos = lookedNanos;
     }
 
     /** Whether no outstanding write is older than its deadline. */
@@ -464,14 +466,14 @@ final class NodeState {
     /** When the disk counts as stalled unless it answers before. */
     long diskHealthyUntilNanos() {
         long until = durability.oldestSinceNanos(now) + parameters.diskDeadlineNanos();
-        long toldUntil = diskLookedNanos + parameters.diskDeadlineNanos() + FULL_TOLD_WITHIN_NANOS;
-        return diskFull ? Math.max(until, toldUntil) : until;
+        long reportValidUntil = diskCheckedNanos + parameters.diskDeadlineNanos() + FULL_REPORT_AGE_NANOS_MAX;
+        return diskFull ? Math.max(until, reportValidUntil) : until;
     }
 
     /** How long a candidate waits for votes. */
     long drawCandidacyNanos(boolean preVote) {
-        long hasty = preVote ? quickElection.drawPreVoteNanos() : 0;
-        return hasty > 0 ? hasty : drawElectionTimeoutNanos();
+        long quickNanos = preVote ? quickElection.drawPreVoteNanos() : 0;
+        return quickNanos > 0 ? quickNanos : drawElectionTimeoutNanos();
     }
 
     /**

@@ -26,7 +26,7 @@ final class Progress {
 
     private long nextIndex;
     /** The highest commit index that the follower has been sent. */
-    private long toldCommitIndex;
+    private long sentCommitIndex;
 
     private boolean probing = true;
     private boolean probeSent;
@@ -113,10 +113,12 @@ final class Progress {
 
     /** Records the follower's status. Call it before {@link #onSuccess}, which depends on it. */
     void onState(long now, Message.AppendEntryReply reply) {
-        diskFull = reply.diskFull();
-        diskRoom = reply.diskRoom();
-        lagging = reply.lagging();
-        if (reply.stamp() > 0) { // Keep the latest stamp, not the highest, because stamps start at a random value after a restart.
+        diskFull = reply.capacity().full();
+        diskRoom = reply.capacity().diskRoom();
+        lagging = reply.capacity().lagging();
+        if (reply.stamp()
+                > 0) { // Keep the latest stamp, not the highest, because stamps start at a random value after a
+            // restart.
             stamp = reply.stamp();
             stampReceivedNanos = now;
         }
@@ -128,7 +130,7 @@ final class Progress {
 
     /** Whether snapshot chunks may be sent. A full follower accepts only a snapshot that reduces its memory use. */
     boolean takesSnapshot() {
-        return sending != null && (!diskFull || sending.makesRoom());
+        return sending != null && (!diskFull || sending.freesMemory());
     }
 
     /** Switches from sending entries to sending a snapshot. */
@@ -151,13 +153,13 @@ final class Progress {
         }
     }
 
-    void onToldCommit(long index) {
-        toldCommitIndex = index;
+    void onCommitIndexSent(long index) {
+        sentCommitIndex = index;
     }
 
     /** Whether the follower is replicating normally but has not been sent this commit index. */
     boolean lacksCommit(long index) {
-        return toldCommitIndex < index && !probing && !unreachable && sending == null;
+        return sentCommitIndex < index && !probing && !unreachable && sending == null;
     }
 
     /** Whether entries may be sent now. */
@@ -209,14 +211,14 @@ final class Progress {
      * Resets the match index and returns true if the follower has lost entries that it acknowledged in this term. Only a reply to a message
      * sent after that acknowledgement proves the loss, because other replies may just be late.
      */
-    boolean forgetIfWentBack(Message.AppendEntryReply reply) {
+    boolean resetIfEntriesLost(Message.AppendEntryReply reply) {
         long held = reply.success() ? reply.matchIndex() : reply.hint().index();
-        boolean wentBack = reply.seq() > matchSeq && held < matchIndex;
-        if (wentBack) {
+        boolean hasLostEntries = reply.seq() > matchSeq && held < matchIndex;
+        if (hasLostEntries) {
             matchIndex = 0;
             probeFrom(nextIndex);
         }
-        return wentBack;
+        return hasLostEntries;
     }
 
     /**

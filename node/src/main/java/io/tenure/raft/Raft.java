@@ -21,7 +21,7 @@ public final class Raft {
     private final NodeState node;
     private RoleState role;
     private final Voter voter;
-    private final Handover handover;
+    private final LeadershipTransfer leadershipTransfer;
     private final FollowerReads reads;
     /** Null unless this node has lost its state and may not vote yet. */
     private Rejoining rejoining;
@@ -35,7 +35,7 @@ public final class Raft {
     public Raft(
             Parameters parameters, Recovered recovered, EntryFactory entries, RandomGenerator random, long bootNanos) {
         node = new NodeState(parameters, recovered, entries, random, bootNanos);
-        handover = new Handover(node);
+        leadershipTransfer = new LeadershipTransfer(node);
         voter = new Voter(node);
         reads = new FollowerReads(node);
         rejoining = node.isRejoining() ? new Rejoining(node) : null;
@@ -102,7 +102,7 @@ public final class Raft {
         } else if (input instanceof Input.KnownEmpty empty) {
             voter.bootstrap().onEmpty(empty.peer());
         } else if (input instanceof Input.Transfer transfer) {
-            handover.onTransfer(transfer, leading());
+            leadershipTransfer.onTransfer(transfer, leading());
         } else if (input instanceof Input.Stop stop) {
             onStop(stop);
         } else if (input instanceof Input.Reconfigure change) {
@@ -113,8 +113,10 @@ public final class Raft {
             onResign();
         } else if (input instanceof Input.Removed) {
             onRemoved();
-        } else {
+        } else if (input instanceof Input.Tick) {
             onTick();
+        } else {
+            throw new IllegalArgumentException("unhandled input " + input);
         }
     }
 
@@ -123,7 +125,7 @@ public final class Raft {
         if (role instanceof Leader leader) {
             leader.commit();
             completeChange(leader);
-            handover.proceed(leader);
+            leadershipTransfer.proceed(leader);
             leader.replicate();
         }
         reads.finishTurn(role instanceof Leader);
@@ -180,7 +182,7 @@ public final class Raft {
 
     /** Returns the possible targets of a leadership transfer; empty if this node is not the leader. */
     public List<Successor> successors() {
-        return role instanceof Leader leader ? handover.successors(leader) : List.of();
+        return role instanceof Leader leader ? leadershipTransfer.successors(leader) : List.of();
     }
 
     /** The members as this node knows them. The instance changes only when they do. */
@@ -199,7 +201,7 @@ public final class Raft {
      * @throws IllegalArgumentException if it is more than one joint step away from the committed one
      */
     public Obstacle obstacleTo(Configuration next) {
-        return handover.isUnderWay()
+        return leadershipTransfer.isInProgress()
                 ? Obstacle.of(Obstacle.Kind.TRANSFER)
                 : new Reconfiguration(node, leading()).obstacleTo(next);
     }
@@ -250,17 +252,17 @@ public final class Raft {
         if (rejoining != null) {
             wakeAt = Math.min(wakeAt, rejoining.wakeAtNanos());
         }
-        return Math.min(wakeAt, handover.wakeAtNanos());
+        return Math.min(wakeAt, leadershipTransfer.wakeAtNanos());
     }
 
     /** Whether client requests should wait for a leadership transfer to end, which takes at most two election timeouts. */
     public boolean holdsRequests() {
-        return handover.isUnderWay();
+        return leadershipTransfer.isInProgress();
     }
 
     /** Whether the process may exit after {@link Input.Stop}, once it has carried out the output. */
     public boolean hasResigned() {
-        return handover.isStopping() && !handover.isUnderWay() && !(role instanceof Leader);
+        return leadershipTransfer.isStopping() && !leadershipTransfer.isInProgress() && !(role instanceof Leader);
     }
 
     public Role role() {
@@ -342,8 +344,8 @@ public final class Raft {
             onTimeoutNow(timeout);
         } else if (message instanceof Message.LeaseRelease released) {
             onLeaseRelease(released.release());
-        } else if (message instanceof Message.ReadIndex question) {
-            onReadIndex(from, question);
+        } else if (message instanceof Message.ReadIndex request) {
+            onReadIndex(from, request);
         } else if (message instanceof Message.ReadIndexReply reply) {
             onReadIndexReply(reply);
         }
@@ -396,7 +398,7 @@ public final class Raft {
             role = new Follower(node);
         }
         voter.onLeaderHeard();
-        handover.onNextLeader(leader);
+        leadershipTransfer.onNextLeader(leader);
         node.leader = leader;
         return (Follower) role;
     }
@@ -432,13 +434,13 @@ public final class Raft {
         adoptTerm(reply.term());
         if (reply.preVote()) {
             if (rejoining != null) {
-                rejoining.onAnswer(from, reply);
+                rejoining.onReply(from, reply);
             }
             voter.onPreVoteReply(from, reply);
             if (role instanceof Candidate candidate
                     && candidate.onPreVoteReply(from, reply)
-                    && voter.bootstrap().mayStand()) {
-                stand(null);
+                    && voter.bootstrap().mayCampaign()) {
+                campaign(null);
             }
             return;
         }
@@ -457,8 +459,8 @@ public final class Raft {
         adoptTerm(timeout.term());
         node.releases.add(timeout.release(), node.term());
         boolean follows = role instanceof Follower || (role instanceof Candidate candidate && candidate.isPreVote());
-        if (timeout.term() == node.term() && follows && mayStand()) {
-            stand(timeout.release());
+        if (timeout.term() == node.term() && follows && mayCampaign()) {
+            campaign(timeout.release());
         }
     }
 
@@ -468,38 +470,38 @@ public final class Raft {
         if (role instanceof Candidate candidate && candidate.isUnanswered()) {
             node.adaptiveTiming.lengthen();
         }
-        if (!mayStand()) {
+        if (!mayCampaign()) {
             role = new Follower(node);
             return;
         }
         node.event(Event.Kind.ELECTION_TIMEOUT, node.self(), node.term());
-        if (!voter.bootstrap().mayStand()) {
+        if (!voter.bootstrap().mayCampaign()) {
             node.event(Event.Kind.AWAITS_MEMBERS, node.self(), node.term());
         }
         Candidate candidate = Candidate.inPreVote(node);
         role = candidate;
-        if (candidate.hasMajority() && voter.bootstrap().mayStand()) {
-            stand(null);
+        if (candidate.hasMajority() && voter.bootstrap().mayCampaign()) {
+            campaign(null);
         }
     }
 
     /** A node campaigns only if it is a voter, can persist its vote, could serve at once, knows its earlier votes, and is not stopping. */
-    private boolean mayStand() {
+    private boolean mayCampaign() {
         return node.configuration().isVoter(node.self())
                 && !node.members.isRemoved()
                 && node.isDiskOnTime()
                 && !node.isInstalling()
                 && !node.isLagging()
                 && rejoining == null
-                && !handover.isStopping();
+                && !leadershipTransfer.isStopping();
     }
 
-    private void stand(Release release) {
+    private void campaign(Release release) {
         role = Candidate.inElection(node, release);
     }
 
     private void lead(Candidate elected) {
-        handover.onNextLeader(node.self());
+        leadershipTransfer.onNextLeader(node.self());
         node.leader = node.self();
         role = new Leader(node, elected.win());
     }
@@ -516,7 +518,7 @@ public final class Raft {
         node.leader = NO_LEADER;
         if (role instanceof Follower follower && !node.diskFull) {
             node.quickElection.begin(peer);
-            follower.stand(node.quickElection.drawFirstNanos());
+            follower.campaignWithin(node.quickElection.drawFirstNanos());
         }
     }
 
@@ -543,7 +545,7 @@ public final class Raft {
         node.time.runUnder(null, node.now);
         node.leader = NO_LEADER;
         role = new Follower(node);
-        handover.onStepDown();
+        leadershipTransfer.onStepDown();
     }
 
     /** Steps down and releases the lease. Local readers lose the lease before any peer gets the release (docs/internals/lease.md, 6.1). */
@@ -562,7 +564,7 @@ public final class Raft {
         if (role instanceof Candidate) {
             role = new Follower(node);
         }
-        if (handover.onStop(stop, leading())) {
+        if (leadershipTransfer.onStop(stop, leading())) {
             resign(leading());
         }
     }
@@ -577,7 +579,7 @@ public final class Raft {
     private void onLinkLost(int peer) {
         if (role instanceof Leader leader) {
             leader.onLinkLost(peer);
-            if (handover.onLinkLost(peer, leader)) {
+            if (leadershipTransfer.onLinkLost(peer, leader)) {
                 resign(leader);
             }
         }
@@ -600,7 +602,7 @@ public final class Raft {
         if (rejoining != null) {
             rejoining.onTick();
         }
-        if (handover.onTick(leading())) {
+        if (leadershipTransfer.onTick(leading())) {
             resign(leading());
         }
         if (role instanceof Leader leader) {
@@ -625,8 +627,8 @@ public final class Raft {
             node.event(reason, node.self(), node.term());
             node.adaptiveTiming.lengthen();
         }
-        boolean ledInVain = node.log.term(node.commitIndex()) != node.term();
-        if (ledInVain || node.parameters.strictLease()) {
+        boolean committedNothing = node.log.term(node.commitIndex()) != node.term();
+        if (committedNothing || node.parameters.strictLease()) {
             stepDown(leader);
         } else {
             resign(leader);
@@ -634,7 +636,7 @@ public final class Raft {
         if (reason == Event.Kind.COMMITS_NOTHING) {
             node.event(reason, node.self(), node.term());
             // Otherwise this node could be elected again, and still commit nothing.
-            ((Follower) role).rest(CommitWatch.restNanos(node));
+            ((Follower) role).postponeElection(CommitWatchdog.timeoutNanos(node));
         }
     }
 
@@ -662,7 +664,7 @@ public final class Raft {
     private void onPropose(Input.Propose propose) {
         if (!(role instanceof Leader leader)) {
             node.refuse(propose.ticket(), Outcome.NOT_LEADER);
-        } else if (handover.isUnderWay()) {
+        } else if (leadershipTransfer.isInProgress()) {
             node.refuse(propose.ticket(), Outcome.BUSY);
         } else {
             leader.propose(propose.ticket(), propose.entry());
@@ -678,18 +680,20 @@ public final class Raft {
     /** Any leader in the new half completes a joint configuration, whoever began it. An outgoing leader transfers instead. */
     private void completeChange(Leader leader) {
         Configuration joint = node.configuration();
-        if (!joint.isJoint() || handover.isUnderWay() || !new Reconfiguration(node, leader).mayLeaveJoint()) {
+        if (!joint.isJoint()
+                || leadershipTransfer.isInProgress()
+                || !new Reconfiguration(node, leader).mayLeaveJoint()) {
             return;
         }
         if (joint.member(node.self()).isInNewHalf()) {
             leader.reconfigure(joint.leaveJoint());
         } else {
-            handover.onOutgoing(leader);
+            leadershipTransfer.onOutgoing(leader);
         }
     }
 
     private void onAdminister(Entry entry) {
-        if (role instanceof Leader leader && leader.hasCommittedOwnEntry() && !handover.isUnderWay()) {
+        if (role instanceof Leader leader && leader.hasCommittedOwnEntry() && !leadershipTransfer.isInProgress()) {
             node.append(entry);
             leader.disks().onReserveEntry();
         }
@@ -742,12 +746,12 @@ public final class Raft {
         }
     }
 
-    private void onReadIndex(int from, Message.ReadIndex question) {
-        adoptTerm(question.term());
-        if (role instanceof Leader leader && question.term() == node.term()) {
-            leader.readIndex(from, question.number());
+    private void onReadIndex(int from, Message.ReadIndex request) {
+        adoptTerm(request.term());
+        if (role instanceof Leader leader && request.term() == node.term()) {
+            leader.readIndex(from, request.number());
         } else {
-            node.send(from, Message.ReadIndexReply.refusal(node.term(), question.number()));
+            node.send(from, Message.ReadIndexReply.refusal(node.term(), request.number()));
         }
     }
 

@@ -59,10 +59,10 @@ final class Reconfiguration {
 
     /** A learner's promise must be fresh, so that counting it does not shorten the lease. */
     private Obstacle.Kind obstacleToPromotion(Progress learner) {
-        if (learner == null || !leader.isAnsweredBy(learner)) {
+        if (learner == null || !leader.hasRecentPromiseFrom(learner)) {
             return Obstacle.Kind.LEARNER_SILENT;
         }
-        if (learner.isDiskFull() || !node.memory.hasRoomToVote(learner.peer, node.unappliedBytes())) {
+        if (learner.isDiskFull() || !node.memory.hasMemoryToVote(learner.peer, node.unappliedBytes())) {
             return Obstacle.Kind.LEARNER_FULL;
         }
         boolean isNear = learner.wasCaughtUpSince(node.now - node.timing().electionTimeoutMinNanos());
@@ -72,7 +72,8 @@ final class Reconfiguration {
     /** A rejoining voter responds, but says that it lags. It cannot vote, so a new majority must not depend on it. */
     private boolean counts(int member, Configuration next) {
         Progress follower = leader.progressOf(member);
-        return member == node.self() || (leader.isAnsweredBy(follower) && !(next.isJoint() && follower.isLagging()));
+        return member == node.self()
+                || (leader.hasRecentPromiseFrom(follower) && !(next.isJoint() && follower.isLagging()));
     }
 
     /** Whether a joint configuration is committed, so that the change can be completed. */

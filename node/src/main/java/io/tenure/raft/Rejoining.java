@@ -47,7 +47,7 @@ final class Rejoining {
     private final long promisesEndNanos;
 
     /** The configurations that each peer has reported with its latest answer, the newest last. */
-    private final Map<Integer, List<Configuration>> answers = new TreeMap<>();
+    private final Map<Integer, List<Configuration>> replies = new TreeMap<>();
 
     /** Peers that have connected. They may be the only ones left that this node can ask. */
     private final Set<Integer> connected = new TreeSet<>();
@@ -55,7 +55,7 @@ final class Rejoining {
     private List<Integer> awaited = List.of();
     private boolean isSilent = true;
     /** The term in this boot's requests. It filters out delayed replies to an earlier boot, which may predate that boot's votes. */
-    private final long questionTerm;
+    private final long preVoteTerm;
 
     private long askDueNanos;
     /** The index that must be durable for this node to have caught up with the leader of {@link #caughtUpTerm}. */
@@ -69,7 +69,7 @@ final class Rejoining {
                 + node.parameters
                         .clockDrift()
                         .surelyPassedNanos(node.hardState().leasePromisedMillisMax());
-        questionTerm = node.term() + 1;
+        preVoteTerm = node.term() + 1;
         askDueNanos = node.now;
     }
 
@@ -101,7 +101,7 @@ final class Rejoining {
             if (!awaited.isEmpty()) {
                 node.event(Event.Kind.AWAITS_MEMBERS, node.self(), node.term());
             }
-            node.sendToAll(peers, new Message.RequestVote(questionTerm, true, EntryId.NONE));
+            node.sendToAll(peers, new Message.RequestVote(preVoteTerm, true, EntryId.NONE));
         }
     }
 
@@ -110,19 +110,19 @@ final class Rejoining {
     }
 
     /** Records a peer's reply. The caller has already adopted the peer's term if it is newer. */
-    void onAnswer(int peer, Message.RequestVoteReply reply) {
-        if (!isSilent || reply.requestTerm() != questionTerm) {
+    void onReply(int peer, Message.RequestVoteReply reply) {
+        if (!isSilent || reply.requestTerm() != preVoteTerm) {
             return;
         }
-        answers.put(
+        replies.put(
                 peer, reply.configurations().isEmpty() ? List.of(node.parameters.founding()) : reply.configurations());
-        List<Configuration> inForce = answers.get(peer);
-        for (List<Configuration> reported : answers.values()) {
+        List<Configuration> inForce = replies.get(peer);
+        for (List<Configuration> reported : replies.values()) {
             inForce = newer(inForce, reported);
         }
         inForce.forEach(node.members::addHint);
         awaited = new ArrayList<>(ConfigurationLog.everyone(inForce));
-        awaited.removeIf(member -> member == node.self() || answers.containsKey(member));
+        awaited.removeIf(member -> member == node.self() || replies.containsKey(member));
         // A node that is a quorum by itself may have committed changes that nobody else knows of.
         Configuration newest = inForce.get(inForce.size() - 1);
         boolean wasAlone = newest.idsOf(Member::isInNewHalf).equals(List.of(node.self()));

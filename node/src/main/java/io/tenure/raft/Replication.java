@@ -11,7 +11,7 @@ final class Replication {
     private final LeaderLease lease;
     private final ReadHolders holders;
     private final FullDisks disks;
-    private final BooleanSupplier vouches;
+    private final BooleanSupplier isCommitIndexCurrent;
     private boolean asksForPromises;
 
     /** Caches the last batch, because all up-to-date followers are sent the same one. */
@@ -20,11 +20,16 @@ final class Replication {
     private long lastEntriesFrom;
     private long lastEntriesLogEnd;
 
-    /** {@code vouches} returns whether the commit index is known to cover every write that any client has seen. */
-    Replication(NodeState node, LeaderLease lease, ReadHolders holders, FullDisks disks, BooleanSupplier vouches) {
+    /** {@code isCommitIndexCurrent} returns whether the commit index is known to cover every write that any client has seen. */
+    Replication(
+            NodeState node,
+            LeaderLease lease,
+            ReadHolders holders,
+            FullDisks disks,
+            BooleanSupplier isCommitIndexCurrent) {
         this.disks = disks;
         this.holders = holders;
-        this.vouches = vouches;
+        this.isCommitIndexCurrent = isCommitIndexCurrent;
         this.node = node;
         this.parameters = node.parameters;
         this.lease = lease;
@@ -133,14 +138,14 @@ final class Replication {
 
     private void sendAppendEntry(Progress follower, long prevIndex, List<Entry> entries) {
         long leaseMillis = askedLeaseMillis();
-        follower.onToldCommit(node.commitIndexToTell());
+        follower.onCommitIndexSent(node.commitIndexForFollowers());
         node.send(
                 follower.peer,
                 new Message.AppendEntry(
                         node.term(),
                         new EntryId(prevIndex, node.log.term(prevIndex)),
                         entries,
-                        node.commitIndexToTell(),
+                        node.commitIndexForFollowers(),
                         leaseMillis,
                         lease.epoch(),
                         lease.seqFor(node.now, leaseMillis),
@@ -153,7 +158,7 @@ final class Replication {
      * Returns null without a leader lease. Only a message that reaches the log's end grants a read lease, so the holder lacks no commit.
      */
     private Message.Echo echoFor(Progress follower, long lastIndex) {
-        if (follower.stamp() == 0 || !vouches.getAsBoolean()) {
+        if (follower.stamp() == 0 || !isCommitIndexCurrent.getAsBoolean()) {
             return null;
         }
         boolean grants = lastIndex == node.log.lastIndex() && holders.grant(follower);

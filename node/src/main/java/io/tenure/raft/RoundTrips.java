@@ -49,19 +49,19 @@ final class RoundTrips {
     }
 
     /** Records a round trip. Replies that arrive together were delayed by the same pause, so only the shortest of them counts. */
-    void onAnswer(int slot, long now, long sentNanos) {
+    void onReply(int slot, long now, long sentNanos) {
         if (count[slot] > 0 && sentNanos - sampledNanos[slot] < SPACING_NANOS) {
             return;
         }
         sampledNanos[slot] = sentNanos;
-        int newest = placeOf(slot, 0);
+        int newest = positionOf(slot, 0);
         if (count[slot] > 0 && now - answeredNanos[slot][newest] < SPACING_NANOS) {
             samples[slot][newest] = Math.min(samples[slot][newest], now - sentNanos);
             return;
         }
         count[slot]++;
-        answeredNanos[slot][placeOf(slot, 0)] = now;
-        samples[slot][placeOf(slot, 0)] = now - sentNanos;
+        answeredNanos[slot][positionOf(slot, 0)] = now;
+        samples[slot][positionOf(slot, 0)] = now - sentNanos;
     }
 
     /** Returns the send time of the member's newest sample, or {@link LeaderLease#NEVER}. */
@@ -70,7 +70,7 @@ final class RoundTrips {
     }
 
     /** Returns the position in the ring buffer of the sample that has {@code newer} samples after it. */
-    private int placeOf(int slot, int newer) {
+    private int positionOf(int slot, int newer) {
         return Math.floorMod(count[slot] - 1 - newer, SAMPLES_MAX);
     }
 
@@ -82,11 +82,11 @@ final class RoundTrips {
         long[] answered = answeredNanos[slot];
         int recent = (int) Math.min(count[slot], SAMPLES_MAX);
         while (recent > SAMPLES_MIN
-                && answered[placeOf(slot, 0)] - answered[placeOf(slot, recent - 1)] > AGE_NANOS_MAX) {
+                && answered[positionOf(slot, 0)] - answered[positionOf(slot, recent - 1)] > AGE_NANOS_MAX) {
             recent--;
         }
         long[] sorted = new long[recent];
-        Arrays.setAll(sorted, newer -> samples[slot][placeOf(slot, newer)]);
+        Arrays.setAll(sorted, newer -> samples[slot][positionOf(slot, newer)]);
         Arrays.sort(sorted);
         return sorted[(sorted.length * 99 + 99) / 100 - 1];
     }

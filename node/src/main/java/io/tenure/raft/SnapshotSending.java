@@ -15,7 +15,7 @@ final class SnapshotSending {
     private static final long LATE_NANOS_MAX = 50_000_000;
 
     private final long bytesPerSecondMax;
-    private final long answerNanosMax;
+    private final long replyTimeoutNanos;
     private final long leastIndex;
     private EntryId last = EntryId.NONE;
     private long totalBytes;
@@ -41,12 +41,12 @@ final class SnapshotSending {
     SnapshotSending(Parameters parameters, Timing timing, long now, long leastIndex) {
         this.leastIndex = leastIndex;
         this.bytesPerSecondMax = parameters.snapshotBytesPerSecondMax();
-        this.answerNanosMax = timing.electionTimeoutMinNanos();
+        this.replyTimeoutNanos = timing.electionTimeoutMinNanos();
         this.nextNanos = now;
     }
 
     /** Whether the snapshot is for a follower that is out of memory. */
-    boolean makesRoom() {
+    boolean freesMemory() {
         return leastIndex > 0;
     }
 
@@ -55,7 +55,7 @@ final class SnapshotSending {
         if (fetching || now - dueNanos() < 0) {
             return null;
         }
-        if (!mayGoOn()) {
+        if (!maySendMore()) {
             isMoving = false;
             offset = stored;
         }
@@ -78,7 +78,7 @@ final class SnapshotSending {
         }
         fetching = false;
         if (chunk == null || chunk.last().index() < leastIndex) {
-            nextNanos = now + answerNanosMax;
+            nextNanos = now + replyTimeoutNanos;
             return false;
         }
         if (!chunk.last().equals(last)) {
@@ -117,12 +117,12 @@ final class SnapshotSending {
     }
 
     /** Whether another chunk may be sent without waiting for an acknowledgement. */
-    private boolean mayGoOn() {
+    private boolean maySendMore() {
         long aheadMax = isMoving ? CHUNKS_AHEAD_MAX * chunkBytes : 1;
         return last.equals(EntryId.NONE) || (offset < totalBytes && offset - stored < aheadMax);
     }
 
     private long dueNanos() {
-        return mayGoOn() ? nextNanos : Math.max(nextNanos, movedNanos + answerNanosMax);
+        return maySendMore() ? nextNanos : Math.max(nextNanos, movedNanos + replyTimeoutNanos);
     }
 }

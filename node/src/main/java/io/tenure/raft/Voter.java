@@ -35,7 +35,7 @@ final class Voter {
 
     /** Answers whether this node would give its vote. That changes neither term nor vote. */
     boolean answerPreVote(int from, Message.RequestVote request, boolean leads) {
-        noteEmpty(from, request);
+        recordIfEmpty(from, request);
         boolean leaderIsAlive =
                 leads || (hasHeard && node.now - lastHeardNanos < node.timing().electionTimeoutMinNanos());
         boolean wouldVote = !leaderIsAlive
@@ -69,7 +69,7 @@ final class Voter {
      * (docs/internals/lease.md, 4).
      */
     boolean answer(int from, Message.RequestVote request) {
-        noteEmpty(from, request);
+        recordIfEmpty(from, request);
         if (request.release() != null) {
             node.releases.add(request.release(), node.term());
         }
@@ -96,7 +96,7 @@ final class Voter {
         }
     }
 
-    private void noteEmpty(int from, Message.RequestVote request) {
+    private void recordIfEmpty(int from, Message.RequestVote request) {
         if (request.last().equals(EntryId.NONE)) {
             bootstrap.onEmpty(from);
         }

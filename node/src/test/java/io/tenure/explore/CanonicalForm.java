@@ -72,7 +72,7 @@ final class CanonicalForm {
     static Class<?> classNamed(String simpleName) throws ClassNotFoundException {
         String name = switch (simpleName) {
             case "Outstanding", "Held" -> "raft.Durability$" + simpleName;
-            case "Transfer" -> "raft.Handover$Transfer";
+            case "Transfer" -> "raft.LeadershipTransfer$Transfer";
             case "Promise" -> "raft.lease.Promises$Promise";
             case "Wait" -> "raft.lease.OldLeaseWait$Wait";
             case "Lease", "LeaderLease", "OldLeaseWait", "Promises", "ReadGrants", "ReadLease" ->

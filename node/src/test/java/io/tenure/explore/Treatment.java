@@ -25,7 +25,7 @@ enum Treatment {
         leftOut().forEach(name -> treatments.put(name, LEFT_OUT));
         for (String name : List.of(
                 "Leader.heartbeatDueNanos",
-                "Handover.retryAtNanos",
+                "LeadershipTransfer.retryAtNanos",
                 "Transfer.deadlineNanos",
                 "LeaderLease.ackEndNanos",
                 "Promises.unknownUntilNanos",
@@ -83,7 +83,7 @@ enum Treatment {
                 "ReadGrants.matchIndexOf",
                 "Echo.commitIndex", // only for bounded reads and rejoining, which are out of scope
                 "LeaderReads.node",
-                "Replication.vouches",
+                "Replication.isCommitIndexCurrent",
                 "NodeState.entries",
                 "ConfigurationLog.log", // as the node's own
                 "ConfigurationLog.view", // derived from the rest
@@ -99,7 +99,7 @@ enum Treatment {
                 "LeaderLease.clock",
                 "Leader.roundTrips",
                 "Leader.notice", // only beats, as the heartbeat does whenever time passes
-                "Progress.toldCommitIndex",
+                "Progress.sentCommitIndex",
                 "Progress.inflight",
                 "Progress.inflightBytes",
                 "Follower.node",
@@ -109,15 +109,15 @@ enum Treatment {
                 "Candidate.sinceNanos", // for adaptive timing only
                 "Leader.node",
                 "Leader.parameters",
-                "Leader.diskProofDueNanos",
+                "Leader.diskCheckDueNanos",
                 "Leader.replication", // as the leader itself
                 "Leader.disks",
-                "Leader.commitWatch", // only steps down, which may happen at any time
+                "Leader.commitWatchdog", // only steps down, which may happen at any time
                 "Voter.node",
                 "QuickElection.self",
                 "QuickElection.members",
                 "QuickElection.random",
-                "Handover.node",
+                "LeadershipTransfer.node",
                 "Voter.bootstrap", // every scope begins after the first election of a cluster
                 "OldLeaseWait.releases", // as the node's own
                 "OldLeaseWait.self",

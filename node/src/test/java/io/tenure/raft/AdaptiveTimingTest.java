@@ -54,8 +54,8 @@ final class AdaptiveTimingTest {
     void theRoundTripCanBeDerivedFromTheLease() {
         for (long micros = 0; micros <= 1_000_000; micros += 777) {
             long roundTrip = micros * 1000;
-            long told = Timing.roundTripNanosOf(Timing.fitting(roundTrip).leaseMillis());
-            assertThat(told - roundTrip).as("%d us", micros).isBetween(0L, MILLI);
+            long reported = Timing.roundTripNanosOf(Timing.fitting(roundTrip).leaseMillis());
+            assertThat(reported - roundTrip).as("%d us", micros).isBetween(0L, MILLI);
         }
     }
 
@@ -110,11 +110,11 @@ final class AdaptiveTimingTest {
         RoundTrips roundTrips = new RoundTrips(3);
         long sent = 0;
         for (int i = 0; i < 200; i++, sent += 50 * MILLI) {
-            roundTrips.onAnswer(1, sent + MILLI, sent);
+            roundTrips.onReply(1, sent + MILLI, sent);
         }
         long resumed = sent + 2000 * MILLI;
         for (; sent < resumed; sent += 50 * MILLI) {
-            roundTrips.onAnswer(1, resumed, sent);
+            roundTrips.onReply(1, resumed, sent);
         }
         assertThat(roundTrips.p99Nanos(1)).isEqualTo(MILLI);
     }
@@ -124,7 +124,7 @@ final class AdaptiveTimingTest {
     void slowAnswersAreForgottenInSecondsNotMinutes() {
         RoundTrips roundTrips = new RoundTrips(3);
         for (long sent = 0; sent < 25_000 * MILLI; sent += 500 * MILLI) {
-            roundTrips.onAnswer(1, sent + (sent < 5_000 * MILLI ? 450 : 1) * MILLI, sent);
+            roundTrips.onReply(1, sent + (sent < 5_000 * MILLI ? 450 : 1) * MILLI, sent);
             if (sent == 15_000 * MILLI) {
                 assertThat(roundTrips.p99Nanos(1)).isEqualTo(450 * MILLI);
             }
@@ -171,7 +171,7 @@ final class AdaptiveTimingTest {
 
         follower.receive(0, Peers.heartbeat(0, 600, 2));
         assertThat(follower.sentOf(Message.AppendEntryReply.class)).isEmpty();
-        follower.force();
+        follower.sync();
         assertThat(follower.sentOf(Message.AppendEntryReply.class)).hasSize(1);
         assertThat(follower.durableHardState().leasePromisedMillisMax()).isEqualTo(600);
 

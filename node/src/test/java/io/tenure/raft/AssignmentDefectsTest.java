@@ -63,7 +63,7 @@ final class AssignmentDefectsTest {
     /** (e) A candidate keeps campaigning though another node leads its term. */
     @Test
     void aCandidateFollowsTheLeaderOfItsTerm() {
-        TestNode candidate = Peers.stand(TestNode.of(0, Tuning.of(3)), 1);
+        TestNode candidate = Peers.campaign(TestNode.of(0, Tuning.of(3)), 1);
         candidate.receive(2, Peers.append(0, EntryId.NONE, 0, Lines.noOp(0)));
         assertThat(candidate.raft().role()).isEqualTo(Role.FOLLOWER);
         assertThat(candidate.lines()).containsExactly("NO-OP 0");
@@ -102,7 +102,7 @@ final class AssignmentDefectsTest {
         TestNode leader = cluster.elect(0);
         cluster.hold(0, 1);
         cluster.advanceMillis(200);
-        Cluster.Packet first = cluster.underWay(0, 1).get(0);
+        Cluster.Packet first = cluster.inFlight(0, 1).get(0);
         cluster.drop(packet -> packet.to() == 1 && !packet.equals(first));
         cluster.release(0, 1);
         cluster.settle();
@@ -118,7 +118,9 @@ final class AssignmentDefectsTest {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
         long ticket = leader.propose("a", "1");
         leader.advanceMillis(351);
-        assertThat(leader.fate(ticket)).as("not FAIL: it may yet be committed").isEqualTo("UNKNOWN");
+        assertThat(leader.outcomeOf(ticket))
+                .as("not FAIL: it may yet be committed")
+                .isEqualTo("UNKNOWN");
         assertThat(leader.durableLines()).containsExactly("NO-OP 0", "SET a 1 0");
         assertThat(leader.truncations).isEmpty();
     }
@@ -138,7 +140,7 @@ final class AssignmentDefectsTest {
             assertThat(leader.isLeased()).isTrue();
             leader.receive(2, message);
             assertThat(leader.isLeased()).as("%s", message).isFalse();
-            assertThat(leader.fate(leader.read())).isEqualTo("NOT_LEADER");
+            assertThat(leader.outcomeOf(leader.read())).isEqualTo("NOT_LEADER");
         }
     }
 
@@ -163,7 +165,7 @@ final class AssignmentDefectsTest {
         cluster.settle();
         cluster.nodes().forEach(TestNode::takeWrite);
         cluster.advanceMillis(100);
-        assertThat(leader.fate(ticket)).isEqualTo("WAITING");
+        assertThat(leader.outcomeOf(ticket)).isEqualTo("WAITING");
         cluster.nodes().forEach(node -> cluster.crash(node.id));
         cluster.nodes().forEach(node -> cluster.restart(node.id));
         assertThat(cluster.nodes()).allSatisfy(node -> assertThat(node.lines()).containsExactly("NO-OP 0"));
@@ -172,13 +174,13 @@ final class AssignmentDefectsTest {
     /** (n) The wait for old leases is computed from only some of the votes. */
     @Test
     void theLongestOldLeaseIsAwaitedInAnyOrderOfVotes() {
-        long[][] told = {{300, 10, 0}, {10, 300, 0}, {10, 20, 300}};
-        for (long[] remaining : told) {
+        long[][] reported = {{300, 10, 0}, {10, 300, 0}, {10, 20, 300}};
+        for (long[] remaining : reported) {
             TestNode leader = TestNode.of(0, Tuning.of(5).leaseMillis(2_000));
             if (remaining[2] > 0) {
                 leader.receive(3, Peers.heartbeat(-1, 400 + remaining[2], 1));
             }
-            Peers.stand(leader, 1, 2);
+            Peers.campaign(leader, 1, 2);
             leader.receive(1, Peers.vote(0, true, new OldLease(3, -1, 0, remaining[0])));
             leader.receive(2, Peers.vote(0, true, new OldLease(3, -1, 0, remaining[1])));
             Peers.ackLast(leader, 1);

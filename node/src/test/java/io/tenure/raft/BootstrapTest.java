@@ -17,11 +17,11 @@ final class BootstrapTest {
     void anEmptyNodeCampaignsOnlyOnceAllOthersHaveShownEmptyLogs() {
         node.wake();
         node.receive(1, Peers.preVote(0, true));
-        assertThat(standsForElection()).as("a majority of three").isFalse();
+        assertThat(campaigns()).as("a majority of three").isFalse();
         assertThat(node.raft().awaitedMembers()).containsExactly(2);
         assertThat(node.eventKinds()).contains(Event.Kind.AWAITS_MEMBERS);
         node.receive(2, Peers.preVote(0, true));
-        assertThat(standsForElection()).isTrue();
+        assertThat(campaigns()).isTrue();
         assertThat(node.raft().awaitedMembers()).isEmpty();
     }
 
@@ -33,7 +33,7 @@ final class BootstrapTest {
         node.receive(2, Peers.preVote(0, false));
         node.wake();
         node.receive(1, Peers.preVote(0, true));
-        assertThat(standsForElection()).isFalse();
+        assertThat(campaigns()).isFalse();
         assertThat(node.raft().awaitedMembers()).containsExactly(2);
     }
 
@@ -44,7 +44,7 @@ final class BootstrapTest {
         node.receive(2, Peers.preVote(0, true));
         node.wake();
         node.receive(1, Peers.preVote(0, true));
-        assertThat(standsForElection()).isTrue();
+        assertThat(campaigns()).isTrue();
     }
 
     /** A rejoining node grants no votes, so this is how it shows that it is empty. */
@@ -53,7 +53,7 @@ final class BootstrapTest {
         node.receive(2, Peers.requestPreVote(0, EntryId.NONE));
         node.wake();
         node.receive(1, Peers.preVote(0, true));
-        assertThat(standsForElection()).isTrue();
+        assertThat(campaigns()).isTrue();
     }
 
     @Test
@@ -61,7 +61,7 @@ final class BootstrapTest {
         node.turn(new Input.KnownEmpty(2));
         node.wake();
         node.receive(1, Peers.preVote(0, true));
-        assertThat(standsForElection()).isTrue();
+        assertThat(campaigns()).isTrue();
     }
 
     /** There has been a leader: a majority is enough for the next. */
@@ -70,7 +70,7 @@ final class BootstrapTest {
         node.with(new HardState(0, -1, 0), 0, Lines.noOp(0));
         node.wake();
         node.receive(1, Peers.preVote(1, true));
-        assertThat(standsForElection()).isTrue();
+        assertThat(campaigns()).isTrue();
     }
 
     @Test
@@ -89,7 +89,7 @@ final class BootstrapTest {
         assertThat(alone.isLeader()).isTrue();
     }
 
-    private boolean standsForElection() {
+    private boolean campaigns() {
         return node.sentOf(Message.RequestVote.class).stream().anyMatch(request -> !request.preVote());
     }
 }

@@ -71,7 +71,6 @@ final class Cluster {
         return nodes.values().stream().filter(node -> node.id != id).toList();
     }
 
-
     private long clock(int id) {
         return offsets.get(id) + (long) (worldNanos * rates.get(id));
     }
@@ -136,7 +135,6 @@ final class Cluster {
         }
     }
 
-
     /** Delivers everything that may be delivered, until nobody has anything more to say. */
     void settle() {
         collect();
@@ -178,13 +176,13 @@ final class Cluster {
     }
 
     /** Returns the undelivered messages from one node to another. */
-    List<Packet> underWay(int from, int to) {
+    List<Packet> inFlight(int from, int to) {
         collect();
         return wire.stream().filter(each -> each.from == from && each.to == to).toList();
     }
 
     /** Returns all undelivered messages. */
-    List<Packet> underWay() {
+    List<Packet> inFlight() {
         collect();
         return List.copyOf(wire);
     }
@@ -239,7 +237,6 @@ final class Cluster {
         readClocks();
     }
 
-
     void crash(int id) {
         node(id).crash();
         wire.removeIf(packet -> packet.to == id);
@@ -248,7 +245,6 @@ final class Cluster {
     void restart(int id) {
         node(id).boot(clock(id));
     }
-
 
     /** Gives this node the shortest election timeout from now on. */
     void favour(int id) {

@@ -55,7 +55,7 @@ final class CommitNoticeTest {
         write("x");
         cluster.hold(0, 1);
         cluster.advanceMillis(20);
-        assertThat(cluster.underWay(0, 1)).hasSize(1).allMatch(CommitNoticeTest::isEmpty);
+        assertThat(cluster.inFlight(0, 1)).hasSize(1).allMatch(CommitNoticeTest::isEmpty);
     }
 
     @Test
@@ -66,7 +66,7 @@ final class CommitNoticeTest {
             write("x" + i);
             cluster.advanceMillis(1);
         }
-        assertThat(cluster.underWay(0, 1)).hasSize(20).noneMatch(CommitNoticeTest::isEmpty);
+        assertThat(cluster.inFlight(0, 1)).hasSize(20).noneMatch(CommitNoticeTest::isEmpty);
     }
 
     @Test
@@ -76,7 +76,7 @@ final class CommitNoticeTest {
         cluster.hold(0, 1);
         write("x");
         cluster.advanceMillis(20);
-        assertThat(cluster.underWay(0, 1)).hasSizeLessThanOrEqualTo(1);
+        assertThat(cluster.inFlight(0, 1)).hasSizeLessThanOrEqualTo(1);
     }
 
     @Test

@@ -22,7 +22,7 @@ final class DiskScenarioTest {
         cluster.advanceMillis(4 * HEARTBEAT_MILLIS);
         assertThat(leader.isLeased()).as("heartbeats are answered").isTrue();
         assertThat(cluster.node(1).lines()).as("and the entry has come").hasSize(2);
-        assertThat(leader.fate(write)).isEqualTo("WAITING");
+        assertThat(leader.outcomeOf(write)).isEqualTo("WAITING");
         for (TestNode node : cluster.nodes()) {
             cluster.crash(node.id);
             node.diskIsFast = true;
@@ -44,7 +44,7 @@ final class DiskScenarioTest {
         leader.takeWrite();
         cluster.settle();
         assertThat(cluster.node(1).durableLines()).containsExactly("NO-OP 0", "SET x lost 0");
-        assertThat(leader.fate(write)).as("one of three has it").isEqualTo("WAITING");
+        assertThat(leader.outcomeOf(write)).as("one of three has it").isEqualTo("WAITING");
 
         cluster.crash(0);
         leader.diskIsFast = true;
@@ -57,7 +57,7 @@ final class DiskScenarioTest {
         long term = leader.raft().currentTerm();
         long other = leader.propose("x", "kept");
         cluster.settle();
-        assertThat(leader.fate(other)).isEqualTo("READY");
+        assertThat(leader.outcomeOf(other)).isEqualTo("READY");
         cluster.healAll();
         cluster.advanceMillis(5_000);
         TestNode last = cluster.leader();
@@ -79,7 +79,7 @@ final class DiskScenarioTest {
         old.diskIsFast = false;
         long during = old.propose("x", "2");
         cluster.advanceMillis(HEARTBEAT_MILLIS);
-        assertThat(old.fate(during)).as("two followers are a majority").isEqualTo("READY");
+        assertThat(old.outcomeOf(during)).as("two followers are a majority").isEqualTo("READY");
         cluster.advanceUntil(
                 c -> c.node(1).isLeader() || c.node(2).isLeader(),
                 DISK_DEADLINE_MILLIS + ELECTION_MAX_MILLIS + HEARTBEAT_MILLIS);
@@ -88,11 +88,11 @@ final class DiskScenarioTest {
         cluster.advanceMillis(9 * ELECTION_MAX_MILLIS);
         assertThat(next.isLeader()).as("all the time").isTrue();
         assertThat(old.isLeader()).isFalse();
-        assertThat(old.fate(before)).isEqualTo("READY");
-        assertThat(next.fate(after)).isEqualTo("READY");
+        assertThat(old.outcomeOf(before)).isEqualTo("READY");
+        assertThat(next.outcomeOf(after)).isEqualTo("READY");
         assertThat(next.appliedLines()).contains("SET x 1 0", "SET x 2 0");
 
-        old.forceAll();
+        old.syncAll();
         old.diskIsFast = true;
         cluster.advanceMillis(HEARTBEAT_MILLIS);
         assertThat(old.durableLines()).as("it follows").isEqualTo(next.durableLines());

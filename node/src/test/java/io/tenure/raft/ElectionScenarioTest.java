@@ -29,11 +29,11 @@ final class ElectionScenarioTest {
         cluster.advanceUntil(
                 c -> c.node(1).isLeader() || c.node(2).isLeader(),
                 LEASE_MILLIS + HEARTBEAT_MILLIS + ELECTION_MAX_MILLIS);
-        assertThat(old.fate(stuck)).isEqualTo("UNKNOWN");
+        assertThat(old.outcomeOf(stuck)).isEqualTo("UNKNOWN");
         TestNode next = cluster.leader();
         long write = next.propose("x", "2");
         cluster.settle();
-        assertThat(next.fate(write)).isEqualTo("READY");
+        assertThat(next.outcomeOf(write)).isEqualTo("READY");
     }
 
     /**
@@ -71,7 +71,7 @@ final class ElectionScenarioTest {
         cluster.holdIf(ElectionScenarioTest::isVote);
         cluster.advanceUntil(c -> candidate.raft().votedFor() == 0, 2 * ELECTION_MAX_MILLIS);
         cluster.settle();
-        List<Cluster.Packet> votes = cluster.underWay();
+        List<Cluster.Packet> votes = cluster.inFlight();
         assertThat(votes).hasSize(4);
         long term = candidate.raft().currentTerm();
         cluster.drop(packet -> true);
@@ -119,7 +119,7 @@ final class ElectionScenarioTest {
 
     /** What was sent in the last millisecond arrives; whoever leads is asked to write. */
     private static void passMillisecond(Cluster cluster) {
-        cluster.underWay().forEach(cluster::deliver);
+        cluster.inFlight().forEach(cluster::deliver);
         cluster.advanceMillis(1);
         if (cluster.leader() != null) {
             cluster.leader().propose("x", "1");

@@ -12,7 +12,7 @@ final class ElectionTest {
     /** A vote that comes after its election was given up says nothing about whether a new one would have a chance. */
     @Test
     void aLateVoteIsNotCountedAsPreVote() {
-        TestNode node = Peers.stand(TestNode.of(0, Tuning.of(5)), 1);
+        TestNode node = Peers.campaign(TestNode.of(0, Tuning.of(5)), 1);
         assertThat(node.raft().role()).isEqualTo(Role.CANDIDATE);
         node.receive(1, Peers.preVote(0, true));
         node.receive(2, Peers.preVote(0, true));
@@ -95,7 +95,7 @@ final class ElectionTest {
         node.diskIsFast = false;
         node.receive(1, Peers.append(1, EntryId.NONE, 0));
         assertThat(node.sent).as("the term is not on disk yet").isEmpty();
-        node.forceAll();
+        node.syncAll();
         assertThat(node.durableHardState()).isEqualTo(new HardState(2, HardState.NO_VOTE, 350));
         assertThat(node.sentOf(Message.AppendEntryReply.class))
                 .extracting(Message::term)
@@ -110,7 +110,7 @@ final class ElectionTest {
         for (int i = 0; i < 10_000; i++) {
             node.receive(1, Peers.heartbeat(1, 350, i));
         }
-        node.forceAll();
+        node.syncAll();
         List<Message.AppendEntryReply> replies = node.sentOf(Message.AppendEntryReply.class);
         assertThat(replies).hasSizeBetween(1, 1024);
     }
@@ -164,10 +164,10 @@ final class ElectionTest {
         node.takeWrite();
         node.wake();
         assertThat(node.raft().currentTerm()).isEqualTo(3);
-        node.force();
+        node.sync();
         assertThat(node.durableHardState().term()).isEqualTo(2);
         assertThat(node.isLeader()).isFalse();
-        node.force();
+        node.sync();
         assertThat(node.isLeader()).isTrue();
     }
 }

@@ -13,7 +13,7 @@ final class FullDisksTest {
         assertThat(leader.isLeased()).isTrue();
     }
 
-    private static void tell(TestNode node, boolean full) {
+    private static void report(TestNode node, boolean full) {
         node.turn(new Input.DiskSpace(full, node.now));
     }
 
@@ -27,28 +27,28 @@ final class FullDisksTest {
     private void assertWrites(TestNode leader) {
         long ticket = leader.propose("w", "1");
         cluster.settle();
-        assertThat(leader.fate(ticket)).isEqualTo("READY");
+        assertThat(leader.outcomeOf(ticket)).isEqualTo("READY");
     }
 
     @Test
     void aFullLeaderRefusesBeforeItAppends() {
         TestNode leader = leaderWithWrite();
-        tell(leader, true);
+        report(leader, true);
         long before = leader.raft().log().lastIndex();
         long ticket = leader.propose("b", "2");
-        assertThat(leader.fate(ticket)).isEqualTo("DISK_FULL");
+        assertThat(leader.outcomeOf(ticket)).isEqualTo("DISK_FULL");
         assertThat(leader.raft().log().lastIndex()).isEqualTo(before);
         assertReads(leader);
         long read = leader.read();
         cluster.settle();
-        assertThat(leader.fate(read)).isEqualTo("READY");
+        assertThat(leader.outcomeOf(read)).isEqualTo("READY");
     }
 
     /** The others take over, and the full node, whose timeouts are the shortest, lets them. */
     @Test
     void aFullLeaderYieldsToNodesWithFreeSpace() {
         TestNode full = leaderWithWrite();
-        tell(full, true);
+        report(full, true);
         for (int changes = 0; changes < 3; changes++) {
             cluster.advanceUntil(
                     all -> all.leader() != null
@@ -66,7 +66,7 @@ final class FullDisksTest {
             cluster.resume(next.id);
             cluster.settle();
         }
-        tell(full, false);
+        report(full, false);
         cluster.advanceMillis(200);
         assertThat(full.lines()).isEqualTo(cluster.leader().lines());
     }
@@ -74,13 +74,13 @@ final class FullDisksTest {
     @Test
     void aFullLeaderStaysIfNoMajorityCouldDoWithoutIt() {
         TestNode leader = leaderWithWrite();
-        tell(cluster.node(1), true);
+        report(cluster.node(1), true);
         cluster.advanceMillis(100);
-        tell(leader, true);
+        report(leader, true);
         cluster.advanceMillis(5_000);
         assertThat(cluster.leader()).isSameAs(leader);
         assertReads(leader);
-        tell(cluster.node(1), false);
+        report(cluster.node(1), false);
         cluster.advanceUntil(all -> !leader.isLeader(), FullDisks.SEEN_WITHIN_NANOS / 1_000_000 + 250);
     }
 
@@ -88,13 +88,13 @@ final class FullDisksTest {
     @Test
     void aFullLeaderStaysIfItRegainsSpaceSoonAfterTheOthers() {
         TestNode leader = leaderWithWrite();
-        cluster.others(0).forEach(node -> tell(node, true));
+        cluster.others(0).forEach(node -> report(node, true));
         cluster.advanceMillis(100);
-        tell(leader, true);
+        report(leader, true);
         cluster.advanceMillis(2_000);
-        cluster.others(0).forEach(node -> tell(node, false));
+        cluster.others(0).forEach(node -> report(node, false));
         cluster.advanceMillis(150);
-        tell(leader, false);
+        report(leader, false);
         cluster.advanceMillis(2_000);
         assertThat(cluster.leader()).isSameAs(leader);
         assertWrites(leader);
@@ -104,9 +104,9 @@ final class FullDisksTest {
     @Test
     void aFullLeaderWaitsForTheOthersToCheckTheirDisks() {
         TestNode leader = leaderWithWrite();
-        tell(leader, true);
+        report(leader, true);
         cluster.advanceMillis(150);
-        cluster.others(0).forEach(node -> tell(node, true));
+        cluster.others(0).forEach(node -> report(node, true));
         cluster.advanceMillis(5_000);
         assertThat(leader.isLeader()).isTrue();
         assertReads(leader);
@@ -118,7 +118,7 @@ final class FullDisksTest {
         cluster.isolate(2);
         leader.propose("b", "2");
         cluster.settle();
-        tell(leader, true);
+        report(leader, true);
         cluster.advanceMillis(5_000);
         assertThat(leader.isLeader()).isTrue();
         assertReads(leader);
@@ -131,27 +131,27 @@ final class FullDisksTest {
     @Test
     void aWriteThatWaitsForDiskSpaceDoesNotEndLeadership() {
         TestNode leader = leaderWithWrite();
-        tell(cluster.node(1), true);
-        tell(cluster.node(2), true);
+        report(cluster.node(1), true);
+        report(cluster.node(2), true);
         leader.diskIsFast = false;
         cluster.advanceUntil(all -> leader.takeWrite(), 1_000); // the idle leader's disk check
-        tell(leader, true);
+        report(leader, true);
         for (TestNode node : cluster.others(0)) {
             node.diskIsFast = false;
         }
         for (int i = 0; i < 20; i++) {
             cluster.advanceMillis(250);
-            cluster.nodes().forEach(node -> tell(node, true));
+            cluster.nodes().forEach(node -> report(node, true));
         }
         assertThat(leader.isLeader()).isTrue();
         assertReads(leader);
         assertThat(leader.raft().wakeAtNanos()).as("nothing spins").isGreaterThan(leader.now);
 
-        leader.force();
+        leader.sync();
         leader.diskIsFast = true;
         cluster.nodes().forEach(node -> {
             node.diskIsFast = true;
-            tell(node, false);
+            report(node, false);
         });
         cluster.advanceMillis(100);
         assertThat(leader.isLeader()).isTrue();
@@ -162,10 +162,10 @@ final class FullDisksTest {
     @Test
     void aFullDiskThatStallsEndsLeadership() {
         TestNode leader = leaderWithWrite();
-        cluster.others(0).forEach(node -> tell(node, true));
+        cluster.others(0).forEach(node -> report(node, true));
         leader.diskIsFast = false;
         cluster.advanceUntil(all -> leader.takeWrite(), 1_000);
-        tell(leader, true);
+        report(leader, true);
         cluster.advanceMillis(500);
         assertThat(leader.isLeader()).isTrue();
         cluster.advanceUntil(all -> !leader.isLeader(), 100);
@@ -175,7 +175,7 @@ final class FullDisksTest {
     void aFullNodeWithAPendingWriteDoesNotCampaign() {
         TestNode node = TestNode.of(0, Tuning.of(3));
         node.diskIsFast = false;
-        tell(node, true);
+        report(node, true);
         node.receive(1, Peers.append(3, EntryId.NONE, 0));
         assertThat(node.takeWrite()).isTrue();
         node.advanceMillis(20_000);
@@ -186,7 +186,7 @@ final class FullDisksTest {
     void aFullFollowerSaysSoAndIsSentNothingMore() {
         TestNode leader = leaderWithWrite();
         TestNode full = cluster.node(2);
-        tell(full, true);
+        report(full, true);
         long before = full.raft().log().lastIndex();
         for (int i = 0; i < 20; i++) {
             assertWrites(leader);
@@ -200,7 +200,7 @@ final class FullDisksTest {
         cluster.advanceMillis(500);
         assertReads(leader);
 
-        tell(full, false);
+        report(full, false);
         cluster.advanceMillis(100);
         assertThat(full.lines()).isEqualTo(leader.lines());
         assertThat(full.raft().commitIndex()).isEqualTo(leader.raft().commitIndex());
@@ -211,10 +211,10 @@ final class FullDisksTest {
     void writesAreRefusedIfFullDisksLeaveNoMajority() {
         TestNode leader = leaderWithWrite();
         cluster.isolate(1);
-        tell(cluster.node(2), true);
+        report(cluster.node(2), true);
         cluster.advanceMillis(500);
         long before = leader.raft().log().lastIndex();
-        assertThat(leader.fate(leader.propose("b", "2"))).isEqualTo("DISK_FULL");
+        assertThat(leader.outcomeOf(leader.propose("b", "2"))).isEqualTo("DISK_FULL");
         assertThat(leader.raft().log().lastIndex()).isEqualTo(before);
         assertReads(leader);
         cluster.healAll();
@@ -226,7 +226,7 @@ final class FullDisksTest {
     @Test
     void anElectionAmongFullDisksEndsWithALeaderForReads() {
         TestNode old = leaderWithWrite();
-        cluster.nodes().forEach(node -> tell(node, true));
+        cluster.nodes().forEach(node -> report(node, true));
         cluster.advanceMillis(200);
         cluster.crash(old.id);
         cluster.advanceUntil(all -> all.leader() != null && all.leader().isLeased(), 10_000);
@@ -234,8 +234,8 @@ final class FullDisksTest {
         cluster.advanceMillis(200);
         assertThat(next.raft().log().term(next.raft().commitIndex()))
                 .isEqualTo(next.raft().currentTerm());
-        assertThat(next.fate(next.propose("b", "2"))).isEqualTo("DISK_FULL");
-        cluster.others(old.id).forEach(node -> tell(node, false));
+        assertThat(next.outcomeOf(next.propose("b", "2"))).isEqualTo("DISK_FULL");
+        cluster.others(old.id).forEach(node -> report(node, false));
         cluster.advanceMillis(200);
         assertWrites(next);
     }
@@ -244,12 +244,12 @@ final class FullDisksTest {
     void aFullFollowerAcceptsOnlyKnownEntriesAndNoOps() {
         Entry a = Lines.set("a", "1", 0);
         TestNode node = TestNode.of(1, Tuning.of(3)).with(new HardState(0, -1, 0), 0, Lines.noOp(0), a);
-        tell(node, true);
+        report(node, true);
         Entry b = Lines.set("b", "2", 1);
         node.receive(0, Peers.append(1, EntryId.NONE, 9, Lines.noOp(0), a, Lines.noOp(1), b, Lines.noOp(1)));
         Message.AppendEntryReply reply =
                 node.sentOf(Message.AppendEntryReply.class).get(0);
-        assertThat(reply.diskFull()).isTrue();
+        assertThat(reply.capacity().full()).isTrue();
         assertThat(reply.receivedIndex()).isEqualTo(3);
         assertThat(node.raft().commitIndex()).as("of what it has").isEqualTo(3);
         assertThat(node.lines()).isEqualTo(List.of("NO-OP 0", "SET a 1 0", "NO-OP 1"));
@@ -260,10 +260,10 @@ final class FullDisksTest {
     void aFullFollowerStoresNoSnapshot() {
         TestNode node = TestNode.of(1, Tuning.of(3));
         SnapshotChunk chunk = new SnapshotChunk(new EntryId(9, 0), 3, 0, new byte[] {1, 2, 3});
-        tell(node, true);
+        report(node, true);
         node.receive(0, new Message.InstallSnapshot(0, chunk, 350, 0, 1));
         assertThat(node.snapshotTasks).isEmpty();
-        tell(node, false);
+        report(node, false);
         node.receive(0, new Message.InstallSnapshot(0, chunk, 350, 0, 1));
         assertThat(node.snapshotTasks).hasSize(1);
     }

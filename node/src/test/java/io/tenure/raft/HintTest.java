@@ -43,7 +43,7 @@ final class HintTest {
         long write = next.propose("x", "1");
         cluster.settle();
         assertThat(dead.isLeased()).isTrue();
-        assertThat(next.fate(write)).isEqualTo("WAITING");
+        assertThat(next.outcomeOf(write)).isEqualTo("WAITING");
     }
 
     /** After a paused majority has ended a leadership, the next election need not wait for a timeout. */
@@ -61,7 +61,7 @@ final class HintTest {
         assertThat(next).isNotNull();
         long write = next.propose("x", "1");
         cluster.settle();
-        assertThat(next.fate(write)).isEqualTo("READY");
+        assertThat(next.outcomeOf(write)).isEqualTo("READY");
     }
 
     @Test
@@ -171,6 +171,6 @@ final class HintTest {
         assertThat(next).isNotNull();
         long write = next.propose("x", "1");
         cluster.settle();
-        assertThat(next.fate(write)).isEqualTo("READY");
+        assertThat(next.outcomeOf(write)).isEqualTo("READY");
     }
 }

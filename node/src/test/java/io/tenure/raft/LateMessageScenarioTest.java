@@ -21,13 +21,13 @@ final class LateMessageScenarioTest {
         cluster.hold(0, 1);
         cluster.advanceMillis(60);
         leader.propose("x", "1");
-        List<Cluster.Packet> older = cluster.underWay(0, 1);
+        List<Cluster.Packet> older = cluster.inFlight(0, 1);
         assertThat(older).as("a heartbeat and an entry").hasSizeGreaterThanOrEqualTo(2);
         cluster.holdIf(older::contains);
         cluster.release(0, 1);
         long write = leader.propose("x", "2");
         cluster.advanceMillis(100);
-        assertThat(leader.fate(write)).isEqualTo("READY");
+        assertThat(leader.outcomeOf(write)).isEqualTo("READY");
         TestNode follower = cluster.node(1);
         List<String> acknowledged = follower.durableLines();
         assertThat(acknowledged).endsWith("SET x 1 0", "SET x 2 0");
@@ -40,7 +40,7 @@ final class LateMessageScenarioTest {
         }
         long next = leader.propose("x", "3");
         cluster.settle();
-        assertThat(leader.fate(next)).isEqualTo("READY");
+        assertThat(leader.outcomeOf(next)).isEqualTo("READY");
     }
 
     /**
@@ -82,10 +82,10 @@ final class LateMessageScenarioTest {
         cluster.crash(2);
         cluster.hold(0, 1);
         cluster.advanceMillis(50);
-        Cluster.Packet first = cluster.underWay(0, 1).get(0);
+        Cluster.Packet first = cluster.inFlight(0, 1).get(0);
         long firstSentNanos = leader.now;
         cluster.advanceMillis(200);
-        assertThat(cluster.underWay(0, 1)).hasSizeGreaterThan(1);
+        assertThat(cluster.inFlight(0, 1)).hasSizeGreaterThan(1);
         cluster.deliver(first);
         cluster.drop(packet -> packet.from() == 0);
         cluster.settle();
@@ -108,7 +108,7 @@ final class LateMessageScenarioTest {
                 && append.leaderCommit() >= 2);
         long write = old.propose("x", "acknowledged");
         cluster.settle();
-        assertThat(old.fate(write)).isEqualTo("READY");
+        assertThat(old.outcomeOf(write)).isEqualTo("READY");
         cluster.crash(0);
         cluster.drop(packet -> packet.from() == 0);
         cluster.holdIf(packet -> packet.message() instanceof Message.AppendEntry append
@@ -120,12 +120,12 @@ final class LateMessageScenarioTest {
 
         long read = next.read();
         cluster.advanceMillis(300);
-        assertThat(next.fate(read)).isEqualTo("WAITING");
+        assertThat(next.outcomeOf(read)).isEqualTo("WAITING");
         assertThat(ClientRead.at(next, "x")).isEqualTo(ClientRead.NOT_BY_LEASE);
 
         cluster.healAll();
         cluster.advanceMillis(LEASE_MILLIS);
-        assertThat(next.fate(read)).isEqualTo("READY");
+        assertThat(next.outcomeOf(read)).isEqualTo("READY");
         assertThat(next.appliedLines()).contains("SET x acknowledged 0");
     }
 }

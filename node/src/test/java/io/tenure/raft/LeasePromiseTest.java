@@ -131,7 +131,7 @@ final class LeasePromiseTest {
         voter.sent.clear();
         voter.receive(0, Peers.heartbeat(1, 350, 1));
         assertThat(voter.sent).isEmpty();
-        voter.force();
+        voter.sync();
         assertThat(voter.durableHardState().leasePromisedMillisMax()).isEqualTo(350);
         assertThat(reply().leaseGranted()).isTrue();
         voter.receive(0, Peers.heartbeat(1, 350, 2));
@@ -142,7 +142,7 @@ final class LeasePromiseTest {
         assertThat(voter.takeWrite()).isFalse();
         voter.receive(0, Peers.heartbeat(1, 351, 4));
         assertThat(voter.sent).isEmpty();
-        voter.force();
+        voter.sync();
         assertThat(reply().seq()).isEqualTo(4);
     }
 
@@ -191,7 +191,7 @@ final class LeasePromiseTest {
         voter.now += 1;
         voter.receive(0, Peers.heartbeat(1, 350, 3));
         assertThat(reply().leaseGranted()).as("past it").isFalse();
-        voter.force();
+        voter.sync();
         voter.sent.clear();
         voter.receive(0, Peers.heartbeat(1, 350, 4));
         assertThat(reply().leaseGranted()).as("it answers again").isTrue();
@@ -205,7 +205,7 @@ final class LeasePromiseTest {
         voter.takeWrite();
         voter.advanceMillis(2_000);
         assertThat(voter.eventKinds()).doesNotContain(Event.Kind.ELECTION_TIMEOUT);
-        voter.force();
+        voter.sync();
         voter.advanceMillis(400);
         assertThat(voter.eventKinds()).contains(Event.Kind.ELECTION_TIMEOUT);
     }

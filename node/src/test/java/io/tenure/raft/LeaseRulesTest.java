@@ -98,7 +98,7 @@ final class LeaseRulesTest {
     @Test
     void aPreVoteReplyProvesNothing() {
         TestNode leader = three();
-        Peers.stand(leader, 2);
+        Peers.campaign(leader, 2);
         leader.receive(2, Peers.preVote(0, true));
         leader.receive(1, Peers.vote(0, true, LEASE_OF_2));
         leader.receive(2, Peers.preVote(1, true));
@@ -138,9 +138,9 @@ final class LeaseRulesTest {
         leader.advanceMillis(299);
         assertThat(Peers.lastAppend(leader, 1).leaderCommit()).isZero();
         assertThat(leader.applied).isEmpty();
-        assertThat(leader.fate(ticket)).isEqualTo("WAITING");
+        assertThat(leader.outcomeOf(ticket)).isEqualTo("WAITING");
         leader.advanceMillis(1);
-        assertThat(leader.fate(ticket)).as("without any further message").isEqualTo("READY");
+        assertThat(leader.outcomeOf(ticket)).as("without any further message").isEqualTo("READY");
         assertThat(leader.appliedLines()).containsExactly("NO-OP 0", "SET x 1 0");
     }
 
@@ -161,7 +161,7 @@ final class LeaseRulesTest {
         voter.receive(3, Peers.heartbeat(2, 100, 1));
         voter.receive(1, Peers.requestVote(3, EntryId.NONE));
         TestNode leader = TestNode.of(1, Tuning.of(5)).with(new HardState(2, -1, 0), 0);
-        Peers.stand(leader, 2, 4);
+        Peers.campaign(leader, 2, 4);
         leader.receive(2, voter.takeSent(Message.RequestVoteReply.class).get(0));
         leader.receive(4, Peers.vote(3, true));
         assertThat(leader.isLeader()).isTrue();
@@ -336,7 +336,7 @@ final class LeaseRulesTest {
             assertThat(node.isLeased()).isTrue();
         }
         long read = node.read();
-        assertThat(node.fate(read)).isEqualTo("READY");
+        assertThat(node.outcomeOf(read)).isEqualTo("READY");
     }
 
     @Test
@@ -356,7 +356,7 @@ final class LeaseRulesTest {
 
     private static TestNode candidateOf5() {
         TestNode node = TestNode.of(0, Tuning.of(5));
-        Peers.stand(node, 1, 2);
+        Peers.campaign(node, 1, 2);
         assertThat(node.raft().currentTerm()).isZero();
         return node;
     }

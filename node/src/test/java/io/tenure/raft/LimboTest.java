@@ -107,7 +107,7 @@ final class LimboTest {
         long read = leader.read("other");
         long inLimbo = leader.read("last");
         long byQuorum = leader.read();
-        assertThat(leader.fate(read)).isEqualTo("WAITING");
+        assertThat(leader.outcomeOf(read)).isEqualTo("WAITING");
         leader.now++;
         Peers.ackLast(leader, 1);
         assertThat(leader.ready).containsExactly(new Output.Ready(read, 1));
@@ -124,13 +124,13 @@ final class LimboTest {
     void aReadNeedsALeaseCheckAfterItsArrival() {
         TestNode leader = ledWithOldEntries(Tuning.of(3));
         long read = leader.read("other");
-        assertThat(leader.fate(read)).isEqualTo("WAITING");
+        assertThat(leader.outcomeOf(read)).isEqualTo("WAITING");
         assertThat(leader.raft().wakeAtNanos()).isEqualTo(leader.now + 1);
         leader.now = leader.usableLease().endNanos();
         leader.tick();
-        assertThat(leader.fate(read)).as("the lease has ended").isEqualTo("WAITING");
+        assertThat(leader.outcomeOf(read)).as("the lease has ended").isEqualTo("WAITING");
         Peers.ackLast(leader, 1);
-        assertThat(leader.fate(read)).as("a new one").isEqualTo("READY");
+        assertThat(leader.outcomeOf(read)).as("a new one").isEqualTo("READY");
     }
 
     /** Own writes that are in flight put no key into limbo; what they replace is still the latest acknowledged value. */
@@ -149,22 +149,22 @@ final class LimboTest {
         long write = leader.propose("x", "1");
         long read = leader.read();
         Peers.ackLast(leader, 1);
-        assertThat(leader.fate(write)).isEqualTo("READY");
-        assertThat(leader.fate(read)).isEqualTo("READY");
+        assertThat(leader.outcomeOf(write)).isEqualTo("READY");
+        assertThat(leader.outcomeOf(read)).isEqualTo("READY");
     }
 
     /** {@code strictLease} refuses reads and writes without a lease; whether a repeated write was done stays unknown. */
     @Test
     void strictLeaseRefusesEverythingWithoutALease() {
         TestNode leader = lapsed(Tuning.of(3).strict());
-        assertThat(leader.fate(leader.propose("x", "1"))).isEqualTo("NO_LEASE");
-        assertThat(leader.fate(leader.read())).isEqualTo("NO_LEASE");
-        assertThat(leader.fate(leader.await(1))).isEqualTo("UNKNOWN");
+        assertThat(leader.outcomeOf(leader.propose("x", "1"))).isEqualTo("NO_LEASE");
+        assertThat(leader.outcomeOf(leader.read())).isEqualTo("NO_LEASE");
+        assertThat(leader.outcomeOf(leader.await(1))).isEqualTo("UNKNOWN");
         assertThat(leader.lines()).containsExactly("NO-OP 0");
         Peers.ackLast(leader, 1);
         assertThat(leader.isLeased()).as("a new promise").isTrue();
-        assertThat(leader.fate(leader.propose("x", "1"))).isEqualTo("WAITING");
-        assertThat(leader.fate(leader.await(1))).isEqualTo("READY");
+        assertThat(leader.outcomeOf(leader.propose("x", "1"))).isEqualTo("WAITING");
+        assertThat(leader.outcomeOf(leader.await(1))).isEqualTo("READY");
     }
 
     /**
@@ -178,8 +178,8 @@ final class LimboTest {
         leader.advanceMillis(299);
         assertThat(leader.lines()).isEmpty();
         assertThat(leader.sentOf(Message.AppendEntry.class)).allMatch(append -> append.leaseMillis() == 0);
-        assertThat(leader.fate(leader.propose("x", "1"))).isEqualTo("NO_LEASE");
-        assertThat(leader.fate(leader.read())).isEqualTo("NO_LEASE");
+        assertThat(leader.outcomeOf(leader.propose("x", "1"))).isEqualTo("NO_LEASE");
+        assertThat(leader.outcomeOf(leader.read())).isEqualTo("NO_LEASE");
         leader.sent.clear();
         leader.advanceMillis(1);
         assertThat(leader.lines()).containsExactly("NO-OP 0");

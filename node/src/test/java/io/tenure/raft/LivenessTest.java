@@ -23,7 +23,7 @@ final class LivenessTest {
             leader.wake();
             while (proofs.size() < 20 && leader.takeWrite()) {
                 proofs.add(leader.now);
-                leader.force();
+                leader.sync();
             }
         }
         assertThat(proofs).hasSizeGreaterThan(5);

@@ -13,9 +13,9 @@ final class LongestPromiseTest {
     void thePersistedLengthDropsOnceLongerPromisesExpire() {
         voter.receive(0, Peers.heartbeat(1, 8_000, 1));
         beat(7_950);
-        assertThat(noted()).as("the first promise lasts").isEqualTo(8_000);
+        assertThat(persisted()).as("the first promise lasts").isEqualTo(8_000);
         beat(100);
-        assertThat(noted()).isEqualTo(350);
+        assertThat(persisted()).isEqualTo(350);
         voter.crash();
         voter.boot(voter.now);
         voter.receive(1, Peers.requestVote(2, new EntryId(9, 9)));
@@ -29,9 +29,9 @@ final class LongestPromiseTest {
         beat(7_950);
         voter.receive(0, Peers.heartbeat(1, 8_000, 2));
         beat(7_950);
-        assertThat(noted()).isEqualTo(8_000);
+        assertThat(persisted()).isEqualTo(8_000);
         beat(8_100);
-        assertThat(noted()).isEqualTo(350);
+        assertThat(persisted()).isEqualTo(350);
     }
 
     /** Each change is a write that answers wait for. */
@@ -39,7 +39,7 @@ final class LongestPromiseTest {
     void aSmallReductionIsNotPersisted() {
         voter.receive(0, Peers.heartbeat(1, 400, 1));
         beat(10_000);
-        assertThat(noted()).isEqualTo(400);
+        assertThat(persisted()).isEqualTo(400);
     }
 
     /** A leader makes no promises, and those that it made as a follower expire. */
@@ -61,7 +61,7 @@ final class LongestPromiseTest {
         }
     }
 
-    private long noted() {
+    private long persisted() {
         return voter.durableHardState().leasePromisedMillisMax();
     }
 }

@@ -26,7 +26,7 @@ final class LostWriteScenarioTest {
         cluster.advanceMillis(100);
         assertThat(old.raft().commitIndex()).isGreaterThanOrEqualTo(index);
         assertThat(old.lines()).isEqualTo(next.lines());
-        assertThat(old.fate(lost)).isEqualTo("UNKNOWN");
+        assertThat(old.outcomeOf(lost)).isEqualTo("UNKNOWN");
     }
 
     @Test
@@ -44,8 +44,8 @@ final class LostWriteScenarioTest {
         cluster.elect(0);
         cluster.advanceMillis(2_000);
         assertThat(node.raft().commitIndex()).isEqualTo(node.raft().log().lastIndex());
-        assertThat(node.fate(lost)).isEqualTo("UNKNOWN");
-        assertThat(node.fate(repeat)).isEqualTo("UNKNOWN");
+        assertThat(node.outcomeOf(lost)).isEqualTo("UNKNOWN");
+        assertThat(node.outcomeOf(repeat)).isEqualTo("UNKNOWN");
         assertThat(node.appliedLines()).contains("SET x kept 1").doesNotContain("SET x lost 0");
     }
 }

@@ -52,7 +52,9 @@ final class OldLeaseScenarioTest {
             TestNode leader = cluster.leader();
             long write = leader.propose("x", "1");
             cluster.settle();
-            assertThat(leader.fate(write)).as("lease of %d ms", leaseMillis).isEqualTo("READY");
+            assertThat(leader.outcomeOf(write))
+                    .as("lease of %d ms", leaseMillis)
+                    .isEqualTo("READY");
         }
     }
 
@@ -116,7 +118,7 @@ final class OldLeaseScenarioTest {
         leader.tick();
         long read = leader.read();
         cluster.settle();
-        assertThat(leader.fate(read)).isEqualTo("READY");
+        assertThat(leader.outcomeOf(read)).isEqualTo("READY");
         assertThat(ClientRead.at(leader, "x")).isEqualTo(ClientRead.ABSENT);
         assertThat(leader.lines()).as("without any write").hasSize(1);
     }

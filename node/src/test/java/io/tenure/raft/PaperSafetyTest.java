@@ -106,7 +106,7 @@ final class PaperSafetyTest {
         cluster.cutBoth(0, 4);
         long ticket = first.propose("x", "1");
         cluster.settle();
-        assertThat(first.fate(ticket)).isEqualTo("READY");
+        assertThat(first.outcomeOf(ticket)).isEqualTo("READY");
         cluster.isolate(0);
         cluster.favour(4);
         cluster.advanceUntil(c -> c.others(0).stream().anyMatch(TestNode::isLeader), 20_000);
@@ -121,7 +121,7 @@ final class PaperSafetyTest {
         node.diskIsFast = false;
         node.receive(1, Peers.requestVote(3, EntryId.NONE));
         assertThat(node.sent).isEmpty();
-        node.force();
+        node.sync();
         assertThat(node.takeSent(Message.RequestVoteReply.class))
                 .hasSize(1)
                 .allMatch(Message.RequestVoteReply::granted);
@@ -129,7 +129,7 @@ final class PaperSafetyTest {
         node.receive(1, Peers.append(3, EntryId.NONE, 0, Lines.noOp(3)));
         assertThat(node.takeSent(Message.AppendEntryReply.class))
                 .containsExactly(new Message.AppendEntryReply(3, 1, false, true, 0, 1, EntryId.NONE, false));
-        node.force();
+        node.sync();
         assertThat(node.takeSent(Message.AppendEntryReply.class))
                 .containsExactly(new Message.AppendEntryReply(3, 0, false, true, 1, 1, EntryId.NONE, false));
     }
@@ -139,20 +139,20 @@ final class PaperSafetyTest {
     void aCandidacyWaitsForTheDisk() {
         TestNode node = TestNode.of(0, Tuning.of(3));
         node.diskIsFast = false;
-        Peers.stand(node, 1);
+        Peers.campaign(node, 1);
         assertThat(node.sentOf(Message.RequestVote.class)).allMatch(Message.RequestVote::preVote);
         node.crash();
         node.boot(Tuning.nanos(2_000));
         assertThat(node.raft().currentTerm()).isEqualTo(-1);
-        Peers.stand(node, 1);
-        node.force();
+        Peers.campaign(node, 1);
+        node.sync();
         assertThat(node.sentOf(Message.RequestVote.class))
                 .filteredOn(request -> !request.preVote())
                 .hasSize(2);
         node.crash();
         node.boot(Tuning.nanos(5_000));
         node.receive(1, Peers.requestVote(0, EntryId.NONE));
-        node.forceAll();
+        node.syncAll();
         assertThat(node.takeSent(Message.RequestVoteReply.class))
                 .hasSize(1)
                 .noneMatch(Message.RequestVoteReply::granted);
@@ -168,9 +168,9 @@ final class PaperSafetyTest {
         long ticket = leader.propose("x", "1");
         cluster.settle();
         cluster.advanceMillis(100);
-        assertThat(leader.fate(ticket)).isEqualTo("WAITING");
-        cluster.node(2).forceAll();
+        assertThat(leader.outcomeOf(ticket)).isEqualTo("WAITING");
+        cluster.node(2).syncAll();
         cluster.settle();
-        assertThat(leader.fate(ticket)).isEqualTo("READY");
+        assertThat(leader.outcomeOf(ticket)).isEqualTo("READY");
     }
 }

@@ -32,7 +32,7 @@ final class PaperTest {
     /** 5.1: "If a candidate or leader discovers that its term is out of date, it immediately reverts to follower state." */
     @Test
     void candidateAndLeaderRevertToFollowerInALaterTerm() {
-        TestNode candidate = Peers.stand(TestNode.of(0, Tuning.of(3)), 1);
+        TestNode candidate = Peers.campaign(TestNode.of(0, Tuning.of(3)), 1);
         candidate.receive(1, Peers.vote(4, false));
         assertThat(candidate.raft().role()).isEqualTo(Role.FOLLOWER);
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
@@ -166,7 +166,7 @@ final class PaperTest {
     /** 5.2: two halves of a cluster could each elect a leader. */
     @Test
     void halfOfTheVotesElectNobody() {
-        TestNode candidate = Peers.stand(TestNode.of(0, Tuning.of(4)), 1, 2);
+        TestNode candidate = Peers.campaign(TestNode.of(0, Tuning.of(4)), 1, 2);
         candidate.receive(1, Peers.vote(0, true));
         assertThat(candidate.isLeader()).isFalse();
         candidate.receive(2, Peers.vote(0, true));
@@ -190,7 +190,7 @@ final class PaperTest {
      */
     @Test
     void aCandidateRecognizesTheLeaderOfItsTermButNoOlderOne() {
-        TestNode candidate = Peers.stand(TestNode.of(0, Tuning.of(3)).with(new HardState(2, -1, 0), 0), 1);
+        TestNode candidate = Peers.campaign(TestNode.of(0, Tuning.of(3)).with(new HardState(2, -1, 0), 0), 1);
         candidate.sent.clear();
         candidate.receive(2, Peers.append(2, EMPTY, 0));
         assertThat(candidate.raft().role()).isEqualTo(Role.CANDIDATE);
@@ -203,7 +203,7 @@ final class PaperTest {
     /** 5.2: after a split vote "each candidate will time out and start a new election by incrementing its term". */
     @Test
     void aSplitVoteEndsWithAnotherElection() {
-        TestNode candidate = Peers.stand(TestNode.of(0, Tuning.of(3)), 1);
+        TestNode candidate = Peers.campaign(TestNode.of(0, Tuning.of(3)), 1);
         candidate.receive(1, Peers.vote(0, false));
         candidate.receive(2, Peers.vote(0, false));
         candidate.advanceMillis(400);
@@ -255,11 +255,11 @@ final class PaperTest {
         TestNode leader = ledAndAcknowledged(5);
         long ticket = leader.propose("x", "6");
         Peers.ackLast(leader, 1);
-        assertThat(leader.fate(ticket)).isEqualTo("WAITING");
+        assertThat(leader.outcomeOf(ticket)).isEqualTo("WAITING");
         Peers.ackLast(leader, 1);
-        assertThat(leader.fate(ticket)).as("the same follower twice").isEqualTo("WAITING");
+        assertThat(leader.outcomeOf(ticket)).as("the same follower twice").isEqualTo("WAITING");
         Peers.ackLast(leader, 2);
-        assertThat(leader.fate(ticket)).isEqualTo("READY");
+        assertThat(leader.outcomeOf(ticket)).isEqualTo("READY");
         assertThat(leader.appliedLines()).containsExactly("NO-OP 0", "SET x 6 0");
     }
 

@@ -7,8 +7,8 @@ import java.util.List;
 final class Peers {
     private Peers() {}
 
-    static Message.RequestVoteReply preVote(long termToStandFor, boolean granted) {
-        return new Message.RequestVoteReply(termToStandFor - 1, true, granted, termToStandFor, List.of());
+    static Message.RequestVoteReply preVote(long proposedTerm, boolean granted) {
+        return new Message.RequestVoteReply(proposedTerm - 1, true, granted, proposedTerm, List.of());
     }
 
     static Message.RequestVoteReply vote(long term, boolean granted, OldLease... oldLeases) {
@@ -64,14 +64,14 @@ final class Peers {
 
     /** Elects {@code node} of three in the next term by {@code voter}, whose reply carries {@code oldLeases}. */
     static TestNode elect(TestNode node, int voter, OldLease... oldLeases) {
-        stand(node, voter);
+        campaign(node, voter);
         node.receive(voter, vote(node.raft().currentTerm(), true, oldLeases));
         return leading(node);
     }
 
     /** Elects {@code node} of five in the next term by two voters. */
     static TestNode elect(TestNode node, int voter, int otherVoter) {
-        stand(node, voter, otherVoter);
+        campaign(node, voter, otherVoter);
         node.receive(voter, vote(node.raft().currentTerm(), true));
         node.receive(otherVoter, vote(node.raft().currentTerm(), true));
         return leading(node);
@@ -85,7 +85,7 @@ final class Peers {
     }
 
     /** Makes {@code node} a candidate of the next term, the voters having agreed in the pre-vote. */
-    static TestNode stand(TestNode node, int... voters) {
+    static TestNode campaign(TestNode node, int... voters) {
         node.wake();
         long term = node.raft().currentTerm() + 1;
         for (int voter : voters) {

@@ -88,12 +88,12 @@ final class PendingTest {
         long second = leader.propose("b", "2");
         long third = leader.propose("c", "3");
         assertThat(leader.lines()).containsExactly("NO-OP 0", "SET a 1 0", "SET b 2 0");
-        assertThat(leader.fate(third)).isEqualTo("BUSY");
+        assertThat(leader.outcomeOf(third)).isEqualTo("BUSY");
         Peers.ackLast(leader, 1);
         Peers.ackLast(leader, 1);
-        assertThat(leader.fate(first)).isEqualTo("READY");
-        assertThat(leader.fate(second)).isEqualTo("READY");
-        assertThat(leader.fate(leader.propose("d", "4"))).as("room again").isEqualTo("WAITING");
+        assertThat(leader.outcomeOf(first)).isEqualTo("READY");
+        assertThat(leader.outcomeOf(second)).isEqualTo("READY");
+        assertThat(leader.outcomeOf(leader.propose("d", "4"))).as("room again").isEqualTo("WAITING");
     }
 
     /** The limit counts what is known uncommitted, also of earlier terms and after a truncation. */
@@ -103,15 +103,15 @@ final class PendingTest {
         node.with(new HardState(1, -1, 0), 0, Lines.noOp(1), Lines.set("a", "1", 1));
         node.receive(1, Peers.append(2, new EntryId(1, 1), 0, Lines.set("bb", "2", 2)));
         Peers.elect(node, 1);
-        assertThat(node.fate(node.propose("c", "3")))
+        assertThat(node.outcomeOf(node.propose("c", "3")))
                 .as("8 + 11 + 8 bytes wait")
                 .isEqualTo("BUSY");
         Peers.ackLast(node, 1);
         assertThat(node.raft().commitIndex()).isEqualTo(3);
-        assertThat(node.fate(node.propose("c", "x".repeat(21))))
+        assertThat(node.outcomeOf(node.propose("c", "x".repeat(21))))
                 .as("exactly 30")
                 .isEqualTo("WAITING");
-        assertThat(node.fate(node.propose("d", "4"))).isEqualTo("BUSY");
+        assertThat(node.outcomeOf(node.propose("d", "4"))).isEqualTo("BUSY");
     }
 
     @Test
@@ -123,8 +123,8 @@ final class PendingTest {
         }
         leader.turn(reads.toArray(Input[]::new));
         assertThat(leader.refused).containsExactly(new Output.Refused(100 + 65_536, Outcome.BUSY));
-        assertThat(leader.fate(leader.propose("a", "1"))).isEqualTo("BUSY");
-        assertThat(leader.fate(leader.await(1)))
+        assertThat(leader.outcomeOf(leader.propose("a", "1"))).isEqualTo("BUSY");
+        assertThat(leader.outcomeOf(leader.await(1)))
                 .as("a repeat may have been done")
                 .isEqualTo("UNKNOWN");
     }
@@ -132,9 +132,9 @@ final class PendingTest {
     @Test
     void aFollowerRefusesEverythingAtOnce() {
         TestNode follower = TestNode.of(0, Tuning.of(3));
-        assertThat(follower.fate(follower.propose("a", "1"))).isEqualTo("NOT_LEADER");
-        assertThat(follower.fate(follower.read())).isEqualTo("NOT_LEADER");
-        assertThat(follower.fate(follower.await(1))).isEqualTo("UNKNOWN");
+        assertThat(follower.outcomeOf(follower.propose("a", "1"))).isEqualTo("NOT_LEADER");
+        assertThat(follower.outcomeOf(follower.read())).isEqualTo("NOT_LEADER");
+        assertThat(follower.outcomeOf(follower.await(1))).isEqualTo("UNKNOWN");
     }
 
     @Test
@@ -144,9 +144,9 @@ final class PendingTest {
         long repeat = leader.await(2);
         Peers.ackLast(leader, 1);
         Peers.ackLast(leader, 1);
-        assertThat(leader.fate(write)).isEqualTo("READY");
-        assertThat(leader.fate(repeat)).isEqualTo("READY");
-        assertThat(leader.fate(leader.await(2))).isEqualTo("READY");
+        assertThat(leader.outcomeOf(write)).isEqualTo("READY");
+        assertThat(leader.outcomeOf(repeat)).isEqualTo("READY");
+        assertThat(leader.outcomeOf(leader.await(2))).isEqualTo("READY");
         assertThat(leader.lines()).hasSize(2);
     }
 
@@ -169,11 +169,11 @@ final class PendingTest {
                 }
                 case 3, 4 -> {
                     long ticket = node.read();
-                    checks.add(() -> assertThat(node.fate(ticket)).isIn("READY", "NOT_LEADER", "NO_LEASE"));
+                    checks.add(() -> assertThat(node.outcomeOf(ticket)).isIn("READY", "NOT_LEADER", "NO_LEASE"));
                 }
                 case 5 -> {
                     long ticket = node.await(node.raft().log().lastIndex());
-                    checks.add(() -> assertThat(node.fate(ticket)).isIn("READY", "UNKNOWN"));
+                    checks.add(() -> assertThat(node.outcomeOf(ticket)).isIn("READY", "UNKNOWN"));
                 }
                 case 6 -> cluster.isolate(node.id);
                 default -> cluster.healAll();
@@ -187,11 +187,11 @@ final class PendingTest {
 
     private static void checkWrite(Cluster cluster, TestNode node, long ticket, String key) {
         boolean done = cluster.leader().appliedLines().stream().anyMatch(line -> line.startsWith("SET " + key + " "));
-        switch (node.fate(ticket)) {
+        switch (node.outcomeOf(ticket)) {
             case "READY" -> assertThat(done).as("done: %s", key).isTrue();
             case "NOT_LEADER", "NO_LEASE", "BUSY" ->
                 assertThat(done).as("certainly not done: %s", key).isFalse();
-            default -> assertThat(node.fate(ticket)).isEqualTo("UNKNOWN");
+            default -> assertThat(node.outcomeOf(ticket)).isEqualTo("UNKNOWN");
         }
     }
 }

@@ -145,7 +145,7 @@ final class ProgressTest {
         for (int i = 0; i < 10; i++) {
             leader.propose("k" + i, "v");
         }
-        Cluster.Packet third = cluster.underWay(0, 1).get(2);
+        Cluster.Packet third = cluster.inFlight(0, 1).get(2);
         cluster.drop(packet -> packet.equals(third));
         cluster.release(0, 1);
         cluster.settle();

@@ -36,7 +36,7 @@ final class ReconfigurationTest {
         leader.propose("not", "replicated yet");
         leader.turn(new Input.Transfer(7, 1, Long.MAX_VALUE));
         leader.turn(new Input.LinkLost(1));
-        assertThat(leader.fate(7)).isEqualTo("TRANSFER_ABORTED");
+        assertThat(leader.outcomeOf(7)).isEqualTo("TRANSFER_ABORTED");
         cluster.advanceMillis(60);
 
         assertThat(leader.raft().obstacleTo(without(1))).isNull();
@@ -57,7 +57,15 @@ final class ReconfigurationTest {
         leader.receive(
                 2,
                 new Message.AppendEntryReply(
-                        leader.raft().currentTerm(), 0, false, true, last, last, EntryId.NONE, false, 0, true));
+                        leader.raft().currentTerm(),
+                        0,
+                        false,
+                        true,
+                        last,
+                        last,
+                        EntryId.NONE,
+                        0,
+                        new Message.Capacity(false, true)));
         assertThat(leader.raft().obstacleTo(without(1))).isEqualTo(new Obstacle(Obstacle.Kind.NO_QUORUM, List.of(2)));
     }
 }

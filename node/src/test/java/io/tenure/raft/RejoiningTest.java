@@ -13,7 +13,7 @@ final class RejoiningTest {
 
     private final TestNode node = TestNode.of(2, Tuning.of(3)).with(HardState.forgotten(LEASE_MILLIS_MAX), 0);
     /** The term in the node's pre-vote requests: one more than its term at boot. */
-    private long questionTerm;
+    private long preVoteTerm;
 
     /** It would neither campaign nor vote, so it must not be the target of a transfer. */
     @Test
@@ -22,14 +22,14 @@ final class RejoiningTest {
         node.receive(0, append(3, 2));
         assertThat(node.sentOf(Message.AppendEntryReply.class))
                 .isNotEmpty()
-                .allMatch(Message.AppendEntryReply::lagging);
+                .allMatch(reply -> reply.capacity().lagging());
         node.advanceMillis(LEASE_MILLIS_MAX);
         node.receive(0, heartbeat(2));
         node.sent.clear();
         node.receive(0, heartbeat(2));
         assertThat(node.sentOf(Message.AppendEntryReply.class))
                 .isNotEmpty()
-                .noneMatch(Message.AppendEntryReply::lagging);
+                .noneMatch(reply -> reply.capacity().lagging());
     }
 
     @Test
@@ -147,7 +147,7 @@ final class RejoiningTest {
         node.diskIsFast = false;
         node.receive(0, append(3, 1));
         assertThat(node.raft().isRejoining()).isTrue();
-        node.forceAll();
+        node.syncAll();
         assertThat(node.raft().isRejoining()).isFalse();
         assertThat(node.durableHardState().rejoining()).isFalse();
     }
@@ -164,7 +164,7 @@ final class RejoiningTest {
         assertThat(node.sentOf(Message.AppendEntryReply.class))
                 .as("nobody has told its term since")
                 .isEmpty();
-        questionTerm = 4;
+        preVoteTerm = 4;
         answerAll(3);
         node.receive(0, heartbeat(1));
         assertThat(node.raft().isRejoining())
@@ -220,7 +220,7 @@ final class RejoiningTest {
     }
 
     private Message.RequestVoteReply answer(long term) {
-        return new Message.RequestVoteReply(term, true, false, questionTerm, List.of());
+        return new Message.RequestVoteReply(term, true, false, preVoteTerm, List.of());
     }
 
     private void answerAll(long term) {

@@ -90,14 +90,14 @@ final class SnapshotSendingTest {
 
     /** Supplies each chunk that the leader requests, from {@code next} on, and returns the first one that it does not request. */
     private static long sendAhead(TestNode leader, long next) {
-        long piece = next;
+        long chunkNumber = next;
         leader.advanceMillis(1);
-        for (; !leader.snapshotTasks.isEmpty(); piece++) {
+        for (; !leader.snapshotTasks.isEmpty(); chunkNumber++) {
             leader.snapshotTasks.clear();
-            leader.turn(new Input.SnapshotFetched(2, chunk(BIG, 100 * 4096, piece * 4096, 4096)));
+            leader.turn(new Input.SnapshotFetched(2, chunk(BIG, 100 * 4096, chunkNumber * 4096, 4096)));
             leader.advanceMillis(1);
         }
-        return piece;
+        return chunkNumber;
     }
 
     private static void store(TestNode leader, long bytes) {

@@ -68,7 +68,7 @@ final class SnapshotTest {
         assertThat(follower.installed).isEmpty();
         assertThat(lastReply(1).installed()).isFalse();
 
-        follower.forceAll();
+        follower.syncAll();
         assertThat(follower.installed).containsExactly(LAST);
         assertThat(follower.raft().log().base()).isEqualTo(LAST);
         assertThat(follower.raft().log().last()).isEqualTo(LAST);
@@ -102,7 +102,7 @@ final class SnapshotTest {
         follower.with(new HardState(2, HardState.NO_VOTE, 0), 3, Lines.noOp(1), Lines.noOp(1), Lines.noOp(1));
         follower.receive(1, install(2, chunk(new EntryId(2, 1), 10, 0, 10), 7));
         follower.turn(new Input.ChunkStored(new EntryId(2, 1), 10, true));
-        follower.forceAll();
+        follower.syncAll();
 
         assertThat(follower.raft().commitIndex()).isEqualTo(3);
         assertThat(follower.installed).isEmpty();
@@ -123,7 +123,7 @@ final class SnapshotTest {
         follower.advanceMillis(5_000);
         assertThat(follower.raft().role()).as("a log in between can't lead").isEqualTo(Role.FOLLOWER);
 
-        follower.forceAll();
+        follower.syncAll();
         follower.receive(1, new Message.AppendEntry(2, LAST, List.of(Lines.noOp(2)), 7, 300, 0, 9));
         assertThat(follower.raft().log().last()).isEqualTo(new EntryId(7, 2));
         assertThat(follower.raft().commitIndex()).isEqualTo(7);
@@ -176,7 +176,7 @@ final class SnapshotTest {
         follower.turn(new Input.ChunkStored(LAST, 10, true));
         follower.takeWrite();
         follower.turn(new Input.SnapshotWritten(new EntryId(2, 1), 10, LAST));
-        follower.forceAll();
+        follower.syncAll();
 
         assertThat(follower.raft().log().base()).isEqualTo(LAST);
         assertThat(follower.raft().commitIndex()).isEqualTo(6);
@@ -190,10 +190,10 @@ final class SnapshotTest {
         follower.takeWrite();
         follower.receive(1, install(3, chunk(new EntryId(2, 3), 10, 0, 10), 7));
         follower.turn(new Input.ChunkStored(new EntryId(2, 3), 10, true));
-        follower.force();
+        follower.sync();
 
         assertThat(follower.raft().durableIndex()).isEqualTo(1);
-        follower.forceAll();
+        follower.syncAll();
         assertThat(follower.raft().durableIndex()).isEqualTo(2);
     }
 
@@ -233,7 +233,7 @@ final class SnapshotTest {
         follower.receive(1, install(2, chunk(LAST, 10, 0, 10), 7));
         follower.turn(new Input.ChunkStored(LAST, 10, true));
         follower.receive(1, Peers.append(2, LAST, 5));
-        assertThat(lastAppendReply(1).lagging()).isTrue();
+        assertThat(lastAppendReply(1).capacity().lagging()).isTrue();
         follower.receive(1, new Message.TimeoutNow(2, new Release(1, 2, 0)));
         follower.advanceMillis(10_000);
         assertThat(follower.raft().role()).isEqualTo(Role.FOLLOWER);

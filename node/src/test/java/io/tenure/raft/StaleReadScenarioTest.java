@@ -27,7 +27,7 @@ final class StaleReadScenarioTest {
         cluster.hold(1, 0);
         cluster.hold(2, 0);
         cluster.advanceMillis(50);
-        Cluster.Packet answer = cluster.underWay(1, 0).get(0);
+        Cluster.Packet answer = cluster.inFlight(1, 0).get(0);
         cluster.cut(0, 1);
         cluster.cut(0, 2);
         cluster.advanceMillis(LEASE_MILLIS * 9 / 10);
@@ -58,14 +58,14 @@ final class StaleReadScenarioTest {
             long read = old.read();
             long write = old.propose("x", "newest");
             if (strict) {
-                assertThat(old.fate(read)).isEqualTo("NO_LEASE");
-                assertThat(old.fate(write)).isEqualTo("NO_LEASE");
+                assertThat(old.outcomeOf(read)).isEqualTo("NO_LEASE");
+                assertThat(old.outcomeOf(write)).isEqualTo("NO_LEASE");
             }
             cluster.settle();
             cluster.advanceMillis(100);
             assertThat(old.isLeader()).isFalse();
-            assertThat(old.fate(read)).isEqualTo(strict ? "NO_LEASE" : "NOT_LEADER");
-            assertThat(old.fate(write)).isEqualTo(strict ? "NO_LEASE" : "UNKNOWN");
+            assertThat(old.outcomeOf(read)).isEqualTo(strict ? "NO_LEASE" : "NOT_LEADER");
+            assertThat(old.outcomeOf(write)).isEqualTo(strict ? "NO_LEASE" : "UNKNOWN");
         }
     }
 
@@ -78,7 +78,7 @@ final class StaleReadScenarioTest {
         TestNode old = leaderWithValue("old");
         long write = old.propose("x", "new");
         cluster.settle();
-        assertThat(old.fate(write)).isEqualTo("READY");
+        assertThat(old.outcomeOf(write)).isEqualTo("READY");
         cluster.isolate(0);
 
         TestNode next = successor();
@@ -152,12 +152,12 @@ final class StaleReadScenarioTest {
         cluster.hold(2, 0);
         long waiting = leader.read();
         cluster.settle();
-        assertThat(leader.fate(waiting)).isEqualTo("WAITING");
-        List<Cluster.Packet> oldAnswers = cluster.underWay();
+        assertThat(leader.outcomeOf(waiting)).isEqualTo("WAITING");
+        List<Cluster.Packet> oldAnswers = cluster.inFlight();
         assertThat(oldAnswers).hasSize(2);
         cluster.isolate(0);
         cluster.advanceUntil(c -> !leader.isLeader(), 500);
-        assertThat(leader.fate(waiting)).isEqualTo("NOT_LEADER");
+        assertThat(leader.outcomeOf(waiting)).isEqualTo("NOT_LEADER");
 
         cluster.drop(packet -> true);
         cluster.healAll();
@@ -167,11 +167,11 @@ final class StaleReadScenarioTest {
         long again = leader.read();
         cluster.advanceMillis(250);
         oldAnswers.forEach(cluster::deliver);
-        assertThat(leader.fate(waiting)).as("answered once").isEqualTo("NOT_LEADER");
-        assertThat(leader.fate(again)).isEqualTo("WAITING");
+        assertThat(leader.outcomeOf(waiting)).as("answered once").isEqualTo("NOT_LEADER");
+        assertThat(leader.outcomeOf(again)).isEqualTo("WAITING");
         cluster.healAll();
         cluster.settle();
-        assertThat(leader.fate(again)).isEqualTo("READY");
+        assertThat(leader.outcomeOf(again)).isEqualTo("READY");
     }
 
     /**
@@ -192,7 +192,7 @@ final class StaleReadScenarioTest {
                     .isEqualTo(bound == 0.5 ? ClientRead.NOT_BY_LEASE : "old");
             long quorumRead = old.read();
             cluster.settle();
-            assertThat(old.fate(quorumRead)).isNotEqualTo("READY");
+            assertThat(old.outcomeOf(quorumRead)).isNotEqualTo("READY");
         }
     }
 
@@ -242,6 +242,6 @@ final class StaleReadScenarioTest {
     /** Writes x, and lets time pass until it is acknowledged. */
     private void write(TestNode leader, String value) {
         long write = leader.propose("x", value);
-        cluster.advanceUntil(c -> leader.fate(write).equals("READY"), FOR_EVER_MILLIS);
+        cluster.advanceUntil(c -> leader.outcomeOf(write).equals("READY"), FOR_EVER_MILLIS);
     }
 }

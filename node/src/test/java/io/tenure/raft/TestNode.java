@@ -20,7 +20,7 @@ final class TestNode {
 
     /** This node's own monotonic clock. */
     long now;
-    /** Whether writes are synced as soon as they are taken; otherwise {@link #force} does it. */
+    /** Whether writes are synced as soon as they are taken; otherwise {@link #sync} does it. */
     boolean diskIsFast = true;
     /** Whether the node may campaign with an empty log at once. Tests of the first election turn this off. */
     boolean peersAreKnownEmpty = true;
@@ -34,7 +34,7 @@ final class TestNode {
     private final List<Entry> durableLog = new ArrayList<>();
     private final Deque<Persist> writing = new ArrayDeque<>();
     private long durableCommit;
-    private long forces;
+    private long syncedSeq;
 
     final List<Output.Send> sent = new ArrayList<>();
     final List<Entry> applied = new ArrayList<>();
@@ -113,7 +113,6 @@ final class TestNode {
         return raft;
     }
 
-
     void turn(Input... inputs) {
         for (Input input : inputs) {
             raft.step(now, input);
@@ -126,7 +125,7 @@ final class TestNode {
         lease = raft.lease();
         take(output);
         while (diskIsFast && isUp() && takeWrite()) {
-            force();
+            sync();
         }
         if (fetchesAreFast && !fetches.isEmpty()) {
             List<Output.Fetch> asked = List.copyOf(fetches);
@@ -184,7 +183,6 @@ final class TestNode {
         return ticket;
     }
 
-
     /** The journal takes a write, if one waits and it is idle. */
     boolean takeWrite() {
         Persist persist = writing.isEmpty() ? raft.takePersist() : null;
@@ -208,23 +206,23 @@ final class TestNode {
     }
 
     /** The oldest write reaches the disk, and the core is notified. */
-    void force() {
+    void sync() {
         if (writing.isEmpty()) {
             takeWrite();
         }
-        forceUntold();
-        turn(new Input.Persisted(forces));
+        syncWithoutNotice();
+        turn(new Input.Persisted(syncedSeq));
     }
 
     /** All that waits reaches the disk. */
-    void forceAll() {
+    void syncAll() {
         while (isWriting() || takeWrite()) {
-            force();
+            sync();
         }
     }
 
     /** The oldest write reaches the disk, but nobody learns of it. */
-    void forceUntold() {
+    void syncWithoutNotice() {
         Persist persist = writing.remove();
         if (persist.install() != null) {
             durableBase = persist.install();
@@ -241,7 +239,7 @@ final class TestNode {
         if (persist.hardState() != null) {
             durableHardState = persist.hardState();
         }
-        forces = persist.seq();
+        syncedSeq = persist.seq();
     }
 
     private void cut(long index) {
@@ -273,7 +271,6 @@ final class TestNode {
         List<Entry> entries = durableLog.subList(first - 1, Math.min(durableLog.size(), first + 9));
         return new Input.Fetched(fetch.peer(), fetch.firstIndex(), List.copyOf(entries));
     }
-
 
     long appliedIndex() {
         return appliedIndex;
@@ -364,15 +361,15 @@ final class TestNode {
     }
 
     /** What became of a ticket: {@code ready}, a refusal, or nothing yet. More than one answer is an error. */
-    String fate(long asked) {
-        List<String> fates = new ArrayList<>();
-        ready.stream().filter(each -> each.ticket() == asked).forEach(each -> fates.add("READY"));
+    String outcomeOf(long asked) {
+        List<String> outcomes = new ArrayList<>();
+        ready.stream().filter(each -> each.ticket() == asked).forEach(each -> outcomes.add("READY"));
         refused.stream()
                 .filter(each -> each.ticket() == asked)
-                .forEach(each -> fates.add(each.outcome().name()));
-        if (fates.size() > 1) {
-            throw new AssertionError("ticket " + asked + " answered " + fates);
+                .forEach(each -> outcomes.add(each.outcome().name()));
+        if (outcomes.size() > 1) {
+            throw new AssertionError("ticket " + asked + " answered " + outcomes);
         }
-        return fates.isEmpty() ? "WAITING" : fates.get(0);
+        return outcomes.isEmpty() ? "WAITING" : outcomes.get(0);
     }
 }

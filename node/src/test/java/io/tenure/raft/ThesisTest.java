@@ -18,11 +18,11 @@ final class ThesisTest {
         leader.receive(1, Peers.ack(noOp, 0, 1));
         leader.advanceMillis(50);
         leader.receive(1, Peers.ack(Peers.lastAppend(leader, 1), 0, 1));
-        assertThat(leader.fate(ticket))
+        assertThat(leader.outcomeOf(ticket))
                 .as("a majority answered, but the NO-OP is not committed")
                 .isEqualTo("WAITING");
         leader.receive(1, Peers.ack(noOp));
-        assertThat(leader.fate(ticket)).as("the round begins only now").isEqualTo("WAITING");
+        assertThat(leader.outcomeOf(ticket)).as("the round begins only now").isEqualTo("WAITING");
         Peers.ackLast(leader, 1);
         assertThat(leader.ready).containsExactly(new Output.Ready(ticket, 1));
     }
@@ -36,8 +36,8 @@ final class ThesisTest {
         long before = leader.read();
         Message.AppendEntry round = Peers.lastAppend(leader, 1);
         leader.receive(1, Peers.ack(append));
-        assertThat(leader.fate(write)).isEqualTo("READY");
-        assertThat(leader.fate(before)).isEqualTo("WAITING");
+        assertThat(leader.outcomeOf(write)).isEqualTo("READY");
+        assertThat(leader.outcomeOf(before)).isEqualTo("WAITING");
         leader.receive(1, Peers.ack(round, 2, 2));
         assertThat(leader.ready).contains(new Output.Ready(before, 1));
         long after = leader.read();
@@ -59,9 +59,11 @@ final class ThesisTest {
         leader.receive(2, Peers.ack(earlier));
         leader.receive(1, new Message.AppendEntryReply(0, 0, false, true, 1, 1, EntryId.NONE, false));
         leader.receive(1, new Message.AppendEntryReply(0, 99, false, true, 1, 1, EntryId.NONE, false));
-        assertThat(leader.fate(ticket)).isEqualTo("WAITING");
+        assertThat(leader.outcomeOf(ticket)).isEqualTo("WAITING");
         leader.receive(2, Peers.ackWithoutPromise(Peers.lastAppend(leader, 2)));
-        assertThat(leader.fate(ticket)).as("any answer of this term will do").isEqualTo("READY");
+        assertThat(leader.outcomeOf(ticket))
+                .as("any answer of this term will do")
+                .isEqualTo("READY");
     }
 
     /** 6.4: a superseded leader cannot confirm its reads. */
@@ -71,9 +73,9 @@ final class ThesisTest {
         long waiting = leader.read();
         Message.AppendEntry round = Peers.lastAppend(leader, 1);
         leader.receive(2, Peers.append(1, EntryId.NONE, 0));
-        assertThat(leader.fate(waiting)).isEqualTo("NOT_LEADER");
+        assertThat(leader.outcomeOf(waiting)).isEqualTo("NOT_LEADER");
         leader.receive(1, Peers.ack(round));
-        assertThat(leader.fate(waiting)).isEqualTo("NOT_LEADER");
+        assertThat(leader.outcomeOf(waiting)).isEqualTo("NOT_LEADER");
     }
 
     /**
@@ -171,11 +173,11 @@ final class ThesisTest {
         long ticket = leader.propose("x", "1");
         assertThat(leader.sentOf(Message.AppendEntry.class)).hasSize(2);
         Peers.ackLast(leader, 1);
-        assertThat(leader.fate(ticket))
+        assertThat(leader.outcomeOf(ticket))
                 .as("the leader itself does not count yet")
                 .isEqualTo("WAITING");
-        leader.force();
-        assertThat(leader.fate(ticket)).isEqualTo("READY");
+        leader.sync();
+        assertThat(leader.outcomeOf(ticket)).isEqualTo("READY");
     }
 
     /** 10.2.1: an entry may even be committed before it is on the leader's own disk, by a majority of followers. */
@@ -186,7 +188,7 @@ final class ThesisTest {
         long ticket = leader.propose("x", "1");
         Peers.ackLast(leader, 1);
         Peers.ackLast(leader, 2);
-        assertThat(leader.fate(ticket)).isEqualTo("READY");
+        assertThat(leader.outcomeOf(ticket)).isEqualTo("READY");
         assertThat(leader.raft().durableIndex()).isEqualTo(1);
     }
 

@@ -25,7 +25,7 @@ final class TransferScenarioTest {
         cluster.holdIf(packet -> packet.message() instanceof Message.TimeoutNow);
         old.turn(new Input.Transfer(77, 1, Long.MAX_VALUE));
         cluster.settle();
-        assertThat(cluster.underWay(0, 1))
+        assertThat(cluster.inFlight(0, 1))
                 .extracting(Cluster.Packet::message)
                 .containsExactly(new Message.TimeoutNow(0, new Release(0, 0, 0)));
         assertThat(old.publishedLease()).isNull();
@@ -33,7 +33,7 @@ final class TransferScenarioTest {
 
         cluster.healAll();
         // No reply of the old leader proves that its lease has ended, so its release must suffice.
-        cluster.underWay(0, 1).forEach(packet -> {
+        cluster.inFlight(0, 1).forEach(packet -> {
             cluster.isolate(0);
             cluster.deliver(packet);
         });
@@ -43,13 +43,13 @@ final class TransferScenarioTest {
         assertThat(next.isLeader()).isTrue();
         long write = next.propose("x", "new");
         cluster.settle();
-        assertThat(next.fate(write)).isEqualTo("READY");
+        assertThat(next.outcomeOf(write)).isEqualTo("READY");
         assertThat(next.eventKinds()).doesNotContain(Event.Kind.WAITING_FOR_OLD_LEASE, Event.Kind.ELECTION_TIMEOUT);
         assertThat(old.isLeased()).isFalse();
 
         cluster.healAll();
         cluster.advanceMillis(100);
-        assertThat(old.fate(77)).isEqualTo("READY");
+        assertThat(old.outcomeOf(77)).isEqualTo("READY");
         assertThat(old.eventKinds()).contains(Event.Kind.STEPPING_DOWN);
         assertThat(old.appliedLines()).isEqualTo(next.appliedLines());
     }
@@ -62,14 +62,14 @@ final class TransferScenarioTest {
         cluster.holdIf(packet -> packet.message() instanceof Message.TimeoutNow);
         old.turn(new Input.Transfer(77, 1, Long.MAX_VALUE));
         cluster.advanceMillis(ELECTION_MIN_MILLIS - 1);
-        assertThat(old.fate(77)).isEqualTo("WAITING");
+        assertThat(old.outcomeOf(77)).isEqualTo("WAITING");
         assertThat(old.isLeased()).isFalse();
         cluster.advanceMillis(1 + 60);
-        assertThat(old.fate(77)).isEqualTo("TRANSFER_ABORTED");
+        assertThat(old.outcomeOf(77)).isEqualTo("TRANSFER_ABORTED");
         assertThat(old.isLeader()).isTrue();
         assertThat(old.usableLease().epoch()).isEqualTo(1);
 
-        List<Cluster.Packet> late = cluster.underWay(0, 1);
+        List<Cluster.Packet> late = cluster.inFlight(0, 1);
         cluster.isolate(0);
         cluster.deliver(late.get(0));
         cluster.healAll();
@@ -82,11 +82,11 @@ final class TransferScenarioTest {
         cluster.settle();
         assertThat(next.eventKinds()).contains(Event.Kind.WAITING_FOR_OLD_LEASE);
         while (old.isLeased()) {
-            assertThat(next.fate(write)).isEqualTo("WAITING");
+            assertThat(next.outcomeOf(write)).isEqualTo("WAITING");
             cluster.advanceMillis(1);
         }
         cluster.advanceMillis(LEASE_MILLIS);
-        assertThat(next.fate(write)).isEqualTo("READY");
+        assertThat(next.outcomeOf(write)).isEqualTo("READY");
     }
 
     /** A voter remembers the release, which also cancels the promises that other voters report for that epoch. */
@@ -109,7 +109,7 @@ final class TransferScenarioTest {
         TestNode next = cluster.elect(1);
         long write = next.propose("x", "1");
         cluster.settle();
-        assertThat(next.fate(write)).isEqualTo("READY");
+        assertThat(next.outcomeOf(write)).isEqualTo("READY");
         assertThat(next.eventKinds()).doesNotContain(Event.Kind.WAITING_FOR_OLD_LEASE);
     }
 
@@ -123,13 +123,13 @@ final class TransferScenarioTest {
         TestNode next = cluster.elect(1);
         long write = next.propose("x", "1");
         cluster.settle();
-        assertThat(next.fate(write)).isEqualTo("WAITING");
+        assertThat(next.outcomeOf(write)).isEqualTo("WAITING");
         assertThat(old.isLeased()).isTrue();
 
         cluster.healAll();
         cluster.advanceMillis(51);
 
-        assertThat(next.fate(write)).isEqualTo("READY");
+        assertThat(next.outcomeOf(write)).isEqualTo("READY");
         assertThat(old.isLeased()).isFalse();
     }
 }

@@ -24,7 +24,7 @@ final class VoteScenarioTest {
                     .as("nothing is told before it is durable")
                     .isEmpty();
             if (durable) {
-                voter.force();
+                voter.sync();
                 assertThat(voter.takeSent(Message.RequestVoteReply.class))
                         .singleElement()
                         .returns(true, Message.RequestVoteReply::granted);
@@ -50,7 +50,7 @@ final class VoteScenarioTest {
         cluster.holdIf(packet -> packet.message() instanceof Message.RequestVoteReply reply && !reply.preVote());
         TestNode candidate = cluster.node(1);
         cluster.advanceUntil(
-                c -> !c.underWay(0, 1).isEmpty() || !c.underWay(2, 1).isEmpty(), 5_000);
+                c -> !c.inFlight(0, 1).isEmpty() || !c.inFlight(2, 1).isEmpty(), 5_000);
         long term = candidate.raft().currentTerm();
         assertThat(candidate.isLeader()).isFalse();
         cluster.crash(1);

@@ -107,7 +107,7 @@ final class WakeTest {
                 return;
             }
             if (happening.input instanceof Input.Persisted) {
-                node.forceUntold();
+                node.syncWithoutNotice();
             }
             turn(node, happening.input);
         }

@@ -51,9 +51,6 @@ public final class Limits {
     /** Entries in one AppendEntry. */
     public static final int BATCH_ENTRIES_MAX = 1 << 16;
 
-    /** Text of one batch; what remains of the frame is for tags. */
-    public static final int BATCH_TEXT_BYTES_MAX = 58 << 20;
-
     /** Old leases in one vote reply: one for each node that may have led. */
     public static final int OLD_LEASES_MAX = 64;
 

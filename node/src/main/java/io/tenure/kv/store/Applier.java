@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * by a queue and runs on one thread. A large batch takes several turns, as that thread may also send heartbeats.
  */
 public final class Applier implements Stage {
-    private static final int BATCHES_A_TURN = 64;
+    private static final int BATCHES_PER_TURN = 64;
 
     /** The number of entries whose keys are prefetched together. */
     private static final int ENTRIES_AHEAD = Slabs.GROUP;
@@ -27,8 +27,8 @@ public final class Applier implements Stage {
     /** A smaller batch means that the node has caught up, because a node that is far behind receives full batches. */
     private static final int CATCHING_UP_ENTRIES_MIN = 1024;
 
-    private static final int CLEANING_STEPS = 16;
-    private static final long CLEANING_PAUSE_NANOS = 2_000_000;
+    private static final int COMPACTION_STEPS = 16;
+    private static final long COMPACTION_PAUSE_NANOS = 2_000_000;
 
     private final StateMachine store;
     private final Clock clock;
@@ -49,7 +49,7 @@ public final class Applier implements Stage {
     /** Negative until all entries are applied, and the writes acknowledged. */
     private int readsDone;
 
-    private long cleanAtNanos = NEVER;
+    private long compactAtNanos = NEVER;
 
     private final AtomicReference<HashJob> orderedHash = new AtomicReference<>();
     /** The job whose index has not been reached yet, or null. */
@@ -87,10 +87,10 @@ public final class Applier implements Stage {
     @Override
     public int doWork() {
         budget.beginTurn();
-        for (int batch = 0; batch < BATCHES_A_TURN && !store.isLoading(); batch++) {
+        for (int batch = 0; batch < BATCHES_PER_TURN && !store.isLoading(); batch++) {
             if (current == null && batches.drain(this::begin, 1) == 0) {
                 takeHashOrder();
-                return clean();
+                return compact();
             }
             if (!store.isLoading() && (!continueBatch() || budget.isSpent())) {
                 return 1;
@@ -101,22 +101,22 @@ public final class Applier implements Stage {
     }
 
     /** Compacts the garbage that builds up during a snapshot. It pauses between steps to save CPU, unless memory is short. */
-    private int clean() {
+    private int compact() {
         boolean isUrgent = store.isShortOfMemory();
-        if (isUrgent || cleanAtNanos == NEVER || clock.nanoTime() - cleanAtNanos >= 0) {
+        if (isUrgent || compactAtNanos == NEVER || clock.nanoTime() - compactAtNanos >= 0) {
             int steps = 0;
-            while (steps < CLEANING_STEPS && store.cleanSome()) {
+            while (steps < COMPACTION_STEPS && store.compactSome()) {
                 steps++;
             }
-            cleanAtNanos = steps < CLEANING_STEPS ? NEVER : clock.nanoTime() + CLEANING_PAUSE_NANOS;
+            compactAtNanos = steps < COMPACTION_STEPS ? NEVER : clock.nanoTime() + COMPACTION_PAUSE_NANOS;
         }
         store.countMemory();
-        return isUrgent && cleanAtNanos != NEVER ? 1 : 0;
+        return isUrgent && compactAtNanos != NEVER ? 1 : 0;
     }
 
     @Override
     public long wakeAtNanos() {
-        return store.isLoading() ? NEVER : cleanAtNanos;
+        return store.isLoading() ? NEVER : compactAtNanos;
     }
 
     @Override
@@ -178,7 +178,7 @@ public final class Applier implements Stage {
                 return false;
             }
             readsDone++;
-            answer(result);
+            respond(result);
         }
         listener.applied(batch.firstIndex(), batch.entries(), batch.leader());
         current = null;
@@ -260,15 +260,15 @@ public final class Applier implements Stage {
 
     private void acknowledge(ApplyBatch batch) {
         if (!batch.writes().isEmpty()) {
-            answer(new WritesDone(batch.term(), batch.leaderId(), batch.writes()));
+            respond(new WritesDone(batch.term(), batch.leaderId(), batch.writes()));
         }
-        for (Response verdict : batch.verdicts()) {
-            answer(verdict);
+        for (Response response : batch.verdicts()) {
+            respond(response);
         }
     }
 
-    private void answer(Response answer) {
-        if (!replies.offer(answer)) {
+    private void respond(Response response) {
+        if (!replies.offer(response)) {
             throw new IllegalStateException("more replies than tickets");
         }
     }

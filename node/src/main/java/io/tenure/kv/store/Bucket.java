@@ -12,10 +12,10 @@ import java.util.Arrays;
 final class Bucket {
     static final long EMPTY = 0;
     /** A tombstone. No record has this position. */
-    static final long DEAD = 1;
+    static final long TOMBSTONE = 1;
 
-    private static final long PLACE = (1L << Slabs.PLACE_BITS) - 1;
-    private static final int SLOTS_A_CACHE_LINE = 8;
+    private static final long POSITION_MASK = (1L << Slabs.POSITION_BITS) - 1;
+    private static final int SLOTS_PER_CACHE_LINE = 8;
     private static final int SLOTS_MIN = 16;
     /** The size of an empty bucket. */
     static final long EMPTY_BYTES = SLOTS_MIN * Long.BYTES;
@@ -31,7 +31,7 @@ final class Bucket {
     /** The number of slots that hold a key or a tombstone. */
     private int used;
 
-    private int living;
+    private int live;
 
     Bucket(int depth, long imagesBefore) {
         this(depth, imagesBefore, new long[SLOTS_MIN]);
@@ -45,17 +45,17 @@ final class Bucket {
 
     /** Whether a slot may be that of a key with this hash. */
     static boolean mayHold(long slot, long hash) {
-        return (slot ^ hash) >>> Slabs.PLACE_BITS == 0 && placeIn(slot) > DEAD;
+        return (slot ^ hash) >>> Slabs.POSITION_BITS == 0 && positionIn(slot) > TOMBSTONE;
     }
 
-    static long placeIn(long slot) {
-        return slot & PLACE;
+    static long positionIn(long slot) {
+        return slot & POSITION_MASK;
     }
 
     /** Returns the first slot to probe for a hash. Probing continues with {@link #next} until a slot is empty. */
     int home(long hash) {
         // Use the hash bits that a slot stores, without the prefix that the whole bucket shares.
-        long own = ((hash & ~PLACE) << depth) >>> Integer.SIZE;
+        long own = ((hash & ~POSITION_MASK) << depth) >>> Integer.SIZE;
         return (int) ((own * slots.length) >>> Integer.SIZE);
     }
 
@@ -71,24 +71,24 @@ final class Bucket {
     /** Loads the hash's likely slots into the CPU cache. The result only keeps the loads from being optimized away. Any thread. */
     int prefetch(long hash) {
         int at = home(hash);
-        return (int) (slots[at] + slots[Math.min(at + SLOTS_A_CACHE_LINE, slots.length - 1)]);
+        return (int) (slots[at] + slots[Math.min(at + SLOTS_PER_CACHE_LINE, slots.length - 1)]);
     }
 
     /** Returns the position of the first record that may match the hash, or {@link #EMPTY}. A reader may get a stale position. */
-    long likelyPlace(long hash) {
+    long likelyPosition(long hash) {
         int at = home(hash);
         while (slots[at] != EMPTY && !mayHold(slots[at], hash)) {
             at = next(at);
         }
-        return placeIn(slots[at]);
+        return positionIn(slots[at]);
     }
 
     int size() {
         return slots.length;
     }
 
-    int living() {
-        return living;
+    int live() {
+        return live;
     }
 
     boolean hasRoom() {
@@ -97,23 +97,23 @@ final class Bucket {
 
     /** Whether so many keys were deleted that the bucket should shrink. */
     boolean isSparse() {
-        return slots.length > SLOTS_MIN && 5 * living < 2 * slots.length;
+        return slots.length > SLOTS_MIN && 5 * live < 2 * slots.length;
     }
 
-    void replace(int at, long place) {
-        SLOTS.setRelease(slots, at, (slots[at] & ~PLACE) | place);
+    void replace(int at, long position) {
+        SLOTS.setRelease(slots, at, (slots[at] & ~POSITION_MASK) | position);
     }
 
     void kill(int at) {
-        SLOTS.setRelease(slots, at, DEAD);
-        living--;
+        SLOTS.setRelease(slots, at, TOMBSTONE);
+        live--;
     }
 
     /** Fills a slot that is empty or holds a tombstone. */
-    void add(int at, long hash, long place) {
+    void add(int at, long hash, long position) {
         used += slots[at] == EMPTY ? 1 : 0;
-        living++;
-        SLOTS.setRelease(slots, at, (hash & ~PLACE) | place);
+        live++;
+        SLOTS.setRelease(slots, at, (hash & ~POSITION_MASK) | position);
     }
 
     /** The slots, each as it was at some time during the call. Any thread. */
@@ -122,20 +122,20 @@ final class Bucket {
     }
 
     /** Returns the positions of all records that {@code slots} point to, unordered. */
-    static long[] placesIn(long[] slots) {
-        long[] places = new long[slots.length];
+    static long[] positionsIn(long[] slots) {
+        long[] positions = new long[slots.length];
         int count = 0;
         for (long slot : slots) {
-            if (placeIn(slot) > DEAD) {
-                places[count++] = placeIn(slot);
+            if (positionIn(slot) > TOMBSTONE) {
+                positions[count++] = positionIn(slot);
             }
         }
-        return Arrays.copyOf(places, count);
+        return Arrays.copyOf(positions, count);
     }
 
     /** Returns a copy without tombstones, sized for the current keys with some spare slots. */
     Bucket resized(long imagesTaken) {
-        Bucket resized = withRoom(depth, imagesTaken, living);
+        Bucket resized = withRoom(depth, imagesTaken, live);
         for (long slot : slots) {
             resized.take(slot);
         }
@@ -172,7 +172,7 @@ final class Bucket {
     }
 
     private void take(long slot) {
-        if (slot == EMPTY || slot == DEAD) {
+        if (slot == EMPTY || slot == TOMBSTONE) {
             return;
         }
         int at = home(slot);
@@ -181,6 +181,6 @@ final class Bucket {
         }
         slots[at] = slot;
         used++;
-        living++;
+        live++;
     }
 }

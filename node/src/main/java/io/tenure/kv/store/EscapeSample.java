@@ -7,7 +7,7 @@ final class EscapeSample {
     /** The sampling interval. It is odd because keys and values alternate, and both must be sampled. */
     private static final int EVERY = 61;
 
-    private static final int LOOKED_AT_BYTES_MAX = 256;
+    private static final int SAMPLE_BYTES_MAX = 256;
 
     /** The window of the moving average, which keeps a long history of plain text from hiding recent binary data. */
     private static final int RECENT_BYTES = 16 << 10;
@@ -21,7 +21,7 @@ final class EscapeSample {
     void onField(byte[] bytes, int from, int to) {
         if (from < to && untilNext-- == 0) {
             untilNext = EVERY - 1;
-            int length = Math.min(to - from, LOOKED_AT_BYTES_MAX);
+            int length = Math.min(to - from, SAMPLE_BYTES_MAX);
             rawBytes += to - from;
             double own = (double) LineFormat.escapedBytes(bytes, from, from + length) / length;
             textBytes += own * (to - from);

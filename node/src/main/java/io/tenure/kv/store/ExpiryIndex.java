@@ -35,10 +35,11 @@ public final class ExpiryIndex {
     public synchronized List<byte[]> due(long nowMillis, byte[] after, int countMax) {
         int from = 0;
         if (after != null) {
-            byte[] last = behind(KeyValue.deadlineMillis(after), KeyValue.keyBytes(after));
+            byte[] last = withExpiryPrefix(KeyValue.deadlineMillis(after), KeyValue.keyBytes(after));
             from = tree.rank(Arrays.copyOf(last, last.length + 1));
         }
-        List<byte[]> due = tree.keys(from, Math.min(from + countMax, tree.rank(behind(nowMillis + 1, new byte[0]))));
+        List<byte[]> due =
+                tree.keys(from, Math.min(from + countMax, tree.rank(withExpiryPrefix(nowMillis + 1, new byte[0]))));
         due.replaceAll(each ->
                 KeyValue.stamp(KeyValue.copyOf(each, Long.BYTES, each.length - Long.BYTES, 0), 0, deadlineOf(each)));
         return due;
@@ -47,10 +48,10 @@ public final class ExpiryIndex {
     /** Changes a key's expiry time. Either time may be {@link #NONE}. */
     synchronized void move(byte[] key, long fromMillis, long toMillis) {
         if (fromMillis != NONE) {
-            tree.remove(behind(fromMillis, key));
+            tree.remove(withExpiryPrefix(fromMillis, key));
         }
         if (toMillis != NONE) {
-            tree.add(behind(toMillis, key), 0, Long.BYTES + key.length);
+            tree.add(withExpiryPrefix(toMillis, key), 0, Long.BYTES + key.length);
         }
         firstMillis = tree.size() == 0 ? NONE : deadlineOf(tree.keys(0, 1).get(0));
     }
@@ -70,7 +71,7 @@ public final class ExpiryIndex {
         return tree.heldBytes();
     }
 
-    private static byte[] behind(long deadlineMillis, byte[] key) {
+    private static byte[] withExpiryPrefix(long deadlineMillis, byte[] key) {
         return ByteBuffer.allocate(Long.BYTES + key.length)
                 .putLong(deadlineMillis)
                 .put(key)

@@ -25,7 +25,7 @@ public final class HashJob {
     }
 
     private final long index;
-    private final Predicate<HashJob> handOver;
+    private final Predicate<HashJob> submit;
     private final ByteBuffer fields = ByteBuffer.allocate(Integer.BYTES + 3 * Long.BYTES);
     private volatile State state = State.WAITING;
     private volatile boolean isCancelled;
@@ -41,10 +41,10 @@ public final class HashJob {
     private int keys;
     private int expiringKeys;
 
-    /** {@code handOver} passes the job to the hashing thread once it has its image, and returns false if it cannot. */
-    public HashJob(long index, Predicate<HashJob> handOver) {
+    /** {@code submit} passes the job to the hashing thread once it has its image, and returns false if it cannot. */
+    public HashJob(long index, Predicate<HashJob> submit) {
         this.index = index;
-        this.handOver = handOver;
+        this.submit = submit;
     }
 
     public long index() {
@@ -88,7 +88,7 @@ public final class HashJob {
         keys = source.keys().size();
         expiringKeys = source.deadlines().size();
         state = State.HASHING;
-        if (!handOver.test(this)) {
+        if (!submit.test(this)) {
             end(State.MISSED);
         }
     }
@@ -114,8 +114,8 @@ public final class HashJob {
         int bytes = 0;
         while (bucket != null && bytes < STEP_BYTES) {
             if (nextInBucket < bucket.length) {
-                long place = bucket[nextInBucket++];
-                bytes += hashRecord(image.slabOf(place), image.offsetOf(place));
+                long position = bucket[nextInBucket++];
+                bytes += hashRecord(image.slabOf(position), image.offsetOf(position));
             } else {
                 bucket = image.takeBucket();
                 nextInBucket = 0;

@@ -11,7 +11,7 @@ import java.util.Arrays;
  */
 final class KeyPage {
     /** The overhead of a key: its offset and its length. */
-    static final int BESIDE_KEY_BYTES = 2 * Character.BYTES;
+    static final int KEY_OVERHEAD_BYTES = 2 * Character.BYTES;
 
     /** The size of a full page. */
     static final int BYTES = 2048;
@@ -38,7 +38,7 @@ final class KeyPage {
     }
 
     boolean hasRoom(int keyLength) {
-        return count < KEYS_MIN || usedBytes() + BESIDE_KEY_BYTES + keyLength <= BYTES;
+        return count < KEYS_MIN || usedBytes() + KEY_OVERHEAD_BYTES + keyLength <= BYTES;
     }
 
     /** Returns the key's position, or {@code -insertionPoint - 1} if it is absent. */
@@ -68,13 +68,13 @@ final class KeyPage {
     }
 
     /** Returns a copy of the key. */
-    byte[] key(int place) {
-        int start = startOf(place);
+    byte[] key(int position) {
+        int start = startOf(position);
         return Arrays.copyOfRange(bytes, start, start + lengthAt(start));
     }
 
-    void insert(int place, byte[] key, int from, int to) {
-        int needed = usedBytes() + BESIDE_KEY_BYTES + to - from;
+    void insert(int position, byte[] key, int from, int to) {
+        int needed = usedBytes() + KEY_OVERHEAD_BYTES + to - from;
         if (needed > bytes.length) {
             resize(Math.max(needed, Math.min(BYTES, 2 * needed)));
         }
@@ -84,26 +84,26 @@ final class KeyPage {
         System.arraycopy(key, from, bytes, at + Character.BYTES, to - from);
         System.arraycopy(
                 bytes,
-                place * Character.BYTES,
+                position * Character.BYTES,
                 bytes,
-                (place + 1) * Character.BYTES,
-                (count - place) * Character.BYTES);
-        setDepth(place, backBytes);
+                (position + 1) * Character.BYTES,
+                (count - position) * Character.BYTES);
+        setDepth(position, backBytes);
         count++;
     }
 
-    void remove(int place) {
-        int depth = depthOf(place);
-        int freed = Character.BYTES + lengthAt(startOf(place));
+    void remove(int position) {
+        int depth = depthOf(position);
+        int freed = Character.BYTES + lengthAt(startOf(position));
         System.arraycopy(bytes, bytes.length - backBytes, bytes, bytes.length - backBytes + freed, backBytes - depth);
         backBytes -= freed;
         count--;
         System.arraycopy(
                 bytes,
-                (place + 1) * Character.BYTES,
+                (position + 1) * Character.BYTES,
                 bytes,
-                place * Character.BYTES,
-                (count - place) * Character.BYTES);
+                position * Character.BYTES,
+                (count - position) * Character.BYTES);
         for (int i = 0; i < count; i++) {
             if (depthOf(i) > depth) {
                 setDepth(i, depthOf(i) - freed);
@@ -114,23 +114,23 @@ final class KeyPage {
 
     /** Appends the keys of {@code source} at positions {@code from} (inclusive) to {@code to} (exclusive). */
     void append(KeyPage source, int from, int to) {
-        for (int place = from; place < to; place++) {
-            int start = source.startOf(place);
+        for (int position = from; position < to; position++) {
+            int start = source.startOf(position);
             insert(count, source.bytes, start, start + source.lengthAt(start));
         }
     }
 
     /** Drops the keys from that position on. */
-    void cutAt(int place) {
-        if (place == count - 1) {
-            remove(place); // The common case while a snapshot loads.
+    void truncateAt(int position) {
+        if (position == count - 1) {
+            remove(position); // The common case while a snapshot loads.
             return;
         }
         KeyPage before = new KeyPage();
         before.bytes = bytes.clone();
         count = 0;
         backBytes = 0;
-        append(before, 0, place);
+        append(before, 0, position);
         shrink();
     }
 
@@ -150,16 +150,16 @@ final class KeyPage {
     }
 
     /** Returns the distance of a key's length prefix from the end of the array. */
-    private int depthOf(int place) {
-        return (char) CHARS.get(bytes, place * Character.BYTES);
+    private int depthOf(int position) {
+        return (char) CHARS.get(bytes, position * Character.BYTES);
     }
 
-    private void setDepth(int place, int depth) {
-        CHARS.set(bytes, place * Character.BYTES, (char) depth);
+    private void setDepth(int position, int depth) {
+        CHARS.set(bytes, position * Character.BYTES, (char) depth);
     }
 
-    private int startOf(int place) {
-        return bytes.length - depthOf(place) + Character.BYTES;
+    private int startOf(int position) {
+        return bytes.length - depthOf(position) + Character.BYTES;
     }
 
     private int lengthAt(int start) {

@@ -51,16 +51,16 @@ final class KeyTable {
     private static final int HALF_SHARE_MIN = 8;
 
     /** The directory doubles only with this many keys per slot, so that crafted hash prefixes cannot inflate it. */
-    private static final int KEYS_A_PLACE = 128;
+    private static final int KEYS_PER_DIRECTORY_SLOT = 128;
 
     /** The most records that compaction moves per write. */
-    private static final int MOVED_A_WRITE = 4;
+    private static final int MOVES_PER_WRITE = 4;
 
     /** The garbage that slabs may hold while memory is plentiful. */
     private static final long SPARE_BYTES_MAX = 128 << 20;
 
     /** A key's overhead besides its record: its share of the slots, and its position in a snapshot's list. */
-    private static final int BESIDE_RECORD_BYTES = 22;
+    private static final int RECORD_OVERHEAD_BYTES = 22;
 
     private static final VarHandle BUCKETS = MethodHandles.arrayElementVarHandle(Bucket[].class);
     private static final VarHandle KEPT = MethodHandles.arrayElementVarHandle(long[][].class);
@@ -83,11 +83,11 @@ final class KeyTable {
     /** The number of open images. An image still reads records after it has read all buckets. */
     private final AtomicInteger recordsRead = new AtomicInteger();
 
-    private boolean slabsAreShown;
+    private boolean slabsAreInImage;
 
-    private boolean cleaningWaits;
+    private boolean isCompactionDeferred;
     private int movesDue;
-    private final long[] places = new long[Slabs.GROUP];
+    private final long[] positions = new long[Slabs.GROUP];
     private final long[] hashes = new long[Slabs.GROUP];
     /** Accumulates what {@link #prefetch} loads, only so that the compiler cannot remove the loads. */
     private int unusedLoads;
@@ -113,8 +113,8 @@ final class KeyTable {
     }
 
     /** Sets whether compaction is deferred for as long as memory allows. */
-    void putOffCleaning(boolean waits) {
-        cleaningWaits = waits;
+    void deferCompaction(boolean waits) {
+        isCompactionDeferred = waits;
     }
 
     /** Presizes an empty table for about this many keys. */
@@ -122,7 +122,7 @@ final class KeyTable {
         int count = (int) Math.min(Integer.MAX_VALUE, Math.min(keys, bounds.dataBytesMax() / EXPECTED_KEY_BYTES_MIN));
         int depth = Integer.SIZE - Integer.numberOfLeadingZeros(count / SPLIT_KEYS);
         Bucket[] all = new Bucket[1 << depth];
-        Arrays.setAll(all, place -> Bucket.withRoom(depth, imagesTaken, count >> depth));
+        Arrays.setAll(all, position -> Bucket.withRoom(depth, imagesTaken, count >> depth));
         slotCount = (long) all.length * all[0].size();
         directory = all;
     }
@@ -135,7 +135,7 @@ final class KeyTable {
         // The old buckets never change again, so images need no copies of them.
         unread.clear();
         slabs = new Slabs(bounds.regionBytes());
-        slabsAreShown = false;
+        slabsAreInImage = false;
         size = 0;
         slotCount = first.size();
         dataBytes = 0;
@@ -153,12 +153,12 @@ final class KeyTable {
 
     /** What {@link #dataBytes} counts for a key and its value. */
     static long dataBytesOf(int keyLength, int valueLength) {
-        return BESIDE_RECORD_BYTES + Slabs.bytesWithSlack(keyLength, valueLength);
+        return RECORD_OVERHEAD_BYTES + Slabs.bytesWithGarbage(keyLength, valueLength);
     }
 
     /** Returns the memory actually in use, including slabs that only images retain. Writer's thread. */
     long heldBytes() {
-        noteImages();
+        releaseClosedImages();
         return slabs.heldBytes() + slotCount * Long.BYTES;
     }
 
@@ -166,15 +166,15 @@ final class KeyTable {
      * Returns the overhead beyond {@link #dataBytes}. Garbage counts only while an image retains it, because otherwise it is soon
      * compacted. Writer's thread.
      */
-    long besideBytes() {
-        noteImages();
+    long overheadBytes() {
+        releaseClosedImages();
         long kept = heldBytes() - dataBytes - Slabs.FREE_SLABS * slabs.headBytes() - Bucket.EMPTY_BYTES;
-        return Math.max(slabs.unusableBytes(), slabsAreShown ? kept : 0);
+        return Math.max(slabs.unusableBytes(), slabsAreInImage ? kept : 0);
     }
 
-    private void noteImages() {
-        if (slabsAreShown && recordsRead.get() == 0) {
-            slabsAreShown = false;
+    private void releaseClosedImages() {
+        if (slabsAreInImage && recordsRead.get() == 0) {
+            slabsAreInImage = false;
             slabs.endImages();
         }
     }
@@ -212,12 +212,12 @@ final class KeyTable {
             long slot = bucket.slot(at);
             while (slot != Bucket.EMPTY) {
                 if (Bucket.mayHold(slot, hash)) {
-                    long place = Bucket.placeIn(slot);
-                    byte[] slab = slabs.slabOf(place);
-                    if (slab == null || !isStill(bucket, hash, at, slot) || slabs.slabOf(place) != slab) {
+                    long position = Bucket.positionIn(slot);
+                    byte[] slab = slabs.slabOf(position);
+                    if (slab == null || !isStill(bucket, hash, at, slot) || slabs.slabOf(position) != slab) {
                         break;
                     }
-                    int offset = slabs.offsetOf(place);
+                    int offset = slabs.offsetOf(position);
                     if (Slabs.hasKey(slab, offset, key, 0, key.length)) {
                         return part.of(slab, offset);
                     }
@@ -243,11 +243,11 @@ final class KeyTable {
         prefetchSlots(keyHashes, count);
         int found = 0;
         for (int i = 0; i < count; i++) {
-            places[found] = bucketOf(keyHashes[i]).likelyPlace(keyHashes[i]);
-            found += places[found] == Bucket.EMPTY ? 0 : 1;
+            positions[found] = bucketOf(keyHashes[i]).likelyPosition(keyHashes[i]);
+            found += positions[found] == Bucket.EMPTY ? 0 : 1;
         }
         for (int i = 0; i < found; i++) {
-            unusedLoads += slabs.slabOf(places[i])[slabs.offsetOf(places[i])];
+            unusedLoads += slabs.slabOf(positions[i])[slabs.offsetOf(positions[i])];
         }
     }
 
@@ -255,7 +255,7 @@ final class KeyTable {
     void prefetchForReads(long[] keyHashes, int count) {
         prefetchSlots(keyHashes, count);
         for (int i = 0; i < count; i++) {
-            keyHashes[i] = bucketOf(keyHashes[i]).likelyPlace(keyHashes[i]);
+            keyHashes[i] = bucketOf(keyHashes[i]).likelyPosition(keyHashes[i]);
         }
         Slabs all = slabs;
         int loaded = 0;
@@ -305,19 +305,19 @@ final class KeyTable {
         int at = bucket.home(hash);
         long slot = bucket.slot(at);
         while (slot != Bucket.EMPTY && !isKey(slot, hash, bytes, keyStart, keyEnd)) {
-            free = free < 0 && slot == Bucket.DEAD ? at : free;
+            free = free < 0 && slot == Bucket.TOMBSTONE ? at : free;
             at = bucket.next(at);
             slot = bucket.slot(at);
         }
-        long place = slabs.append(
+        long position = slabs.append(
                 bytes, keyStart, keyEnd - keyStart, valueStart, valueEnd - valueStart, revision, deadlineMillis);
         dataBytes += dataBytesOf(keyEnd - keyStart, valueEnd - valueStart + Slabs.deadlineBytes(deadlineMillis));
         long deadlineBefore = ABSENT;
         if (slot != Bucket.EMPTY) {
-            long old = Bucket.placeIn(slot);
+            long old = Bucket.positionIn(slot);
             deadlineBefore = Slabs.deadlineMillis(slabs.slabOf(old), slabs.offsetOf(old));
             keepForImages(bucket, hash);
-            bucket.replace(at, place);
+            bucket.replace(at, position);
             drop(old);
         } else {
             if (free < 0 && !bucket.hasRoom()) {
@@ -325,18 +325,18 @@ final class KeyTable {
                 free = freeSlot(bucket, hash);
             }
             keepForImages(bucket, hash);
-            bucket.add(free < 0 ? at : free, hash, place);
+            bucket.add(free < 0 ? at : free, hash, position);
             size++;
         }
-        cleanForWrite();
+        compactForWrite();
         return deadlineBefore;
     }
 
-    private void cleanForWrite() {
-        movesDue += MOVED_A_WRITE;
+    private void compactForWrite() {
+        movesDue += MOVES_PER_WRITE;
         if (movesDue >= Slabs.GROUP) {
             movesDue = 0;
-            cleanSome();
+            compactSome();
         }
     }
 
@@ -348,14 +348,14 @@ final class KeyTable {
             if (isKey(slot, hash, key, 0, key.length)) {
                 keepForImages(bucket, hash);
                 bucket.kill(at);
-                drop(Bucket.placeIn(slot));
+                drop(Bucket.positionIn(slot));
                 size--;
                 if (bucket.isSparse()) {
                     Bucket smaller = bucket.resized(imagesTaken);
                     slotCount += smaller.size() - bucket.size();
                     publish(smaller, hash);
                 }
-                cleanForWrite();
+                compactForWrite();
                 return true;
             }
             at = bucket.next(at);
@@ -364,62 +364,63 @@ final class KeyTable {
     }
 
     private boolean isKey(long slot, long hash, byte[] bytes, int from, int to) {
-        long place = Bucket.placeIn(slot);
-        return Bucket.mayHold(slot, hash) && Slabs.hasKey(slabs.slabOf(place), slabs.offsetOf(place), bytes, from, to);
+        long position = Bucket.positionIn(slot);
+        return Bucket.mayHold(slot, hash)
+                && Slabs.hasKey(slabs.slabOf(position), slabs.offsetOf(position), bytes, from, to);
     }
 
     /** Frees a record that no slot points to any more. */
-    private void drop(long place) {
-        byte[] slab = slabs.slabOf(place);
-        int offset = slabs.offsetOf(place);
+    private void drop(long position) {
+        byte[] slab = slabs.slabOf(position);
+        int offset = slabs.offsetOf(position);
         dataBytes -= dataBytesOf(Slabs.keyLength(slab, offset), Slabs.valueLength(slab, offset));
-        slabs.drop(place);
+        slabs.drop(position);
     }
 
     /**
      * Moves some live records out of a sparse slab if there is too much garbage, and returns whether it did. It waits while an image is
      * reading buckets, because each changed bucket would have to be copied.
      */
-    boolean cleanSome() {
-        noteImages();
+    boolean compactSome() {
+        releaseClosedImages();
         long leftBytes = bounds.dataBytesMax() - dataBytes - sharedBytes;
         // dataBytes already includes the usual garbage allowance.
-        long spareBytes = cleaningWaits
-                ? leftBytes + Math.min(leftBytes, slabs.usualSlackBytes())
+        long spareBytes = isCompactionDeferred
+                ? leftBytes + Math.min(leftBytes, slabs.allowedGarbageBytes())
                 : Math.min(SPARE_BYTES_MAX, leftBytes / 2);
-        if (!slabs.hasTooMuchSlack(spareBytes) || isAnyUnread()) {
+        if (!slabs.hasTooMuchGarbage(spareBytes) || isAnyUnread()) {
             return false;
         }
-        int count = slabs.findToMove(places);
+        int count = slabs.findToMove(positions);
         for (int i = 0; i < count; i++) {
-            byte[] slab = slabs.slabOf(places[i]);
-            int offset = slabs.offsetOf(places[i]);
+            byte[] slab = slabs.slabOf(positions[i]);
+            int offset = slabs.offsetOf(positions[i]);
             hashes[i] = hashing.of(slab, offset + Slabs.HEADER_BYTES, Slabs.keyLength(slab, offset));
         }
         prefetchSlots(hashes, count);
         for (int i = 0; i < count; i++) {
-            move(places[i], hashes[i]);
+            move(positions[i], hashes[i]);
         }
         return count > 0;
     }
 
-    private void move(long place, long hash) {
+    private void move(long position, long hash) {
         Bucket bucket = bucketOf(hash);
         int at = bucket.home(hash);
-        while (Bucket.placeIn(bucket.slot(at)) != place) {
+        while (Bucket.positionIn(bucket.slot(at)) != position) {
             at = bucket.next(at);
         }
-        bucket.replace(at, slabs.copy(place));
-        slabs.drop(place);
+        bucket.replace(at, slabs.copy(position));
+        slabs.drop(position);
     }
 
     private Bucket bucketOf(long hash) {
         Bucket[] all = directory;
-        return (Bucket) BUCKETS.getAcquire(all, placeOf(all, hash));
+        return (Bucket) BUCKETS.getAcquire(all, positionOf(all, hash));
     }
 
     /** Returns the directory index, which is the leading bits of the hash. */
-    private static int placeOf(Bucket[] all, long hash) {
+    private static int positionOf(Bucket[] all, long hash) {
         return (int) ((hash >>> 1) >>> Long.numberOfLeadingZeros(all.length));
     }
 
@@ -446,10 +447,10 @@ final class KeyTable {
 
     /** Grows or splits a full bucket, and returns the bucket to insert this hash into. */
     private Bucket withRoom(Bucket full, long hash) {
-        int upper = full.living() < SPLIT_KEYS ? 0 : full.countOfUpperHalf();
-        boolean isSplit = Math.min(upper, full.living() - upper) > full.living() / HALF_SHARE_MIN;
+        int upper = full.live() < SPLIT_KEYS ? 0 : full.countOfUpperHalf();
+        boolean isSplit = Math.min(upper, full.live() - upper) > full.live() / HALF_SHARE_MIN;
         if (isSplit && (1 << full.depth) == directory.length) {
-            isSplit = (long) directory.length * KEYS_A_PLACE < size;
+            isSplit = (long) directory.length * KEYS_PER_DIRECTORY_SLOT < size;
             if (isSplit) {
                 directory = doubled(directory);
             }
@@ -462,7 +463,7 @@ final class KeyTable {
             return larger;
         }
 
-        Bucket lowerHalf = full.half(false, full.living() - upper, imagesTaken);
+        Bucket lowerHalf = full.half(false, full.live() - upper, imagesTaken);
         Bucket upperHalf = full.half(true, upper, imagesTaken);
         slotCount += lowerHalf.size() + upperHalf.size();
         long bit = Long.MIN_VALUE >>> full.depth;
@@ -483,7 +484,7 @@ final class KeyTable {
     private void publish(Bucket bucket, long hash) {
         Bucket[] all = directory;
         int count = all.length >>> bucket.depth;
-        int first = placeOf(all, hash) & -count;
+        int first = positionOf(all, hash) & -count;
         for (int i = first; i < first + count; i++) {
             BUCKETS.setRelease(all, i, bucket);
         }
@@ -501,7 +502,7 @@ final class KeyTable {
     Image image() {
         imagesTaken++;
         recordsRead.incrementAndGet();
-        slabsAreShown = true;
+        slabsAreInImage = true;
         Image image = new Image(imagesTaken, directory.clone(), slabs.beginImage(), size);
         unread.add(image);
         return image;
@@ -524,7 +525,7 @@ final class KeyTable {
         /** The reader sets it to null once it has read all buckets. */
         private volatile Untaken untaken;
 
-        private final Slabs shown = slabs;
+        private final Slabs imageSlabs = slabs;
         private byte[][] records;
         private final int count;
         private int next;
@@ -555,7 +556,7 @@ final class KeyTable {
             if (next == shared.buckets.length) {
                 untaken = null;
             }
-            return Bucket.placesIn(before == null ? slots : before);
+            return Bucket.positionsIn(before == null ? slots : before);
         }
 
         private boolean isTaken() {
@@ -566,32 +567,32 @@ final class KeyTable {
         private void keep(Bucket bucket, long hash, long[] slots) {
             Untaken shared = untaken;
             if (shared != null) {
-                int first = placeOf(shared.buckets, hash) & -(shared.buckets.length >>> bucket.depth);
+                int first = positionOf(shared.buckets, hash) & -(shared.buckets.length >>> bucket.depth);
                 KEPT.setRelease(shared.kept, first, slots);
             }
         }
 
         /** Creates a list with one element per key. */
         LongList newList() {
-            return new LongList(count, shown.slabBytesMax());
+            return new LongList(count, imageSlabs.slabBytesMax());
         }
 
-        byte[] slabOf(long place) {
-            return shown.slabOf(records, place);
+        byte[] slabOf(long position) {
+            return imageSlabs.slabOf(records, position);
         }
 
         /** Returns the record's key, as a {@link KeyValue} without a value. */
-        byte[] key(long place) {
-            return Slabs.key(slabOf(place), offsetOf(place));
+        byte[] key(long position) {
+            return Slabs.key(slabOf(position), offsetOf(position));
         }
 
         /** Returns the record's key and value, as a {@link KeyValue}. */
-        byte[] keyValue(long place) {
-            return Slabs.keyValue(slabOf(place), offsetOf(place));
+        byte[] keyValue(long position) {
+            return Slabs.keyValue(slabOf(position), offsetOf(position));
         }
 
-        int offsetOf(long place) {
-            return shown.offsetOf(place);
+        int offsetOf(long position) {
+            return imageSlabs.offsetOf(position);
         }
 
         /** Lets the table free the buckets and records that only this image retains. */

@@ -48,7 +48,7 @@ final class KeyTree {
 
     /** What {@link #dataBytes} counts for a key: pages may be half empty. */
     static long dataBytesOf(int keyLength) {
-        return 2L * (keyLength + KeyPage.BESIDE_KEY_BYTES);
+        return 2L * (keyLength + KeyPage.KEY_OVERHEAD_BYTES);
     }
 
     int size() {
@@ -68,9 +68,9 @@ final class KeyTree {
     void add(byte[] key, int from, int to) {
         Node last = lastLeafFor(key, from, to);
         Node leaf = last != null ? last : leafWithRoom(key, from, to);
-        int place = last != null ? last.page.count() : -leaf.page.search(key, from, to) - 1;
+        int position = last != null ? last.page.count() : -leaf.page.search(key, from, to) - 1;
         heldBytes -= leaf.heldBytes();
-        leaf.page.insert(place, key, from, to);
+        leaf.page.insert(position, key, from, to);
         heldBytes += leaf.heldBytes();
         leaf.size++;
         dataBytes += dataBytesOf(to - from);
@@ -107,22 +107,22 @@ final class KeyTree {
         boolean isAtEnd = true;
         while (!node.isLeaf()) {
             node.size++;
-            int place = node.childFor(key, from, to);
-            isAtEnd &= place == node.page.count();
-            KeyPage page = node.children.get(place).page;
+            int position = node.childFor(key, from, to);
+            isAtEnd &= position == node.page.count();
+            KeyPage page = node.children.get(position).page;
             if (!page.hasRoom(to - from)) {
                 // For ascending keys, split at the end so that the left page stays full.
                 boolean ascends = isAtEnd && page.endsBefore(key, from, to);
-                split(node, place, ascends ? page.count() - 1 : page.count() / 2);
-                place = node.childFor(key, from, to);
+                split(node, position, ascends ? page.count() - 1 : page.count() / 2);
+                position = node.childFor(key, from, to);
             }
-            node = node.children.get(place);
+            node = node.children.get(position);
         }
         return node;
     }
 
-    private void split(Node parent, int place, int kept) {
-        Node left = parent.children.get(place);
+    private void split(Node parent, int position, int kept) {
+        Node left = parent.children.get(position);
         Node right = new Node(left.isLeaf());
         heldBytes -= parent.heldBytes() + left.heldBytes();
         byte[] bound = left.page.key(kept);
@@ -138,10 +138,10 @@ final class KeyTree {
             moved.clear();
             right.children.forEach(child -> right.size += child.size);
         }
-        left.page.cutAt(kept);
+        left.page.truncateAt(kept);
         left.size -= right.size;
-        parent.page.insert(place, bound, 0, boundLength);
-        parent.children.add(place + 1, right);
+        parent.page.insert(position, bound, 0, boundLength);
+        parent.children.add(position + 1, right);
         heldBytes += parent.heldBytes() + left.heldBytes() + right.heldBytes();
     }
 
@@ -161,45 +161,45 @@ final class KeyTree {
         if (node.isLeaf()) {
             node.page.remove(node.page.search(key, 0, key.length));
         } else {
-            int place = node.childFor(key, 0, key.length);
-            Node child = node.children.get(place);
+            int position = node.childFor(key, 0, key.length);
+            Node child = node.children.get(position);
             remove(child, key);
             if (child.size == 0) {
-                drop(node, place);
+                drop(node, position);
             } else if (child.page.usedBytes() < KeyPage.BYTES / 2) {
-                mergeIfSmall(node, place);
-                mergeIfSmall(node, place - 1);
+                mergeIfSmall(node, position);
+                mergeIfSmall(node, position - 1);
             }
         }
         heldBytes += node.heldBytes();
     }
 
-    private void drop(Node parent, int place) {
-        heldBytes -= parent.children.remove(place).heldBytes();
+    private void drop(Node parent, int position) {
+        heldBytes -= parent.children.remove(position).heldBytes();
         if (parent.page.count() > 0) {
-            parent.page.remove(Math.max(0, place - 1));
+            parent.page.remove(Math.max(0, position - 1));
         }
     }
 
     /** Merges the child at that position with the next one, unless the result would soon be split again. */
-    private void mergeIfSmall(Node parent, int place) {
-        if (place < 0 || place >= parent.page.count()) {
+    private void mergeIfSmall(Node parent, int position) {
+        if (position < 0 || position >= parent.page.count()) {
             return;
         }
-        Node left = parent.children.get(place);
-        Node right = parent.children.get(place + 1);
+        Node left = parent.children.get(position);
+        Node right = parent.children.get(position + 1);
         if (left.page.usedBytes() + right.page.usedBytes() > KeyPage.BYTES * 3 / 4) {
             return;
         }
         heldBytes -= left.heldBytes();
         if (!left.isLeaf()) {
-            left.page.append(parent.page, place, place + 1);
+            left.page.append(parent.page, position, position + 1);
             left.children.addAll(right.children);
         }
         left.page.append(right.page, 0, right.page.count());
         left.size += right.size;
         heldBytes += left.heldBytes();
-        drop(parent, place + 1);
+        drop(parent, position + 1);
     }
 
     /** How many keys come before this one, which need not be there. */
@@ -207,14 +207,14 @@ final class KeyTree {
         int rank = 0;
         Node node = root;
         while (!node.isLeaf()) {
-            int place = node.childFor(key, 0, key.length);
-            for (int i = 0; i < place; i++) {
+            int position = node.childFor(key, 0, key.length);
+            for (int i = 0; i < position; i++) {
                 rank += node.children.get(i).size;
             }
-            node = node.children.get(place);
+            node = node.children.get(position);
         }
-        int place = node.page.search(key, 0, key.length);
-        return rank + (place < 0 ? -place - 1 : place);
+        int position = node.page.search(key, 0, key.length);
+        return rank + (position < 0 ? -position - 1 : position);
     }
 
     /** Returns copies of the keys from {@code fromRank} (inclusive) to {@code toRank} (exclusive), in a mutable list. */
@@ -226,14 +226,14 @@ final class KeyTree {
 
     private static void collect(Node node, int fromRank, int toRank, List<byte[]> keys) {
         if (node.isLeaf()) {
-            for (int place = Math.max(0, fromRank); place < Math.min(toRank, node.size); place++) {
-                keys.add(node.page.key(place));
+            for (int position = Math.max(0, fromRank); position < Math.min(toRank, node.size); position++) {
+                keys.add(node.page.key(position));
             }
             return;
         }
         int before = 0;
-        for (int place = 0; place < node.children.size() && before < toRank; place++) {
-            Node child = node.children.get(place);
+        for (int position = 0; position < node.children.size() && before < toRank; position++) {
+            Node child = node.children.get(position);
             if (before + child.size > fromRank) {
                 collect(child, fromRank - before, toRank - before, keys);
             }

@@ -74,20 +74,20 @@ final class SessionWindow {
      * is included even with no such request left in its window, because its old numbers must stay "too old".
      */
     SessionRecord record(long id, long index) {
-        long judged = Math.min(window, highest - unknownUpTo);
+        long knownCount = Math.min(window, highest - unknownUpTo);
         long[] shared = indexBySlot;
         long top = highest;
         isShared = true;
-        List<Long> indexes = SessionRecord.listOf((int) judged, below -> {
+        List<Long> indexes = SessionRecord.listOf((int) knownCount, below -> {
             long at = below < shared.length ? shared[(int) ((top - below) % shared.length)] : 0;
             return at <= index ? at : 0;
         });
         Receipts kept = receipts;
-        List<Receipt> told = SessionRecord.listOf(
+        List<Receipt> knownReceipts = SessionRecord.listOf(
                 kept == null ? 0 : indexes.size(),
                 below -> indexes.get(below) == 0 ? Receipt.CHANGED : kept.get((int) ((top - below) % shared.length)));
         return new SessionRecord(
-                id, Math.min(forgottenUpTo, index), highest, Math.min(lastIndex, index), indexes, told);
+                id, Math.min(forgottenUpTo, index), highest, Math.min(lastIndex, index), indexes, knownReceipts);
     }
 
     /** Log index of the request, 0 if it is not in the window or was never appended. */

@@ -18,7 +18,7 @@ import java.util.Arrays;
  */
 final class Slabs {
     /** The width of a record's position: its slab number, followed by its offset in units of four bytes. */
-    static final int PLACE_BITS = 37;
+    static final int POSITION_BITS = 37;
 
     /** The number of records that are moved or prefetched together. */
     static final int GROUP = 32;
@@ -30,7 +30,7 @@ final class Slabs {
     private static final long DEADLINE_BIT = 1L << 63;
 
     /** Garbage may always amount to 1/5 of the live bytes. */
-    static final int SLACK_SHARE = 5;
+    static final int GARBAGE_SHARE = 5;
 
     /** The slab size if the GC has no regions, or they are too large. */
     private static final int SLAB_BYTES_USUAL = 256 << 10;
@@ -75,7 +75,7 @@ final class Slabs {
     private volatile byte[][] slabs = new byte[16][];
 
     private int[] used = new int[16];
-    private int[] living = new int[16];
+    private int[] live = new int[16];
     /** For each slab, how many images had been taken when it was created. */
     private long[] imagesBefore = new long[16];
 
@@ -87,15 +87,15 @@ final class Slabs {
     /** The slab at which the round-robin search for one to compact continues. */
     private int hand;
 
-    /** The slab that is being compacted, or 0. {@link #cleanedTo} is the offset reached in it. */
-    private int cleaned;
+    /** The slab that is being compacted, or 0. {@link #compactedTo} is the offset reached in it. */
+    private int compacting;
 
-    private int cleanedTo;
+    private int compactedTo;
     private long heldBytes;
     /** Bytes wasted because the GC rounds large arrays up to whole regions. */
     private long unusableBytes;
 
-    private long livingBytes;
+    private long liveBytes;
     private long imagesTaken;
     /** Bytes of released slabs that an image still references. */
     private long retainedBytes;
@@ -111,35 +111,35 @@ final class Slabs {
     }
 
     /** Returns the slab of a position, or null. Any thread. */
-    byte[] slabOf(long place) {
-        return slabOf(slabs, place);
+    byte[] slabOf(long position) {
+        return slabOf(slabs, position);
     }
 
     /** Looks the slab up in the given array, which may be an image's copy. */
-    byte[] slabOf(byte[][] shown, long place) {
-        int number = numberOf(place);
-        return number < shown.length ? (byte[]) SLABS.getAcquire(shown, number) : null;
+    byte[] slabOf(byte[][] imageSlabs, long position) {
+        int number = numberOf(position);
+        return number < imageSlabs.length ? (byte[]) SLABS.getAcquire(imageSlabs, number) : null;
     }
 
     /** Loads the start of a possible record into the CPU cache. The result only keeps the loads from being optimized away. Any thread. */
-    int prefetch(long place) {
-        byte[] slab = slabOf(place);
+    int prefetch(long position) {
+        byte[] slab = slabOf(position);
         if (slab == null) {
             return 0;
         }
-        int offset = Math.min(offsetOf(place), slab.length - 1);
+        int offset = Math.min(offsetOf(position), slab.length - 1);
         return slab[offset] + slab[Math.min(offset + 2 * CACHE_LINE_BYTES - 1, slab.length - 1)];
     }
 
-    int offsetOf(long place) {
-        return (int) (place & ((1L << offsetBits) - 1)) * UNIT_BYTES;
+    int offsetOf(long position) {
+        return (int) (position & ((1L << offsetBits) - 1)) * UNIT_BYTES;
     }
 
-    private int numberOf(long place) {
-        return (int) (place >>> offsetBits);
+    private int numberOf(long position) {
+        return (int) (position >>> offsetBits);
     }
 
-    private long placeOf(int number, int offset) {
+    private long positionOf(int number, int offset) {
         return ((long) number << offsetBits) | (offset / UNIT_BYTES);
     }
 
@@ -211,15 +211,15 @@ final class Slabs {
     }
 
     /** Returns the record's size plus its garbage allowance, which is independent of the slab size. */
-    static long bytesWithSlack(int keyLength, int valueLength) {
+    static long bytesWithGarbage(int keyLength, int valueLength) {
         int record = recordBytes(keyLength, valueLength);
-        return record > LARGE_BYTES ? record : record + record / SLACK_SHARE;
+        return record > LARGE_BYTES ? record : record + record / GARBAGE_SHARE;
     }
 
     /** Copies a live record to the newest slab, and returns its new position. */
-    long copy(long place) {
-        byte[] slab = slabOf(place);
-        int offset = offsetOf(place);
+    long copy(long position) {
+        byte[] slab = slabOf(position);
+        int offset = offsetOf(position);
         int keyLength = keyLength(slab, offset);
         int valueLength = valueLength(slab, offset);
         long copy = reserve(keyLength, valueLength);
@@ -242,9 +242,9 @@ final class Slabs {
             long revision,
             long deadlineMillis) {
         int storedLength = valueLength + deadlineBytes(deadlineMillis);
-        long place = reserve(keyLength, storedLength);
-        byte[] slab = slabOf(place);
-        int offset = offsetOf(place);
+        long position = reserve(keyLength, storedLength);
+        byte[] slab = slabOf(position);
+        int offset = offsetOf(position);
         INTS.set(slab, offset, (keyLength << KEY_SHIFT) | Math.min(storedLength, VALUE_LENGTH));
         LONGS.set(slab, offset + UNIT_BYTES, revision | (deadlineMillis == 0 ? 0 : DEADLINE_BIT));
         System.arraycopy(bytes, keyStart, slab, offset + HEADER_BYTES, keyLength);
@@ -252,7 +252,7 @@ final class Slabs {
         if (deadlineMillis != 0) {
             LONGS.set(slab, offset + HEADER_BYTES + keyLength + valueLength, deadlineMillis);
         }
-        return place;
+        return position;
     }
 
     private long reserve(int keyLength, int valueLength) {
@@ -260,15 +260,15 @@ final class Slabs {
         int number = length > sharingBytesMax ? open(HEADER_BYTES + keyLength + valueLength) : headWithRoom(length);
         int offset = used[number];
         used[number] += length;
-        living[number] += length;
-        livingBytes += length;
-        return placeOf(number, offset);
+        live[number] += length;
+        liveBytes += length;
+        return positionOf(number, offset);
     }
 
     private int headWithRoom(int length) {
         if (head == 0 || slabs[head].length - used[head] < length) {
             // The slab size is proportional to the live data, so that a small table also has slabs to compact.
-            long wanted = Math.max(livingBytes / CANDIDATES, 4L * length);
+            long wanted = Math.max(liveBytes / CANDIDATES, 4L * length);
             long size = Math.max(SLAB_BYTES_MIN, Math.min(Long.highestOneBit(wanted) * 2, slabBytesMax));
             closeHead();
             head = open((int) size - ARRAY_HEADER_BYTES);
@@ -279,25 +279,25 @@ final class Slabs {
     private void closeHead() {
         int closed = head;
         head = 0;
-        if (closed > 0 && living[closed] == 0) {
-            letGo(closed);
+        if (closed > 0 && live[closed] == 0) {
+            release(closed);
         }
     }
 
     private int open(int length) {
         int number = freeNumbers.isEmpty() ? numbersGiven++ : freeNumbers.poll();
-        if (number == 1 << (PLACE_BITS - offsetBits)) {
+        if (number == 1 << (POSITION_BITS - offsetBits)) {
             throw new IllegalStateException("more than " + (heldBytes >> 20) + " MiB of keys and values");
         }
         if (number == slabs.length) {
             byte[][] more = Arrays.copyOf(slabs, 2 * number);
             used = Arrays.copyOf(used, 2 * number);
-            living = Arrays.copyOf(living, 2 * number);
+            live = Arrays.copyOf(live, 2 * number);
             imagesBefore = Arrays.copyOf(imagesBefore, 2 * number);
             slabs = more;
         }
         used[number] = 0;
-        living[number] = 0;
+        live[number] = 0;
         imagesBefore[number] = imagesTaken;
         heldBytes += heapBytes(length);
         unusableBytes += heapBytes(length) - arrayBytes(length);
@@ -306,31 +306,31 @@ final class Slabs {
     }
 
     /** Marks a record as dead. No slot may point to it, so a concurrent reader that rechecks its slot starts over. */
-    void drop(long place) {
-        int number = numberOf(place);
+    void drop(long position) {
+        int number = numberOf(position);
         byte[] slab = slabs[number];
-        int offset = offsetOf(place);
+        int offset = offsetOf(position);
         int length = recordBytes(keyLength(slab, offset), valueLength(slab, offset));
         INTS.set(slab, offset, header(slab, offset) | DEAD_BIT);
-        living[number] -= length;
-        livingBytes -= length;
-        if (living[number] == 0 && number != head) {
-            letGo(number);
+        live[number] -= length;
+        liveBytes -= length;
+        if (live[number] == 0 && number != head) {
+            release(number);
         }
     }
 
     /** Releases a slab that has no live records. */
-    private void letGo(int number) {
+    private void release(int number) {
         long bytes = heapBytes(slabs[number].length);
         heldBytes -= bytes;
         unusableBytes -= bytes - arrayBytes(slabs[number].length);
-        retainedBytes += isShown(number) ? bytes : 0;
+        retainedBytes += isInImage(number) ? bytes : 0;
         SLABS.setRelease(slabs, number, null);
         freeNumbers.add(number);
-        cleaned = cleaned == number ? 0 : cleaned;
+        compacting = compacting == number ? 0 : compacting;
     }
 
-    private boolean isShown(int number) {
+    private boolean isInImage(int number) {
         return isImageHeld && imagesBefore[number] < imagesTaken;
     }
 
@@ -339,14 +339,14 @@ final class Slabs {
      *
      * @param spareBytes unused memory that may also hold garbage, which saves compaction work
      */
-    boolean hasTooMuchSlack(long spareBytes) {
-        long allowed = Math.max(usualSlackBytes(), Math.min(livingBytes, spareBytes)) + FREE_SLABS * headBytes();
-        return heldBytes - livingBytes > allowed;
+    boolean hasTooMuchGarbage(long spareBytes) {
+        long allowed = Math.max(allowedGarbageBytes(), Math.min(liveBytes, spareBytes)) + FREE_SLABS * headBytes();
+        return heldBytes - liveBytes > allowed;
     }
 
     /** Returns how much garbage is always allowed. */
-    long usualSlackBytes() {
-        return livingBytes / SLACK_SHARE;
+    long allowedGarbageBytes() {
+        return liveBytes / GARBAGE_SHARE;
     }
 
     int slabBytesMax() {
@@ -361,38 +361,38 @@ final class Slabs {
      * Finds live records in a sparse slab, for the table to copy, repoint and drop. The slab is released with its last record. Slabs that
      * an image references are skipped, because compacting them would free nothing.
      *
-     * @param places receives up to {@link #GROUP} positions
+     * @param positions receives up to {@link #GROUP} positions
      * @return the number of records, or 0 if no slab is worth compacting
      */
-    int findToMove(long[] places) {
+    int findToMove(long[] positions) {
         int count = 0;
         while (count == 0) {
-            if (cleaned == 0) {
-                cleaned = chooseForCleaning();
-                cleanedTo = 0;
+            if (compacting == 0) {
+                compacting = chooseForCompaction();
+                compactedTo = 0;
             }
-            if (cleaned == 0) {
+            if (compacting == 0) {
                 return 0;
             }
-            byte[] slab = slabs[cleaned];
-            while (count < GROUP && cleanedTo < used[cleaned]) {
-                if (header(slab, cleanedTo) >= 0) {
-                    places[count++] = placeOf(cleaned, cleanedTo);
+            byte[] slab = slabs[compacting];
+            while (count < GROUP && compactedTo < used[compacting]) {
+                if (header(slab, compactedTo) >= 0) {
+                    positions[count++] = positionOf(compacting, compactedTo);
                 }
-                cleanedTo += recordBytes(keyLength(slab, cleanedTo), valueLength(slab, cleanedTo));
+                compactedTo += recordBytes(keyLength(slab, compactedTo), valueLength(slab, compactedTo));
             }
-            if (cleanedTo == used[cleaned]) {
-                cleaned = 0;
+            if (compactedTo == used[compacting]) {
+                compacting = 0;
             }
         }
         return count;
     }
 
-    private int chooseForCleaning() {
+    private int chooseForCompaction() {
         int best = 0;
         for (int i = Math.min(CANDIDATES, numbersGiven); i > 0; i--) {
             hand = hand + 1 >= numbersGiven ? 1 : hand + 1;
-            boolean isCandidate = hand != head && slabs[hand] != null && !isShown(hand);
+            boolean isCandidate = hand != head && slabs[hand] != null && !isInImage(hand);
             if (isCandidate && (best == 0 || fill(hand) < fill(best))) {
                 best = hand;
             }
@@ -403,7 +403,7 @@ final class Slabs {
     /** Returns the live fraction of a slab. A short unused tail, where the next record did not fit, does not count as garbage. */
     private double fill(int number) {
         boolean isClosedEarly = used[number] < slabs[number].length / 4 * 3;
-        return (double) living[number] / (isClosedEarly ? slabs[number].length : used[number]);
+        return (double) live[number] / (isClosedEarly ? slabs[number].length : used[number]);
     }
 
     /** Returns the current slabs for an image. They are not compacted until {@link #endImages}. */
@@ -412,7 +412,7 @@ final class Slabs {
         imagesTaken++;
         // What is appended from now on goes to a slab that no image references.
         closeHead();
-        cleaned = 0;
+        compacting = 0;
         return slabs.clone();
     }
 

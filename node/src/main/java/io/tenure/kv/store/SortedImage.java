@@ -12,11 +12,11 @@ import java.util.List;
  * buckets. It then partitions them into key ranges, and sorts each range when it is read.
  */
 final class SortedImage implements SnapshotValues {
-    static final int BUCKETS_A_STEP = 64;
-    private static final int PLACES_A_STEP = 1 << 13;
+    static final int BUCKETS_PER_STEP = 64;
+    private static final int POSITIONS_PER_STEP = 1 << 13;
     private static final int RANGE_KEYS = 1 << 11;
-    private static final int SAMPLES_A_RANGE = 8;
-    private static final long PLACE = (1L << Slabs.PLACE_BITS) - 1;
+    private static final int SAMPLES_PER_RANGE = 8;
+    private static final long POSITION_MASK = (1L << Slabs.POSITION_BITS) - 1;
 
     private enum Phase {
         TAKE,
@@ -29,13 +29,13 @@ final class SortedImage implements SnapshotValues {
     private final KeyOrder order;
     private Phase phase = Phase.TAKE;
     /** The positions of all records. {@link #findRanges} adds each one's range number in the high bits. */
-    private final LongList places;
+    private final LongList positions;
     /** How many items the current phase has processed. */
     private int done;
 
     /** The first key of each range but the first one. */
     private byte[][] bounds;
-    /** Where each range ends in {@link #places}. */
+    /** Where each range ends in {@link #positions}. */
     private int[] ends;
     /** For each range, the end of the part that already holds its own records. */
     private int[] filled;
@@ -51,11 +51,11 @@ final class SortedImage implements SnapshotValues {
     /** A record's position with a copy of its key, for sorting. */
     private static final class Sorted {
         private final byte[] key;
-        private final long place;
+        private final long position;
 
-        private Sorted(byte[] key, long place) {
+        private Sorted(byte[] key, long position) {
             this.key = key;
-            this.place = place;
+            this.position = position;
         }
     }
 
@@ -63,7 +63,7 @@ final class SortedImage implements SnapshotValues {
     SortedImage(KeyTable.Image image, long switchIndex) {
         this.order = KeyOrder.ofSnapshot(switchIndex);
         this.image = image;
-        this.places = image.newList();
+        this.positions = image.newList();
     }
 
     @Override
@@ -78,15 +78,15 @@ final class SortedImage implements SnapshotValues {
     }
 
     private void takeBuckets() {
-        for (int i = 0; i < BUCKETS_A_STEP; i++) {
+        for (int i = 0; i < BUCKETS_PER_STEP; i++) {
             long[] bucket = image.takeBucket();
             if (bucket == null) {
                 chooseRanges();
                 begin(Phase.FIND_RANGES);
                 return;
             }
-            for (long place : bucket) {
-                places.set(done++, place);
+            for (long position : bucket) {
+                positions.set(done++, position);
             }
         }
     }
@@ -100,10 +100,10 @@ final class SortedImage implements SnapshotValues {
     private void chooseRanges() {
         int count = image.count();
         int ranges = count / RANGE_KEYS + 1;
-        int every = Math.max(1, count / (ranges * SAMPLES_A_RANGE));
+        int every = Math.max(1, count / (ranges * SAMPLES_PER_RANGE));
         List<byte[]> sample = new ArrayList<>();
         for (int next = 0; next < count; next += every) {
-            sample.add(image.key(places.get(next)));
+            sample.add(image.key(positions.get(next)));
         }
         sample.sort(order);
         bounds = new byte[ranges - 1][];
@@ -112,12 +112,12 @@ final class SortedImage implements SnapshotValues {
     }
 
     private void findRanges() {
-        int to = Math.min(done + PLACES_A_STEP, image.count());
+        int to = Math.min(done + POSITIONS_PER_STEP, image.count());
         for (; done < to; done++) {
             prefetchAt(done);
-            long place = places.get(done);
-            int found = rangeOf(place);
-            places.set(done, ((long) found << Slabs.PLACE_BITS) | place);
+            long position = positions.get(done);
+            int found = rangeOf(position);
+            positions.set(done, ((long) found << Slabs.POSITION_BITS) | position);
             ends[found]++;
         }
         if (done == image.count()) {
@@ -134,7 +134,7 @@ final class SortedImage implements SnapshotValues {
     private void prefetchAt(int first) {
         int count = first % ahead.length == 0 ? Math.min(ahead.length, image.count() - first) : 0;
         for (int i = 0; i < count; i++) {
-            ahead[i] = places.get(first + i) & PLACE;
+            ahead[i] = positions.get(first + i) & POSITION_MASK;
         }
         for (int i = 0; i < count; i++) {
             unusedLoads += image.slabOf(ahead[i])[image.offsetOf(ahead[i])];
@@ -143,7 +143,7 @@ final class SortedImage implements SnapshotValues {
 
     /** Partitions the list in place. Each swap moves one record into its range. */
     private void moveToRanges() {
-        for (int moves = 0; moves < PLACES_A_STEP; moves++) {
+        for (int moves = 0; moves < POSITIONS_PER_STEP; moves++) {
             while (filled[done] == ends[done]) {
                 done++;
                 if (done == ends.length) {
@@ -152,17 +152,17 @@ final class SortedImage implements SnapshotValues {
                 }
             }
             int from = filled[done];
-            long place = places.get(from);
-            int to = filled[(int) (place >>> Slabs.PLACE_BITS)]++;
-            places.set(from, places.get(to));
-            places.set(to, place);
+            long position = positions.get(from);
+            int to = filled[(int) (position >>> Slabs.POSITION_BITS)]++;
+            positions.set(from, positions.get(to));
+            positions.set(to, position);
         }
     }
 
     /** Returns the record's range, which is the number of boundaries at or below its key. */
-    private int rangeOf(long place) {
-        byte[] slab = image.slabOf(place);
-        int offset = image.offsetOf(place);
+    private int rangeOf(long position) {
+        byte[] slab = image.slabOf(position);
+        int offset = image.offsetOf(position);
         int from = offset + Slabs.HEADER_BYTES;
         int to = from + Slabs.keyLength(slab, offset);
         int low = 0;
@@ -196,16 +196,16 @@ final class SortedImage implements SnapshotValues {
         inOrder = new Sorted[ends[next] - begin];
         for (int i = 0; i < inOrder.length; i++) {
             prefetchAt(begin + i);
-            long place = places.get(begin + i) & PLACE;
-            inOrder[i] = new Sorted(image.key(place), place);
+            long position = positions.get(begin + i) & POSITION_MASK;
+            inOrder[i] = new Sorted(image.key(position), position);
         }
-        places.forgetBefore(ends[next]);
+        positions.forgetBefore(ends[next]);
         Arrays.sort(inOrder, (a, b) -> order.compare(a.key, b.key));
     }
 
     @Override
     public byte[] keyValue() {
-        return image.keyValue(inOrder[at].place);
+        return image.keyValue(inOrder[at].position);
     }
 
     @Override

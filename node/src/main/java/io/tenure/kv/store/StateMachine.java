@@ -53,7 +53,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     private volatile long dataBytes;
 
     private volatile long recordBytes;
-    private volatile long besideBytes;
+    private volatile long overheadBytes;
     private volatile long heldBytes;
     private volatile boolean owesCleaning;
     private boolean isCatchingUp;
@@ -82,7 +82,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
 
     @Override
     public long dataBytesMax() {
-        return bounds.dataBytesMax() == Long.MAX_VALUE ? Long.MAX_VALUE : bounds.dataBytesMax() - besideBytes;
+        return bounds.dataBytesMax() == Long.MAX_VALUE ? Long.MAX_VALUE : bounds.dataBytesMax() - overheadBytes;
     }
 
     @Override
@@ -113,7 +113,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     /** Compacts until the store is within its hard limit, and returns false if that is impossible. Writer's thread. */
     public boolean cleanUntilItFits() {
         while (isOverfull()) {
-            if (!values.cleanSome()) {
+            if (!values.compactSome()) {
                 return false;
             }
         }
@@ -128,13 +128,13 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     public void beginCatchingUp() {
         isCatchingUp = true;
         owesCleaning = true;
-        values.putOffCleaning(true);
+        values.deferCompaction(true);
     }
 
     /** Resumes normal compaction. */
     public void endCatchingUp() {
         isCatchingUp = false;
-        values.putOffCleaning(false);
+        values.deferCompaction(false);
     }
 
     /** Whether deferred compaction is unfinished, so that a snapshot started now would retain much garbage. Any thread. */
@@ -143,8 +143,8 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     }
 
     /** Does one step of compaction if there is too much garbage, and returns whether more may be needed. Applier's thread. */
-    boolean cleanSome() {
-        boolean hasMore = values.cleanSome();
+    boolean compactSome() {
+        boolean hasMore = values.compactSome();
         if (owesCleaning && !hasMore && !isCatchingUp) {
             owesCleaning = false;
         }
@@ -162,7 +162,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         values.share(treeBytes);
         dataBytes = values.dataBytes() + treeBytes;
         recordBytes = values.dataBytes();
-        besideBytes = values.besideBytes();
+        overheadBytes = values.overheadBytes();
         heldBytes = countHeldBytes();
     }
 
@@ -346,16 +346,21 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         escapes.onField(bytes, keyStart, keyEnd);
         escapes.onField(bytes, valueStart, valueEnd);
         long before = values.set(keyHash, bytes, keyStart, keyEnd, valueStart, valueEnd, revision, deadlineMillis);
-        order(bytes, keyStart, keyEnd, before, deadlineMillis);
+        updateTrees(bytes, keyStart, keyEnd, before, deadlineMillis);
     }
 
     private void set(long keyHash, byte[] keyValue) {
         long before = values.set(keyHash, keyValue);
-        order(keyValue, KeyValue.keyStart(), KeyValue.valueStart(keyValue), before, KeyValue.deadlineMillis(keyValue));
+        updateTrees(
+                keyValue,
+                KeyValue.keyStart(),
+                KeyValue.valueStart(keyValue),
+                before,
+                KeyValue.deadlineMillis(keyValue));
     }
 
     /** Updates the trees of keys and expiry times. Overwriting a key without changing its expiry time touches neither. */
-    private void order(byte[] bytes, int keyStart, int keyEnd, long deadlineBefore, long deadlineMillis) {
+    private void updateTrees(byte[] bytes, int keyStart, int keyEnd, long deadlineBefore, long deadlineMillis) {
         boolean isNew = deadlineBefore == KeyTable.ABSENT;
         if (isNew) {
             keys.add(bytes, keyStart, keyEnd);

@@ -22,7 +22,7 @@ final class PendingKeys {
         /** The previous change with the same hash, possibly of another key, or null. */
         private Pending older;
         /** The log entry, or null once it has been parsed. */
-        private Entry line;
+        private Entry entry;
 
         private Operation operation;
         private byte[] keyValue;
@@ -89,10 +89,10 @@ final class PendingKeys {
     }
 
     /** Records an entry that is a single SET or DEL, without parsing it. */
-    void addLine(long index, Entry line) {
-        Pending added = new Pending(index, line.keyHash());
-        added.line = line;
-        unparsedBytes += line.length();
+    void addEntry(long index, Entry entry) {
+        Pending added = new Pending(index, entry.keyHash());
+        added.entry = entry;
+        unparsedBytes += entry.length();
         add(added);
     }
 
@@ -111,13 +111,13 @@ final class PendingKeys {
     /** Parses what {@link #newest} needs for this key. Returns false if the budget ran out first. */
     boolean prepare(byte[] key, TurnBudget budget) {
         for (Pending each = newestByHash.get(KeyHash.of(key)); each != null; each = each.older()) {
-            Entry line = each.line;
-            if (line != null) {
-                if (budget.isSpent() || !budget.finish(() -> parser.decodeSome(line))) {
+            Entry entry = each.entry;
+            if (entry != null) {
+                if (budget.isSpent() || !budget.finish(() -> parser.decodeSome(entry))) {
                     return false;
                 }
                 parse(each);
-                budget.spend(line.length());
+                budget.spend(entry.length());
             }
             if (each.isSourceKnown && each.isOf(key)) {
                 break;
@@ -142,7 +142,7 @@ final class PendingKeys {
 
     private Pending firstOf(byte[] key, Pending from) {
         for (Pending each = from; each != null; each = each.older()) {
-            if (each.line != null) {
+            if (each.entry != null) {
                 parse(each);
             }
             if (each.isOf(key)) {
@@ -153,21 +153,21 @@ final class PendingKeys {
     }
 
     private void parse(Pending pending) {
-        parser.parse(pending.line);
+        parser.parse(pending.entry);
         pending.describe(parser.change(), KeyValue.stamp(parser.keyValue(), pending.index, parser.deadlineMillis()));
-        dropLine(pending);
+        dropEntry(pending);
     }
 
-    private void dropLine(Pending pending) {
-        unparsedBytes -= pending.line == null ? 0 : pending.line.length();
-        pending.line = null;
+    private void dropEntry(Pending pending) {
+        unparsedBytes -= pending.entry == null ? 0 : pending.entry.length();
+        pending.entry = null;
     }
 
     /** Drops the changes of the entries up to {@code index}. */
     void forgetUpTo(long index) {
         while (!inLogOrder.isEmpty() && inLogOrder.getFirst().index <= index) {
             Pending oldest = inLogOrder.remove();
-            dropLine(oldest);
+            dropEntry(oldest);
             oldest.isApplied = true;
             oldest.older = null;
             newestByHash.remove(oldest.keyHash, oldest);

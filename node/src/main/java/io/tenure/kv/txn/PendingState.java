@@ -76,10 +76,10 @@ public final class PendingState extends KeySource {
             return true;
         }
         switchIndex = Math.max(switchIndex, store.switchIndex());
-        for (readIndex = Math.max(readIndex, appliedIndex); readIndex < log.lastIndex() && readsOn(); readIndex++) {
+        for (readIndex = Math.max(readIndex, appliedIndex); readIndex < log.lastIndex() && mayReadMore(); readIndex++) {
             Entry entry = log.entry(readIndex + 1);
             if (Operation.SET.begins(entry) || Operation.DEL.begins(entry)) {
-                pending.addLine(readIndex + 1, entry);
+                pending.addEntry(readIndex + 1, entry);
             } else if (mayPause && (budget.isSpent() || !budget.finish(() -> parser.decodeSome(entry)))) {
                 return false;
             } else {
@@ -90,7 +90,7 @@ public final class PendingState extends KeySource {
     }
 
     /** Reading stops at the format upgrade until that is applied, because only the store has the older keys. */
-    private boolean readsOn() {
+    private boolean mayReadMore() {
         return pending.size() < CHANGES_MAX && (switchIndex == 0 || store.switchIndex() > 0);
     }
 

@@ -97,7 +97,7 @@ public final class TransactionEvaluator {
      * the log in between. The other methods are valid once this has returned true.
      */
     public boolean proceed(TurnBudget budget) throws TooLargeException {
-        verdict = judge(budget);
+        verdict = evaluate(budget);
         return verdict != null;
     }
 
@@ -163,7 +163,7 @@ public final class TransactionEvaluator {
         return needsLine() || onlyReads();
     }
 
-    private TxnResult judge(TurnBudget budget) throws TooLargeException {
+    private TxnResult evaluate(TurnBudget budget) throws TooLargeException {
         int failedAt = steps.isEmpty() ? firstFailing(request.getConditionsList()) : -1;
         if (failedAt >= 0) {
             return failed(failedAt, request.getConditions(failedAt).getKey());

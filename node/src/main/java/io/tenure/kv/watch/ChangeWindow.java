@@ -140,7 +140,7 @@ final class ChangeWindow {
                 }
             }
         }
-        poll.passTo(upTo);
+        poll.advanceTo(upTo);
         WatchReply.Builder reply = WatchReply.newBuilder();
         for (KeyChange change : found) {
             if (change.index <= upTo) {

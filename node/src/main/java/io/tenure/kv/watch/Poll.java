@@ -29,7 +29,7 @@ final class Poll {
     }
 
     /** Marks the log as searched up to {@code index}. */
-    void passTo(long index) {
+    void advanceTo(long index) {
         searchedIndex = Math.max(searchedIndex, Math.min(index, untilIndex));
     }
 

@@ -28,7 +28,7 @@ public final class Watches {
     private static final long POLL_BYTES_MAX = 8 << 20;
 
     /** Limits a turn, because heartbeats share the thread. One unit of work takes about as long as copying a byte. */
-    private static final long WORK_A_TURN = 2 << 20;
+    private static final long WORK_PER_TURN = 2 << 20;
 
     private static final long COMPARISON_WORK = 16;
     private static final long KEY_WORK = 256;
@@ -125,7 +125,7 @@ public final class Watches {
         work = 0;
         // Parse first, with a separate budget, so that load makes responses larger instead of later.
         takeApplied();
-        boolean hasMore = work >= WORK_A_TURN || parsing.isSpent();
+        boolean hasMore = work >= WORK_PER_TURN || parsing.isSpent();
         work = 0;
         release(now);
         takeFiles(now);
@@ -135,7 +135,7 @@ public final class Watches {
             return true;
         }
         while (!all.isEmpty() && now - all.first().dueNanos >= 0) {
-            if (work >= WORK_A_TURN) {
+            if (work >= WORK_PER_TURN) {
                 return true;
             }
             work += POLL_WORK;
@@ -172,7 +172,7 @@ public final class Watches {
     private void takeApplied() {
         recent.trim(feed.keptBytesMax());
         parsing.beginTurn();
-        while (work < WORK_A_TURN) {
+        while (work < WORK_PER_TURN) {
             unparsed = unparsed == null ? feed.takeApplied() : unparsed;
             if (unparsed == null) {
                 break;
@@ -197,7 +197,7 @@ public final class Watches {
     }
 
     private void onChanged(byte[] key) {
-        if (work > 2 * WORK_A_TURN && !idle.isEmpty()) {
+        if (work > 2 * WORK_PER_TURN && !idle.isEmpty()) {
             // An entry must be added in one turn. Waking all polls defers their comparisons to later turns.
             all.forEach(this::wake);
         }
@@ -218,7 +218,7 @@ public final class Watches {
     }
 
     private void searchSome() {
-        while (work < WORK_A_TURN && !toSearch.isEmpty()) {
+        while (work < WORK_PER_TURN && !toSearch.isEmpty()) {
             Poll poll = toSearch.remove();
             work += POLL_WORK;
             if (poll.watcher.hasRoom()) {
@@ -232,7 +232,7 @@ public final class Watches {
 
     private void wake(Poll poll) {
         if (idle.remove(poll)) {
-            poll.passTo(recent.lastIndex());
+            poll.advanceTo(recent.lastIndex());
             toSearch.add(poll);
         }
     }
@@ -338,7 +338,7 @@ public final class Watches {
     /** Ends a poll that has timed out. A partitioned node must not report "no changes", which it would do forever. */
     private void onDue(Poll poll) {
         if (idle.remove(poll)) {
-            poll.passTo(recent.lastIndex());
+            poll.advanceTo(recent.lastIndex());
         }
         behind.remove(poll);
         boolean keepsUp = heldBack.remove(poll)

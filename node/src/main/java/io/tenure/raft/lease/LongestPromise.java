@@ -13,9 +13,9 @@ public final class LongestPromise {
 
     private long longUntilNanos;
 
-    public LongestPromise(ClockDrift clock, long bootNanos, long notedMillis) {
+    public LongestPromise(ClockDrift clock, long bootNanos, long persistedMillis) {
         this.clock = clock;
-        this.longUntilNanos = bootNanos + clock.surelyPassedNanos(notedMillis);
+        this.longUntilNanos = bootNanos + clock.surelyPassedNanos(persistedMillis);
     }
 
     /** Returns the length of the longest promise since boot. */
@@ -29,19 +29,19 @@ public final class LongestPromise {
      * @param mayShorten whether the persisted length may be lowered
      * @return the length to persist before the promise is sent, which may be unchanged
      */
-    public long onPromise(long now, long leaseMillis, long notedMillis, boolean mayShorten) {
+    public long onPromise(long now, long leaseMillis, long persistedMillis, boolean mayShorten) {
         sinceBootMillis = Math.max(sinceBootMillis, leaseMillis);
         // Each change delays messages by a disk write, so a reduction of less than a quarter is not worth it.
-        if (leaseMillis > notedMillis - notedMillis / 4) {
+        if (leaseMillis > persistedMillis - persistedMillis / 4) {
             longUntilNanos = Math.max(longUntilNanos, now + clock.surelyPassedNanos(leaseMillis));
         } else {
             shorterMillis = Math.max(shorterMillis, leaseMillis);
         }
-        if (leaseMillis > notedMillis) {
+        if (leaseMillis > persistedMillis) {
             return leaseMillis;
         }
         if (shorterMillis == 0 || now - longUntilNanos < 0 || !mayShorten) {
-            return notedMillis;
+            return persistedMillis;
         }
         long shorter = shorterMillis;
         longUntilNanos = now + clock.surelyPassedNanos(shorter);

@@ -108,7 +108,7 @@ public final class ReadGrants {
         if (grants.isEmpty()) {
             return majorityIndex;
         }
-        noteWaiting(now, majorityIndex);
+        recordWaiting(now, majorityIndex);
         long limit = majorityIndex;
         for (Grant grant : grants) {
             long matchIndex = matchIndexOf.applyAsLong(grant.holder);
@@ -125,7 +125,7 @@ public final class ReadGrants {
         return limit;
     }
 
-    private void noteWaiting(long now, long majorityIndex) {
+    private void recordWaiting(long now, long majorityIndex) {
         Reached last = waiting.peekLast();
         if (majorityIndex > (last == null ? overdueIndex : last.index())) {
             boolean joinsLast = last != null && now - last.sinceNanos() < GRANULARITY_NANOS;

@@ -300,13 +300,13 @@ public final class PeerCodec {
                 .setReceivedIndex(reply.receivedIndex())
                 .setHintIndex(hint.index())
                 .setHintTerm(hint.term())
-                .setDiskFull(reply.diskFull())
+                .setDiskFull(reply.capacity().full())
                 .setStamp(reply.stamp())
-                .setLagging(reply.lagging())
-                .setDataBytesMax(reply.dataBytesMax())
-                .setOutgrown(reply.outgrown())
-                .setDiskScarce(reply.diskRoom() == DiskRoom.SCARCE)
-                .setDiskTight(reply.diskRoom() == DiskRoom.TIGHT)
+                .setLagging(reply.capacity().lagging())
+                .setDataBytesMax(reply.capacity().dataBytesMax())
+                .setOutgrown(reply.capacity().outOfMemory())
+                .setDiskScarce(reply.capacity().diskRoom() == DiskRoom.SCARCE)
+                .setDiskTight(reply.capacity().diskRoom() == DiskRoom.TIGHT)
                 .build();
     }
 
@@ -323,6 +323,12 @@ public final class PeerCodec {
                     what, "match_index " + reply.getMatchIndex() + " above received_index " + reply.getReceivedIndex());
         }
         EntryId hint = id(what, "hint", reply.getHintIndex(), reply.getHintTerm());
+        Message.Capacity capacity = new Message.Capacity(
+                reply.getDiskFull(),
+                reply.getLagging(),
+                reply.getDataBytesMax(),
+                reply.getOutgrown(),
+                reply.getDiskScarce() ? DiskRoom.SCARCE : reply.getDiskTight() ? DiskRoom.TIGHT : DiskRoom.PLENTY);
         return new Message.AppendEntryReply(
                 reply.getTerm(),
                 reply.getSeq(),
@@ -331,11 +337,7 @@ public final class PeerCodec {
                 reply.getMatchIndex(),
                 reply.getReceivedIndex(),
                 hint,
-                reply.getDiskFull(),
                 reply.getStamp(),
-                reply.getLagging(),
-                reply.getDataBytesMax(),
-                reply.getOutgrown(),
-                reply.getDiskScarce() ? DiskRoom.SCARCE : reply.getDiskTight() ? DiskRoom.TIGHT : DiskRoom.PLENTY);
+                capacity);
     }
 }

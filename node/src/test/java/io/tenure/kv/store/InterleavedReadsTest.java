@@ -81,8 +81,8 @@ final class InterleavedReadsTest {
             List<String> keys = new ArrayList<>();
             try (KeyTable.Image image = table.image()) {
                 Runnable reader = () -> {
-                    for (long place : image.takeBucket()) {
-                        keys.add(KeyValue.key(image.key(place)));
+                    for (long position : image.takeBucket()) {
+                        keys.add(KeyValue.key(image.key(position)));
                     }
                 };
                 boolean hasWritten = Interleaving.run(reader, steps, () -> delete(table, "k"));

@@ -43,9 +43,9 @@ final class KeyTableTest {
     private record Past(KeyTable.Image image, Map<String, String> expected) {
         void check() {
             Map<String, String> found = new HashMap<>();
-            for (long[] places = image.takeBucket(); places != null; places = image.takeBucket()) {
-                for (long place : places) {
-                    byte[] keyValue = image.keyValue(place);
+            for (long[] positions = image.takeBucket(); positions != null; positions = image.takeBucket()) {
+                for (long position : positions) {
+                    byte[] keyValue = image.keyValue(position);
                     assertThat(found.put(KeyValue.key(keyValue), KeyValue.value(keyValue)))
                             .isNull();
                 }
@@ -101,7 +101,7 @@ final class KeyTableTest {
             table.set(KeyHash.of(key), KeyValue.of(key, "v".repeat(length)));
         }
         int steps = 0;
-        while (table.cleanSome()) {
+        while (table.compactSome()) {
             assertThat(++steps).isLessThan(1_000);
         }
     }

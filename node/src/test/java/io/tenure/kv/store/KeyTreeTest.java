@@ -24,10 +24,10 @@ final class KeyTreeTest {
             byte[] key = new byte[shared + random.nextInt(ownMax + 1)];
             random.nextBytes(key);
             Arrays.fill(key, 0, shared, (byte) 0xff);
-            int place = Collections.binarySearch(sorted, key, Arrays::compareUnsigned);
-            assertThat(tree.rank(key)).isEqualTo(place < 0 ? -place - 1 : place);
-            if (place < 0 && random.nextInt(8) < (step < 2 * count ? 7 : 2)) {
-                sorted.add(-place - 1, key);
+            int position = Collections.binarySearch(sorted, key, Arrays::compareUnsigned);
+            assertThat(tree.rank(key)).isEqualTo(position < 0 ? -position - 1 : position);
+            if (position < 0 && random.nextInt(8) < (step < 2 * count ? 7 : 2)) {
+                sorted.add(-position - 1, key);
                 tree.add(key, 0, key.length);
             } else if (!sorted.isEmpty()) {
                 tree.remove(sorted.remove(random.nextInt(2) * random.nextInt(sorted.size())));

@@ -23,9 +23,9 @@ final class MemoryCountTest {
 
     @Test
     void aNewKeyAddsThePredictedMemory() {
-        long foretold = store.addedBytes(3, 1000);
+        long predicted = store.addedBytes(3, 1000);
         set(store, "abc", 1000);
-        assertThat(store.dataBytes()).isEqualTo(foretold);
+        assertThat(store.dataBytes()).isEqualTo(predicted);
         set(store, "abc", 10);
         assertThat(store.dataBytes()).isEqualTo(store.addedBytes(3, 10));
     }

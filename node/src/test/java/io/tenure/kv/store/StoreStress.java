@@ -63,8 +63,8 @@ final class StoreStress {
     private long write() {
         long index = 0;
         for (int round = 1; round <= ROUNDS; round++) {
-            for (int place = 0; place < round * STEP; place++) {
-                int key = keyAt(round, place);
+            for (int position = 0; position < round * STEP; position++) {
+                int key = keyAt(round, position);
                 byte[] keyValue = KeyValue.of("k" + key, round + padding(key, round));
                 Values.set(store, keyValue);
                 store.advanceTo(++index);
@@ -120,8 +120,8 @@ final class StoreStress {
         int round = roundAt(order.index());
         int inRound = (int) (order.index() - indexBefore(round));
         int keys = (round - 1) * STEP;
-        for (int place = 0; place < inRound; place++) {
-            keys += keyAt(round, place) < (round - 1) * STEP ? 0 : 1;
+        for (int position = 0; position < inRound; position++) {
+            keys += keyAt(round, position) < (round - 1) * STEP ? 0 : 1;
         }
         int count = 0;
         while (order.values().next()) {
@@ -157,12 +157,12 @@ final class StoreStress {
     }
 
     /** Odd rounds write every other key first, which leaves the slabs half dead. */
-    private static int keyAt(int round, int place) {
+    private static int keyAt(int round, int position) {
         int half = round * STEP / 2;
-        return round % 2 == 0 ? place : place < half ? 2 * place : 2 * (place - half) + 1;
+        return round % 2 == 0 ? position : position < half ? 2 * position : 2 * (position - half) + 1;
     }
 
-    private static int placeOf(int round, int key) {
+    private static int positionOf(int round, int key) {
         return round % 2 == 0 ? key : key / 2 + key % 2 * round * STEP / 2;
     }
 
@@ -170,6 +170,8 @@ final class StoreStress {
     private static int at(long index, int key) {
         int round = roundAt(index);
         int inRound = (int) (index - indexBefore(round));
-        return key < round * STEP && placeOf(round, key) < inRound ? round : key < (round - 1) * STEP ? round - 1 : 0;
+        return key < round * STEP && positionOf(round, key) < inRound
+                ? round
+                : key < (round - 1) * STEP ? round - 1 : 0;
     }
 }

@@ -80,7 +80,7 @@ final class PendingKeysTest {
 
     private void line(long index, String hashedKey, String text) {
         byte[] bytes = (text + "\n").getBytes(UTF_8);
-        pending.addLine(index, TaggedLines.one(0, KeyHash.of(hashedKey), 1, index, bytes, 0, bytes.length));
+        pending.addEntry(index, TaggedLines.one(0, KeyHash.of(hashedKey), 1, index, bytes, 0, bytes.length));
     }
 
     private Pending newest(String key) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Cases that the simulator's small logs do not reach: memory limits, and nodes that must refuse watchers. */
 final class WatchesTest implements Watcher {
     private final HistoryFeed feed = new HistoryFeed(2 << 20, () -> {}, () -> {});
-    private final List<String> told = new ArrayList<>();
+    private final List<String> responses = new ArrayList<>();
     private long nowNanos;
     private boolean hasRoom = true;
     private boolean isCurrent = true;
@@ -29,7 +29,7 @@ final class WatchesTest implements Watcher {
 
     @Override
     public void onChanges(long index, WatchReply reply) {
-        told.add(reply.getCompacted() ? "compacted" : reply.getChangesCount() + " up to " + index);
+        responses.add(reply.getCompacted() ? "compacted" : reply.getChangesCount() + " up to " + index);
     }
 
     @Override
@@ -39,7 +39,7 @@ final class WatchesTest implements Watcher {
 
     @Override
     public void onNotCurrent() {
-        told.add("not current");
+        responses.add("not current");
     }
 
     private boolean poll(long afterIndex) {
@@ -76,9 +76,9 @@ final class WatchesTest implements Watcher {
         poll(0);
         feed.onApplied(1, entries("SET a " + "\\xff".repeat(400_000)));
         assertThat(watches.turn()).isTrue();
-        assertThat(told).isEmpty();
+        assertThat(responses).isEmpty();
         pass(0);
-        assertThat(told).containsExactly("1 up to 1");
+        assertThat(responses).containsExactly("1 up to 1");
     }
 
     @Test
@@ -89,9 +89,9 @@ final class WatchesTest implements Watcher {
         assertThat(feed.takeQuestion()).isEqualTo(1);
         feed.answer(new HistoryFeed.Entries(1, entries("SET a " + "\\xff".repeat(400_000))));
         assertThat(watches.turn()).isTrue();
-        assertThat(told).isEmpty();
+        assertThat(responses).isEmpty();
         pass(0);
-        assertThat(told).containsExactly("1 up to 1");
+        assertThat(responses).containsExactly("1 up to 1");
     }
 
     @Test
@@ -103,7 +103,7 @@ final class WatchesTest implements Watcher {
         poll(2);
         isCurrent = false;
         pass(1);
-        assertThat(told).containsExactly("0 up to 2", "not current", "not current");
+        assertThat(responses).containsExactly("0 up to 2", "not current", "not current");
     }
 
     @Test
@@ -114,7 +114,7 @@ final class WatchesTest implements Watcher {
         isCurrent = false;
         poll(0);
         poll(1);
-        assertThat(told).containsExactly("1 up to 1", "1 up to 1", "not current");
+        assertThat(responses).containsExactly("1 up to 1", "1 up to 1", "not current");
     }
 
     @Test
@@ -133,7 +133,7 @@ final class WatchesTest implements Watcher {
             turns++;
         }
         assertThat(turns).isGreaterThan(5);
-        assertThat(told).hasSize(1000).containsOnly("1 up to 1");
+        assertThat(responses).hasSize(1000).containsOnly("1 up to 1");
     }
 
     @Test
@@ -143,7 +143,7 @@ final class WatchesTest implements Watcher {
         feed.onApplied(1, entries("SET a " + large, "TXN DEL a SET a1 " + large + " DEL a2"));
         pass(0);
         poll(1);
-        assertThat(told).containsExactly("1 up to 1", "3 up to 2");
+        assertThat(responses).containsExactly("1 up to 1", "3 up to 2");
     }
 
     /** The eviction moves the change of "a" to a position that an earlier search has seen with another key. */
@@ -160,10 +160,10 @@ final class WatchesTest implements Watcher {
             }
         }
         pass(0);
-        told.clear();
+        responses.clear();
         poll(3);
         pass(0);
-        assertThat(told).containsExactly("1 up to 7");
+        assertThat(responses).containsExactly("1 up to 7");
     }
 
     @Test
@@ -173,7 +173,7 @@ final class WatchesTest implements Watcher {
         pass(0);
         assertThat(feed.takeQuestion()).isEqualTo(1);
         pass(1);
-        assertThat(told).doesNotContain("0 up to 2").hasSize(1);
+        assertThat(responses).doesNotContain("0 up to 2").hasSize(1);
     }
 
     @Test
@@ -191,7 +191,7 @@ final class WatchesTest implements Watcher {
         assertThat(feed.takeQuestion()).isEqualTo(3);
         feed.answer(new HistoryFeed.Entries(4, List.of()));
         pass(0);
-        assertThat(told).containsExactly("1 up to 1", "1 up to 1", "compacted");
+        assertThat(responses).containsExactly("1 up to 1", "1 up to 1", "compacted");
     }
 
     @Test
@@ -199,14 +199,14 @@ final class WatchesTest implements Watcher {
         IntStream.range(0, 100).forEach(i -> poll(0));
         feed.onApplied(1, entries("SET a " + "x".repeat(500_000)));
         watches.turn();
-        assertThat(told).hasSize(5);
+        assertThat(responses).hasSize(5);
         hasRoom = false;
         pass(0);
-        assertThat(told).hasSize(5);
+        assertThat(responses).hasSize(5);
         hasRoom = true;
         nowNanos = watches.wakeAtNanos();
         pass(0);
-        assertThat(told).hasSize(100).containsOnly("1 up to 1");
+        assertThat(responses).hasSize(100).containsOnly("1 up to 1");
     }
 
     @Test
@@ -217,7 +217,7 @@ final class WatchesTest implements Watcher {
                 this);
         feed.onApplied(1, entries("SET a 1", "SET b 1"));
         pass(0);
-        assertThat(told).containsExactly("0 up to 1");
+        assertThat(responses).containsExactly("0 up to 1");
     }
 
     @Test

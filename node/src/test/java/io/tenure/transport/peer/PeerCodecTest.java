@@ -95,9 +95,18 @@ class PeerCodecTest {
     void repliesSurviveTheWire() throws Exception {
         List<PeerMessage> messages = List.of(
                 new Message.AppendEntryReply(4, 11, true, true, 5, 9, EntryId.NONE, false),
-                new Message.AppendEntryReply(4, 0, false, true, 9, 9, EntryId.NONE, true, 1L << 61, true),
                 new Message.AppendEntryReply(
-                        4, 0, false, true, 9, 9, EntryId.NONE, false, 5, false, 1L << 40, true, DiskRoom.SCARCE),
+                        4, 0, false, true, 9, 9, EntryId.NONE, 1L << 61, new Message.Capacity(true, true)),
+                new Message.AppendEntryReply(
+                        4,
+                        0,
+                        false,
+                        true,
+                        9,
+                        9,
+                        EntryId.NONE,
+                        5,
+                        new Message.Capacity(false, false, 1L << 40, true, DiskRoom.SCARCE)),
                 new Message.ReadIndex(4, 1L << 61),
                 new Message.ReadIndexReply(4, 1L << 61, 9),
                 Message.ReadIndexReply.refusal(4, 7),

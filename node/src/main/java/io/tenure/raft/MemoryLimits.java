@@ -9,7 +9,7 @@ import java.util.TreeMap;
  * because a member could never catch up with data that does not fit. A member that is down keeps its limit, since it is expected back.
  * Safety does not depend on this.
  */
-final class MemoryRoom {
+final class MemoryLimits {
     /** A follower accepts writes until it exceeds its limit by 1/4. A leader that enforces the limits never fills it that far. */
     private static final int SPARE_SHARE = 4;
 
@@ -17,15 +17,15 @@ final class MemoryRoom {
     private final ConfigurationLog members;
 
     /** The latest and the highest limit that each follower has reported, by node ID. */
-    private final Map<Integer, Told> told = new TreeMap<>();
+    private final Map<Integer, Limit> reported = new TreeMap<>();
 
-    private record Told(long bytesMax, long mostBytesMax) {}
+    private record Limit(long bytesMax, long highestBytesMax) {}
 
     private long ownBytesMax = Long.MAX_VALUE;
     private long dataBytes;
     private MemoryUse use = MemoryUse.UNKNOWN;
 
-    MemoryRoom(int self, ConfigurationLog members) {
+    MemoryLimits(int self, ConfigurationLog members) {
         this.self = self;
         this.members = members;
     }
@@ -36,26 +36,26 @@ final class MemoryRoom {
     }
 
     /** Records a follower's limit. 0 means unknown. */
-    void onTold(int peer, long bytes) {
+    void onLimitReported(int peer, long bytes) {
         long bytesMax = bytes == 0 ? Long.MAX_VALUE : bytes;
         if (bytesMax != bytesMaxOf(peer)) {
-            Told before = told.get(peer);
-            told.put(peer, new Told(bytesMax, Math.max(bytes, before == null ? 0 : before.mostBytesMax)));
+            Limit before = reported.get(peer);
+            reported.put(peer, new Limit(bytesMax, Math.max(bytes, before == null ? 0 : before.highestBytesMax)));
         }
     }
 
     /** Restores the follower's highest limit. A temporary reduction, as during a snapshot, will be over when it returns. */
     void onLinkLost(int peer) {
-        told.computeIfPresent(peer, (id, last) -> new Told(last.mostBytesMax, last.mostBytesMax));
+        reported.computeIfPresent(peer, (id, last) -> new Limit(last.highestBytesMax, last.highestBytesMax));
     }
 
     private long bytesMaxOf(int member) {
-        Told last = told.get(member);
+        Limit last = reported.get(member);
         return member == self ? ownBytesMax : last == null ? Long.MAX_VALUE : last.bytesMax;
     }
 
     /** Whether this node's data would fit into the peer's memory. */
-    boolean hasRoomAt(int peer) {
+    boolean fitsInto(int peer) {
         return dataBytes <= bytesMaxOf(peer);
     }
 
@@ -63,13 +63,13 @@ final class MemoryRoom {
      * Whether a learner has enough memory to become a voter. Writes in flight fit into the smallest voter, so they count only for a smaller
      * learner.
      */
-    boolean hasRoomToVote(int learner, long unappliedBytes) {
+    boolean hasMemoryToVote(int learner, long unappliedBytes) {
         boolean isSmallest = bytesMaxOf(learner) < use(true).dataBytesMax();
         return dataBytes + (isSmallest ? Entry.APPLIED_TIMES_MAX * unappliedBytes : 0) <= bytesMaxOf(learner);
     }
 
     /** Returns the limit to report to the leader, or 0 if there is none. */
-    long toTell() {
+    long limitToReport() {
         return ownBytesMax == Long.MAX_VALUE ? 0 : Math.max(1, ownBytesMax);
     }
 

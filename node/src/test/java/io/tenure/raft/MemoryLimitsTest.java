@@ -6,13 +6,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The memory limit for keys and values is the smallest of all members, and counts writes in flight. */
-final class MemoryRoomTest {
+final class MemoryLimitsTest {
     private static final long MIB = 1 << 20;
 
     private final Cluster cluster = Cluster.of(3);
 
     /** Reports the store's memory use and limit to the node's core. */
-    private static void tell(TestNode node, long dataBytes, long dataBytesMax) {
+    private static void report(TestNode node, long dataBytes, long dataBytesMax) {
         node.turn(new Input.Applied(node.raft().commitIndex(), dataBytes, dataBytesMax));
     }
 
@@ -21,7 +21,7 @@ final class MemoryRoomTest {
         leader.propose("a", "1");
         cluster.settle();
         for (TestNode node : cluster.nodes()) {
-            tell(node, MIB, dataBytesMax[node.id]);
+            report(node, MIB, dataBytesMax[node.id]);
         }
         cluster.advanceMillis(100);
         return leader;
@@ -51,7 +51,7 @@ final class MemoryRoomTest {
     @Test
     void aTemporarilyLowerLimitEndsWhenTheMemberDisconnects() {
         TestNode leader = leaderOfMembersWith(9 * MIB, 5 * MIB, 9 * MIB);
-        tell(cluster.node(1), MIB, 3 * MIB);
+        report(cluster.node(1), MIB, 3 * MIB);
         cluster.advanceMillis(100);
         assertThat(leader.raft().memoryUse().dataBytesMax()).isEqualTo(3 * MIB);
         leader.turn(new Input.LinkLost(1));
@@ -67,10 +67,10 @@ final class MemoryRoomTest {
                 77, Lines.set("b", "x".repeat(1000), leader.raft().currentTerm())));
         assertThat(leader.raft().memoryLeftBytes()).as("not committed").isLessThan(before - 1000);
         leader.diskIsFast = true;
-        leader.forceAll();
+        leader.syncAll();
         cluster.settle();
         assertThat(leader.raft().memoryLeftBytes()).as("not applied").isLessThan(before - 1000);
-        tell(leader, MIB + 1100, 9 * MIB);
+        report(leader, MIB + 1100, 9 * MIB);
         assertThat(leader.raft().memoryLeftBytes()).isEqualTo(before - 1100);
     }
 
@@ -79,7 +79,7 @@ final class MemoryRoomTest {
     void aFollowerWhoseDataHaveOutgrownItsMemoryTakesNoWritesUntilItHasMore() {
         TestNode leader = leaderOfMembersWith(9 * MIB, 9 * MIB, 9 * MIB);
         TestNode small = cluster.node(2);
-        tell(small, 4 * MIB, 3 * MIB);
+        report(small, 4 * MIB, 3 * MIB);
         leader.propose("b", "2");
         cluster.settle();
         assertThat(small.raft().log().lastIndex()).isEqualTo(leader.raft().log().lastIndex() - 1);
@@ -87,7 +87,7 @@ final class MemoryRoomTest {
                 .as("the others are enough")
                 .isEqualTo(leader.raft().log().lastIndex());
 
-        tell(small, 4 * MIB, 5 * MIB);
+        report(small, 4 * MIB, 5 * MIB);
         cluster.advanceMillis(200);
         assertThat(small.lines()).isEqualTo(leader.lines());
     }
@@ -96,15 +96,15 @@ final class MemoryRoomTest {
     void writesInFlightCountOnlyForALearnerThatIsSmallerThanAllVoters() {
         ConfigurationLog members =
                 new ConfigurationLog(cluster.node(0).raft().log(), Configuration.ofVoters(List.of(0)));
-        MemoryRoom room = new MemoryRoom(0, members);
+        MemoryLimits room = new MemoryLimits(0, members);
         room.onApplied(new Input.Applied(0, MIB, 5 * MIB));
-        room.onTold(1, 4 * MIB);
-        assertThat(room.hasRoomToVote(1, MIB)).isTrue();
-        assertThat(room.hasRoomToVote(1, MIB + 1))
+        room.onLimitReported(1, 4 * MIB);
+        assertThat(room.hasMemoryToVote(1, MIB)).isTrue();
+        assertThat(room.hasMemoryToVote(1, MIB + 1))
                 .as("they may consist of keys")
                 .isFalse();
-        room.onTold(1, 5 * MIB);
-        assertThat(room.hasRoomToVote(1, 4 * MIB))
+        room.onLimitReported(1, 5 * MIB);
+        assertThat(room.hasMemoryToVote(1, 4 * MIB))
                 .as("steady overwrites must not block the promotion")
                 .isTrue();
     }

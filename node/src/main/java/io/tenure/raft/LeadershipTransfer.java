@@ -8,14 +8,14 @@ import java.util.List;
  * writes, brings the target up to date, gives up its lease, and only then sends TimeoutNow. Clients wait for at most two election timeouts,
  * until this node resumes or can redirect them to the next leader.
  */
-final class Handover {
+final class LeadershipTransfer {
     /** One attempt, which lasts until the next leader is known or it is aborted. */
     private static final class Transfer {
         private final long ticket;
         private final int target;
         private long deadlineNanos;
         /** Whether the lease has been given up and TimeoutNow has been sent. */
-        private boolean isTold;
+        private boolean isTimeoutNowSent;
 
         private Transfer(long ticket, int target, long deadlineNanos) {
             this.ticket = ticket;
@@ -31,7 +31,7 @@ final class Handover {
     /** An outgoing leader does not try again before this time. Clients wait during each attempt, and must get their turn in between. */
     private long retryAtNanos;
 
-    Handover(NodeState node) {
+    LeadershipTransfer(NodeState node) {
         this.node = node;
         retryAtNanos = node.now;
     }
@@ -41,7 +41,7 @@ final class Handover {
         return stopping;
     }
 
-    boolean isUnderWay() {
+    boolean isInProgress() {
         return transfer != null;
     }
 
@@ -60,9 +60,9 @@ final class Handover {
                 && !node.configuration().has(request.target())) {
             refuse(request.ticket(), Outcome.TARGET_UNKNOWN);
         } else {
-            Outcome objection = begin(request, leader);
-            if (objection != null) {
-                refuse(request.ticket(), objection);
+            Outcome refusal = begin(request, leader);
+            if (refusal != null) {
+                refuse(request.ticket(), refusal);
             }
         }
     }
@@ -86,12 +86,12 @@ final class Handover {
 
     /** Aborts a transfer that has timed out. Returns whether the leader must resign now, because the node is stopping. */
     boolean onTick(Leader leader) {
-        return transfer != null && node.now - transfer.deadlineNanos >= 0 && giveUp(leader);
+        return transfer != null && node.now - transfer.deadlineNanos >= 0 && abort(leader);
     }
 
     /** Aborts a transfer to that peer. Returns whether the leader must resign now, because the node is stopping. */
     boolean onLinkLost(int peer, Leader leader) {
-        return transfer != null && transfer.target == peer && giveUp(leader);
+        return transfer != null && transfer.target == peer && abort(leader);
     }
 
     /** Restarts the timeout, to give the next leader time to announce itself. */
@@ -114,13 +114,13 @@ final class Handover {
 
     /** Sends TimeoutNow once the target has the whole log and all of it is committed. Called once per turn. */
     void proceed(Leader leader) {
-        if (transfer == null || transfer.isTold || node.commitIndex() < node.log.lastIndex()) {
+        if (transfer == null || transfer.isTimeoutNowSent || node.commitIndex() < node.log.lastIndex()) {
             return;
         }
         Progress successor = leader.progressOf(transfer.target);
         if (successor.matchIndex() == node.log.lastIndex()) {
-            transfer.isTold = true;
-            leader.handOverTo(successor);
+            transfer.isTimeoutNowSent = true;
+            leader.transferTo(successor);
         }
     }
 
@@ -142,21 +142,21 @@ final class Handover {
         }
         boolean any = request.target() == Input.Transfer.ANY;
         Progress successor = any ? bestOf(leader) : leader.progressOf(request.target());
-        Outcome objection = objectionTo(successor, leader);
-        if (objection == null) {
+        Outcome refusal = refusalFor(successor, leader);
+        if (refusal == null) {
             long patienceNanos = Math.min(request.patienceNanos(), node.timing().electionTimeoutMinNanos());
             transfer = new Transfer(request.ticket(), successor.peer, node.now + patienceNanos);
         }
-        return objection;
+        return refusal;
     }
 
-    private boolean giveUp(Leader leader) {
+    private boolean abort(Leader leader) {
         if (leader == null) {
             onNextLeader(NodeState.NO_LEADER);
             return false;
         }
         refuse(transfer.ticket, Outcome.TRANSFER_ABORTED);
-        leader.leadOn();
+        leader.resumeAfterTransfer();
         transfer = null;
         return stopping;
     }
@@ -176,8 +176,8 @@ final class Handover {
         if (isFit(one, leader) != isFit(other, leader)) {
             return isFit(one, leader);
         }
-        boolean answers = leader.isAnsweredBy(one);
-        return answers == leader.isAnsweredBy(other) ? one.matchIndex() > other.matchIndex() : answers;
+        boolean answers = leader.hasRecentPromiseFrom(one);
+        return answers == leader.hasRecentPromiseFrom(other) ? one.matchIndex() > other.matchIndex() : answers;
     }
 
     private boolean mayLead(Progress follower) {
@@ -185,15 +185,15 @@ final class Handover {
     }
 
     private boolean isFit(Progress follower, Leader leader) {
-        return objectionTo(follower, leader) == null;
+        return refusalFor(follower, leader) == null;
     }
 
     /** Returns why the follower cannot take over now, or null if it can. */
-    private Outcome objectionTo(Progress follower, Leader leader) {
+    private Outcome refusalFor(Progress follower, Leader leader) {
         if (follower != null && !mayLead(follower)) {
             return Outcome.TARGET_NOT_VOTER;
         }
-        if (follower == null || !leader.isAnsweredBy(follower)) {
+        if (follower == null || !leader.hasRecentPromiseFrom(follower)) {
             return Outcome.TARGET_SILENT;
         }
         boolean isNear = follower.sending() == null && follower.nextIndex() >= node.log.firstInWindow();

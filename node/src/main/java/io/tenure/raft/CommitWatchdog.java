@@ -5,7 +5,7 @@ package io.tenure.raft;
  * (docs/internals/lease.md, 9). Another node may do better. It measures the time since the last progress, because the oldest write can be
  * old on a healthy, busy leader too.
  */
-final class CommitWatch {
+final class CommitWatchdog {
     /** A leader steps down after this many maximum election timeouts without progress, and does not campaign for as long. */
     static final int TIMEOUTS = 4;
 
@@ -13,14 +13,14 @@ final class CommitWatch {
     private final Followers followers;
     private long reached;
     private long snapshotBytes;
-    private long newsNanos;
+    private long progressNanos;
     /** Whether entries are waiting for a majority with no known reason for the delay. */
     private boolean isWaiting;
 
-    CommitWatch(NodeState node, Followers followers) {
+    CommitWatchdog(NodeState node, Followers followers) {
         this.node = node;
         this.followers = followers;
-        this.newsNanos = node.now;
+        this.progressNanos = node.now;
     }
 
     /**
@@ -29,7 +29,7 @@ final class CommitWatch {
      * @param majorityIndex the last index that is durable on a majority
      * @param waiting whether commits are waiting for an earlier leader's lease to end
      */
-    void look(long majorityIndex, boolean waiting) {
+    void checkProgress(long majorityIndex, boolean waiting) {
         long stored = 0;
         boolean loads = false;
         for (Progress follower : followers.voters()) {
@@ -40,7 +40,7 @@ final class CommitWatch {
         boolean nothingWaits = majorityIndex == node.log.lastIndex() || followers.voters().length == 0;
         isWaiting = !(nothingWaits || waiting || loads || node.diskFull);
         if (!isWaiting || majorityIndex != reached || stored != snapshotBytes) {
-            newsNanos = node.now;
+            progressNanos = node.now;
         }
         reached = majorityIndex;
         snapshotBytes = stored;
@@ -52,11 +52,11 @@ final class CommitWatch {
 
     /** Returns when the leader will count as stuck, unless there is progress. */
     long dueNanos() {
-        return isWaiting ? newsNanos + restNanos(node) : Long.MAX_VALUE;
+        return isWaiting ? progressNanos + timeoutNanos(node) : Long.MAX_VALUE;
     }
 
     /** Returns how long a leader tries without progress, and how long it then refrains from campaigning. */
-    static long restNanos(NodeState node) {
+    static long timeoutNanos(NodeState node) {
         return TIMEOUTS * node.timing().electionTimeoutMaxNanos();
     }
 }

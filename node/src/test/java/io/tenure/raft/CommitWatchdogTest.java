@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /** A leader that keeps its lease but cannot commit steps down (docs/internals/lease.md, 9). */
-final class CommitWatchTest {
-    private static final long PATIENCE_MILLIS = CommitWatch.TIMEOUTS * 700;
+final class CommitWatchdogTest {
+    private static final long PATIENCE_MILLIS = CommitWatchdog.TIMEOUTS * 700;
 
     private final TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
 
-    CommitWatchTest() {
+    CommitWatchdogTest() {
         Peers.ackLast(leader, 1);
     }
 
@@ -26,7 +26,7 @@ final class CommitWatchTest {
         }
         assertThat(leader.now - since).isBetween(Tuning.nanos(PATIENCE_MILLIS), Tuning.nanos(PATIENCE_MILLIS + 100));
         assertThat(leader.eventKinds()).contains(Event.Kind.COMMITS_NOTHING);
-        assertThat(leader.fate(ticket)).isEqualTo("UNKNOWN");
+        assertThat(leader.outcomeOf(ticket)).isEqualTo("UNKNOWN");
         leader.sent.clear();
         leader.advanceMillis(PATIENCE_MILLIS - 200);
         assertThat(leader.sentOf(Message.RequestVote.class))
@@ -77,7 +77,9 @@ final class CommitWatchTest {
         for (int i = 0; i < 200; i++) {
             Message.AppendEntry last = Peers.lastAppend(leader, 1);
             leader.receive(
-                    1, new Message.AppendEntryReply(0, last.seq(), true, true, 1, 1, EntryId.NONE, false, 0, true));
+                    1,
+                    new Message.AppendEntryReply(
+                            0, last.seq(), true, true, 1, 1, EntryId.NONE, 0, new Message.Capacity(false, true)));
             leader.advanceMillis(50);
         }
         assertThat(leader.isLeader()).isTrue();

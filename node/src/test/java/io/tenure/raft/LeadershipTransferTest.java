@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Transfers, stops and releases, one rule after the other (thesis, 3.10; docs/internals/lease.md, 6). */
-final class HandoverTest {
+final class LeadershipTransferTest {
     private static final long TICKET = 77;
     private static final long LEASE_MILLIS = 2_000;
 
@@ -18,7 +18,7 @@ final class HandoverTest {
 
     private String transferTo(TestNode node, int target) {
         node.turn(new Input.Transfer(TICKET, target, Long.MAX_VALUE));
-        return node.fate(TICKET);
+        return node.outcomeOf(TICKET);
     }
 
     @Test
@@ -96,9 +96,8 @@ final class HandoverTest {
                 ack.matchIndex(),
                 ack.receivedIndex(),
                 EntryId.NONE,
-                diskFull,
                 0,
-                lagging);
+                new Message.Capacity(diskFull, lagging));
     }
 
     @Test
@@ -106,7 +105,7 @@ final class HandoverTest {
         cluster.hold(0, 1);
         assertThat(transferTo(leader, 1)).isEqualTo("WAITING");
         leader.turn(new Input.Transfer(TICKET + 1, 2, Long.MAX_VALUE));
-        assertThat(leader.fate(TICKET + 1)).isEqualTo("TRANSFER_UNDER_WAY");
+        assertThat(leader.outcomeOf(TICKET + 1)).isEqualTo("TRANSFER_UNDER_WAY");
         assertThat(leader.raft().holdsRequests()).isTrue();
     }
 
@@ -118,13 +117,13 @@ final class HandoverTest {
         assertThat(transferTo(leader, 1)).isEqualTo("WAITING");
         cluster.settle();
         assertThat(leader.isLeased()).as("until the target has everything").isTrue();
-        assertThat(leader.fate(leader.propose("x", "2"))).isEqualTo("BUSY");
+        assertThat(leader.outcomeOf(leader.propose("x", "2"))).isEqualTo("BUSY");
 
         cluster.release(0, 1);
         cluster.settle();
 
         assertThat(cluster.node(1).isLeader()).isTrue();
-        assertThat(leader.fate(TICKET)).isEqualTo("READY");
+        assertThat(leader.outcomeOf(TICKET)).isEqualTo("READY");
         assertThat(leader.raft().holdsRequests()).isFalse();
         assertThat(cluster.node(1).appliedLines()).contains("SET x 1 0").doesNotContain("SET x 2 0");
     }
@@ -148,9 +147,9 @@ final class HandoverTest {
         cluster.holdIf(packet -> packet.message() instanceof Message.TimeoutNow);
         transferTo(leader, 1);
         leader.turn(new Input.LinkLost(1));
-        assertThat(leader.fate(TICKET)).as("its word can't arrive").isEqualTo("TRANSFER_ABORTED");
-        cluster.underWay(1, 0).forEach(cluster::deliver);
-        cluster.underWay(2, 0).forEach(cluster::deliver);
+        assertThat(leader.outcomeOf(TICKET)).as("its word can't arrive").isEqualTo("TRANSFER_ABORTED");
+        cluster.inFlight(1, 0).forEach(cluster::deliver);
+        cluster.inFlight(2, 0).forEach(cluster::deliver);
         assertThat(leader.isLeased()).isFalse();
 
         cluster.drop(packet -> packet.message() instanceof Message.TimeoutNow);
@@ -167,9 +166,9 @@ final class HandoverTest {
         cluster.advanceMillis(60);
         cluster.isolate(2);
         leader.turn(new Input.LinkLost(1));
-        assertThat(leader.fate(TICKET)).isEqualTo("TRANSFER_ABORTED");
+        assertThat(leader.outcomeOf(TICKET)).isEqualTo("TRANSFER_ABORTED");
         leader.turn(new Input.Transfer(TICKET + 1, 2, Long.MAX_VALUE));
-        assertThat(leader.fate(TICKET + 1)).isEqualTo("TARGET_SILENT");
+        assertThat(leader.outcomeOf(TICKET + 1)).isEqualTo("TARGET_SILENT");
     }
 
     /** During a transfer, only replies without promises keep the leader from stepping down. */
@@ -189,7 +188,7 @@ final class HandoverTest {
         assertThat(node.isLeader()).isFalse();
         assertThat(node.raft().holdsRequests()).isTrue();
         short350.advanceMillis(401);
-        assertThat(node.fate(TICKET + 1)).isEqualTo("TRANSFER_ASTRAY");
+        assertThat(node.outcomeOf(TICKET + 1)).isEqualTo("TRANSFER_ASTRAY");
         assertThat(node.raft().holdsRequests()).isFalse();
     }
 
@@ -214,7 +213,7 @@ final class HandoverTest {
         cluster.advanceMillis(1);
         assertThat(leader.raft().hasResigned()).isTrue();
         assertThat(leader.publishedLease()).isNull();
-        assertThat(cluster.underWay(0, 2))
+        assertThat(cluster.inFlight(0, 2))
                 .extracting(Cluster.Packet::message)
                 .contains(new Message.LeaseRelease(0, new Release(0, 0, 1)));
     }
@@ -259,7 +258,7 @@ final class HandoverTest {
         TestNode next = cluster.elect(1);
         long write = next.propose("x", "1");
         cluster.settle();
-        assertThat(next.fate(write)).isEqualTo("WAITING");
+        assertThat(next.outcomeOf(write)).isEqualTo("WAITING");
 
         cluster.isolate(0);
         cluster.restart(0);
@@ -269,7 +268,7 @@ final class HandoverTest {
         assertThat(release.release()).isEqualTo(new Release(0, 0, Release.ALL_EPOCHS));
         next.receive(0, release);
 
-        assertThat(next.fate(write)).isEqualTo("READY");
+        assertThat(next.outcomeOf(write)).isEqualTo("READY");
     }
 
     @Test
