@@ -23,7 +23,7 @@ public interface ClientConnection {
     }
 
     /** Buffers the response to a transaction that consisted of one successful SET ({@link TxnResult#isOneSet}). */
-    default void sendJudgedSet(long requestId, int nodeId, Response.Evaluated evaluated) {
+    default void sendEvaluatedSet(long requestId, int nodeId, Response.Evaluated evaluated) {
         send(Responses.evaluated(requestId, nodeId, evaluated));
     }
 

@@ -16,7 +16,7 @@ import java.util.function.IntPredicate;
  */
 final class ClientOrigins {
     /** The weight of a request decays exponentially, to about a third after this time. */
-    private static final double FADING_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final double DECAY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long NANOS_PER_MICRO = 1000;
 
@@ -34,7 +34,7 @@ final class ClientOrigins {
 
     private final IntPredicate isMember;
     private final SortedMap<Integer, Group> groups = new TreeMap<>();
-    private long fadedNanos;
+    private long decayedAtNanos;
 
     ClientOrigins(IntPredicate isMember) {
         this.isMember = isMember;
@@ -52,7 +52,7 @@ final class ClientOrigins {
                 nearest = nearer ? each.getNodeId() : nearest;
             }
         }
-        fade(now);
+        decay(now);
         groups.keySet().removeIf(id -> !isMember.test(id));
         if (nearest < 0 || reads + writes == 0) {
             return;
@@ -67,21 +67,21 @@ final class ClientOrigins {
         });
     }
 
-    private void fade(long now) {
-        double left = Math.exp(-(now - fadedNanos) / FADING_NANOS);
-        fadedNanos = now;
+    private void decay(long now) {
+        double factor = Math.exp(-(now - decayedAtNanos) / DECAY_NANOS);
+        decayedAtNanos = now;
         for (Group group : groups.values()) {
-            group.reads *= left;
-            group.writes *= left;
+            group.reads *= factor;
+            group.writes *= factor;
             for (Sum sum : group.roundTripNanos.values()) {
-                sum.nanos *= left;
-                sum.requests *= left;
+                sum.nanos *= factor;
+                sum.requests *= factor;
             }
         }
     }
 
     List<ClientGroup> groups() {
-        List<ClientGroup> told = new ArrayList<>();
+        List<ClientGroup> result = new ArrayList<>();
         groups.forEach((nearest, group) -> {
             SortedMap<Integer, Long> nanos = new TreeMap<>();
             group.roundTripNanos.forEach((id, sum) -> {
@@ -89,8 +89,8 @@ final class ClientOrigins {
                     nanos.put(id, Math.round(sum.nanos / sum.requests));
                 }
             });
-            told.add(new ClientGroup(nearest, group.reads, group.writes, nanos));
+            result.add(new ClientGroup(nearest, group.reads, group.writes, nanos));
         });
-        return told;
+        return result;
     }
 }

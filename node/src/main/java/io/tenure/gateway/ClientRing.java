@@ -25,8 +25,8 @@ import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * Queues client requests from the network threads to the Raft agent, in an Agrona ring buffer that is bounded in bytes.
- * When it is full, clients get BUSY. It has many producers and one consumer.
+ * Queues client requests from the network thread to the Raft agent, in an Agrona ring buffer that is bounded in bytes.
+ * Each {@code offer} method returns false if the ring is full, and the client then gets BUSY.
  */
 public final class ClientRing {
     private static final int OPEN_SESSION = 1;
@@ -78,17 +78,17 @@ public final class ClientRing {
     private long offeredUsersVersion = Users.ANY_VERSION;
 
     /** The latest {@link #USERS_VERSION} that the consumer has read. */
-    private long usersVersion = Users.ANY_VERSION;
+    private long drainedUsersVersion = Users.ANY_VERSION;
 
     /** Receives the requests, on the consumer's thread. */
     public interface Handler {
         /** {@code write} is valid only during the call. {@code usersVersion} is the version of the user table that authorized it. */
-        void onWrite(long ticket, Write write);
+        void onWrite(long ticket, Write write, long usersVersion);
 
         /** Receives a read that the gateway could not serve itself. The result must include the entries up to {@code leastIndex}. */
         void onRead(long ticket, ReadMode mode, long leastIndex, Query query);
 
-        void onTransaction(long ticket, TransactionRequest transaction);
+        void onTransaction(long ticket, TransactionRequest transaction, long usersVersion);
 
         /** {@code owner} is the number of the client's user, or 0 without one. */
         void onOpenSession(long ticket, int owner);
@@ -123,20 +123,12 @@ public final class ClientRing {
         return true;
     }
 
-    public long usersVersion() {
-        return usersVersion;
-    }
-
-    boolean offerWrite(long ticket, Write write, long admittedBy) {
-        return offerUsersVersion(admittedBy) && offerWrite(ticket, write);
-    }
-
-    public boolean offerWrite(long ticket, Write write) {
+    public boolean offerWrite(long ticket, Write write, long usersVersion) {
         int keyLength = write.key().capacity();
         int valueLength = write.value().capacity();
         int type = write.isCompareAndSet() ? COMPARE_AND_SET : WRITE + OPERATIONS.indexOf(write.operation());
         int header = write.isCompareAndSet() ? COMPARE_AND_SET_HEADER : WRITE_HEADER;
-        int at = ring.tryClaim(type, header + keyLength + valueLength);
+        int at = offerUsersVersion(usersVersion) ? ring.tryClaim(type, header + keyLength + valueLength) : -1;
         if (at < 0) {
             return false;
         }
@@ -170,6 +162,7 @@ public final class ClientRing {
         return true;
     }
 
+    /** Queues a read of several keys, a scan or a transaction. */
     public boolean offer(long ticket, ClientRequest request) {
         long keys = request.hasTransaction()
                 ? Transactions.keyCount(request.getTransaction())
@@ -185,8 +178,8 @@ public final class ClientRing {
         return true;
     }
 
-    boolean offerTransaction(long ticket, ClientRequest request, long admittedBy) {
-        return offerUsersVersion(admittedBy) && offer(ticket, request);
+    boolean offerTransaction(long ticket, ClientRequest request, long usersVersion) {
+        return offerUsersVersion(usersVersion) && offer(ticket, request);
     }
 
     /** Only the read modes that any node may serve carry a minimum index. */
@@ -223,7 +216,7 @@ public final class ClientRing {
         long ticket = buffer.getLong(at + TICKET);
         if (type >= WRITE) {
             takeWrite(type, buffer, at, length);
-            handler.onWrite(ticket, taken);
+            handler.onWrite(ticket, taken, drainedUsersVersion);
         } else if (type >= READ) {
             ReadMode mode = ReadMode.forNumber(type - READ);
             int header = headerOf(mode);
@@ -234,7 +227,7 @@ public final class ClientRing {
         } else if (type == PARSED) {
             deliver(handler, parsed.remove());
         } else if (type == USERS_VERSION) {
-            usersVersion = buffer.getLong(at);
+            drainedUsersVersion = buffer.getLong(at);
         } else {
             handler.onOpenSession(ticket, buffer.getInt(at + OWNER));
         }
@@ -259,7 +252,7 @@ public final class ClientRing {
     private void deliver(Handler handler, Parsed next) {
         parsedBytes.addAndGet(-next.bytes);
         if (next.request.hasTransaction()) {
-            handler.onTransaction(next.ticket, next.request.getTransaction());
+            handler.onTransaction(next.ticket, next.request.getTransaction(), drainedUsersVersion);
         } else if (next.request.hasScan()) {
             ScanRequest scan = next.request.getScan();
             handler.onRead(

@@ -18,7 +18,7 @@ public final class FlightRecorder {
     /** The slowest write is kept for each of this many seconds. Seconds without writes do not count. */
     static final int SECONDS_MAX = 600;
 
-    static final int TOLD_MAX = 20;
+    static final int REPORTED_MAX = 20;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
@@ -27,9 +27,9 @@ public final class FlightRecorder {
 
     private static final double FALL = Math.pow(RISE, -1.0 / 99);
 
-    private record Flight(long arrivedAtNanos, CommitTimes times, long answeredAtNanos) {
+    private record TimedWrite(long arrivedAtNanos, CommitTimes times, long respondedAtNanos) {
         long nanos() {
-            return answeredAtNanos - arrivedAtNanos;
+            return respondedAtNanos - arrivedAtNanos;
         }
 
         long queueNanos() {
@@ -41,13 +41,13 @@ public final class FlightRecorder {
         }
 
         long applyNanos() {
-            return answeredAtNanos - times.committedAtNanos();
+            return respondedAtNanos - times.committedAtNanos();
         }
     }
 
     private final LatencyHistogram writes = new LatencyHistogram();
-    private final ArrayDeque<Flight> slowestBySecond = new ArrayDeque<>();
-    private double slowNanos = 1_000_000;
+    private final ArrayDeque<TimedWrite> slowestBySecond = new ArrayDeque<>();
+    private double p99Nanos = 1_000_000;
 
     // Counts only the slowest 1%.
     private final CountsByNode closedBy = new CountsByNode();
@@ -59,67 +59,67 @@ public final class FlightRecorder {
     FlightRecorder() {}
 
     /** Records a successful write. {@code times} is null unless the Raft agent has sampled this write. */
-    void onAnswered(long arrivedAtNanos, CommitTimes times, long now) {
+    void onResponse(long arrivedAtNanos, CommitTimes times, long now) {
         writes.add(now - arrivedAtNanos);
         // A retry or a failed condition waits for an entry that was appended before it arrived. Skip those.
         if (times != null && times.appendedAtNanos() - arrivedAtNanos >= 0) {
-            Flight flight = new Flight(arrivedAtNanos, times, now);
-            keep(flight);
-            sumUp(flight);
+            TimedWrite write = new TimedWrite(arrivedAtNanos, times, now);
+            keep(write);
+            sumUp(write);
         }
     }
 
-    private void keep(Flight flight) {
-        Flight last = slowestBySecond.peekLast();
-        if (last != null && second(last) == second(flight)) {
-            if (flight.nanos() <= last.nanos()) {
+    private void keep(TimedWrite write) {
+        TimedWrite last = slowestBySecond.peekLast();
+        if (last != null && second(last) == second(write)) {
+            if (write.nanos() <= last.nanos()) {
                 return;
             }
             slowestBySecond.removeLast();
         } else if (slowestBySecond.size() == SECONDS_MAX) {
             slowestBySecond.removeFirst();
         }
-        slowestBySecond.add(flight);
+        slowestBySecond.add(write);
     }
 
-    private static long second(Flight flight) {
-        return Math.floorDiv(flight.answeredAtNanos, NANOS_PER_SECOND);
+    private static long second(TimedWrite write) {
+        return Math.floorDiv(write.respondedAtNanos, NANOS_PER_SECOND);
     }
 
-    private void sumUp(Flight flight) {
-        boolean isSlow = flight.nanos() > slowNanos;
-        slowNanos = Math.max(1, slowNanos * (isSlow ? RISE : FALL));
+    private void sumUp(TimedWrite write) {
+        boolean isSlow = write.nanos() > p99Nanos;
+        p99Nanos = Math.max(1, p99Nanos * (isSlow ? RISE : FALL));
         if (isSlow) {
-            long forceNanos = flight.times.ownForceNanos();
-            closedBy.increment(flight.times.closedBy());
-            queueNanos += flight.queueNanos();
-            commitNanos += flight.commitNanos();
-            applyNanos += flight.applyNanos();
-            ownForceNanos += forceNanos == CommitTimes.NOT_FORCED ? flight.commitNanos() : forceNanos;
+            long fsyncNanos = write.times.ownForceNanos();
+            closedBy.increment(write.times.closedBy());
+            queueNanos += write.queueNanos();
+            commitNanos += write.commitNanos();
+            applyNanos += write.applyNanos();
+            ownForceNanos += fsyncNanos == CommitTimes.NOT_FORCED ? write.commitNanos() : fsyncNanos;
         }
     }
 
     /** Returns the slowest recorded writes, the slowest first. */
     List<SlowWrite> slowest(long now) {
         return slowestBySecond.stream()
-                .sorted(Comparator.comparingLong(Flight::nanos).reversed())
-                .limit(TOLD_MAX)
-                .map(flight -> tell(flight, now))
+                .sorted(Comparator.comparingLong(TimedWrite::nanos).reversed())
+                .limit(REPORTED_MAX)
+                .map(write -> encode(write, now))
                 .toList();
     }
 
-    private static SlowWrite tell(Flight flight, long now) {
-        SlowWrite.Builder told = SlowWrite.newBuilder()
-                .setAgeMillis(TimeUnit.NANOSECONDS.toMillis(now - flight.answeredAtNanos))
-                .setIndex(flight.times.index())
-                .setQueueMicros(TimeUnit.NANOSECONDS.toMicros(flight.queueNanos()))
-                .setCommitMicros(TimeUnit.NANOSECONDS.toMicros(flight.commitNanos()))
-                .setApplyMicros(TimeUnit.NANOSECONDS.toMicros(flight.applyNanos()))
-                .setClosedBy(flight.times.closedBy());
-        if (flight.times.ownForceNanos() != CommitTimes.NOT_FORCED) {
-            told.setOwnForceMicros(TimeUnit.NANOSECONDS.toMicros(flight.times.ownForceNanos()));
+    private static SlowWrite encode(TimedWrite write, long now) {
+        SlowWrite.Builder encoded = SlowWrite.newBuilder()
+                .setAgeMillis(TimeUnit.NANOSECONDS.toMillis(now - write.respondedAtNanos))
+                .setIndex(write.times.index())
+                .setQueueMicros(TimeUnit.NANOSECONDS.toMicros(write.queueNanos()))
+                .setCommitMicros(TimeUnit.NANOSECONDS.toMicros(write.commitNanos()))
+                .setApplyMicros(TimeUnit.NANOSECONDS.toMicros(write.applyNanos()))
+                .setClosedBy(write.times.closedBy());
+        if (write.times.ownForceNanos() != CommitTimes.NOT_FORCED) {
+            encoded.setOwnForceMicros(TimeUnit.NANOSECONDS.toMicros(write.times.ownForceNanos()));
         }
-        return told.build();
+        return encoded.build();
     }
 
     /** The latencies of all successful writes. */

@@ -42,13 +42,9 @@ public final class GatewayMeter {
         }
     }
 
-    void onReadAtOnce(ReadMode mode) {
-        reads[mode.getNumber()][place(ReadEnd.AT_ONCE)]++;
-    }
-
-    void onHolderRead(ReadMode mode) {
-        onReadAtOnce(mode);
-        holderReads++;
+    void onReadAtOnce(ReadMode mode, boolean usedReadLease) {
+        holderReads += usedReadLease ? 1 : 0;
+        reads[mode.getNumber()][indexOf(ReadEnd.AT_ONCE)]++;
     }
 
     /** The number of single-key reads served under a follower's read lease. */
@@ -57,16 +53,16 @@ public final class GatewayMeter {
     }
 
     /** Counts the outcome of a request that had a ticket. {@code mode} is null unless it is a read. */
-    void onAnswered(boolean isWrite, ReadMode mode, Outcome outcome) {
+    void onResponse(boolean isWrite, ReadMode mode, Outcome outcome) {
         if (mode != null) {
-            reads[mode.getNumber()][place(outcome == Outcome.DONE ? ReadEnd.CONFIRMED : ReadEnd.REFUSED)]++;
+            reads[mode.getNumber()][indexOf(outcome == Outcome.DONE ? ReadEnd.CONFIRMED : ReadEnd.REFUSED)]++;
         }
         // A redirect is how clients find the leader, so it is not a failure.
         failedWrites += isWrite && outcome != Outcome.DONE && outcome != Outcome.NOT_LEADER ? 1 : 0;
     }
 
     @SuppressWarnings("EnumOrdinal") // The ordinal only indexes a private array.
-    private static int place(ReadEnd end) {
+    private static int indexOf(ReadEnd end) {
         return end.ordinal();
     }
 
@@ -86,7 +82,7 @@ public final class GatewayMeter {
 
     /** The number of reads. Each page of a scan counts as one. */
     public long reads(ReadMode mode, ReadEnd end) {
-        return reads[mode.getNumber()][place(end)];
+        return reads[mode.getNumber()][indexOf(end)];
     }
 
     /** The number of plain SETs, and of transaction steps that write a value, received as leader. */

@@ -29,7 +29,7 @@ public final class LeaseRead {
         READ_MAP,
         READ_CLOCK,
         LOAD_LEASE_AGAIN,
-        ANSWERED,
+        SUCCEEDED,
         NOT_COVERED
     }
 
@@ -59,7 +59,7 @@ public final class LeaseRead {
         while (advance()) {
             // The loop's condition runs the steps.
         }
-        return answered();
+        return succeeded();
     }
 
     void start(byte[] keyToRead) {
@@ -77,9 +77,9 @@ public final class LeaseRead {
             case READ_MAP -> readMap();
             case READ_CLOCK -> readClock();
             case LOAD_LEASE_AGAIN -> loadLeaseAgain();
-            case ANSWERED, NOT_COVERED -> next;
+            case SUCCEEDED, NOT_COVERED -> next;
         };
-        return next != Step.ANSWERED && next != Step.NOT_COVERED;
+        return next != Step.SUCCEEDED && next != Step.NOT_COVERED;
     }
 
     private Step loadLease() {
@@ -111,13 +111,13 @@ public final class LeaseRead {
 
     private Step loadLeaseAgain() {
         Lease now = published.get();
-        boolean holds = lease.sameHolderAs(now) && readNanos - now.endNanos() < 0;
-        return holds ? Step.ANSWERED : Step.NOT_COVERED;
+        boolean isValid = lease.sameHolderAs(now) && readNanos - now.endNanos() < 0;
+        return isValid ? Step.SUCCEEDED : Step.NOT_COVERED;
     }
 
     /** Whether the last read succeeded. The methods below are valid only if it did. */
-    public boolean answered() {
-        return next == Step.ANSWERED;
+    public boolean succeeded() {
+        return next == Step.SUCCEEDED;
     }
 
     /** The record that {@link StoreReader#find} returned, or null if the key is absent. */

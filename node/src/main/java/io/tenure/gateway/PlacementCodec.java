@@ -11,7 +11,7 @@ final class PlacementCodec {
     private PlacementCodec() {}
 
     static io.tenure.protocol.proto.Placement encode(Placement placement) {
-        io.tenure.protocol.proto.Placement.Builder told = io.tenure.protocol.proto.Placement.newBuilder()
+        io.tenure.protocol.proto.Placement.Builder encoded = io.tenure.protocol.proto.Placement.newBuilder()
                 .setReads(placement.reads())
                 .setWrites(placement.writes());
         for (Placement.Outlook each : placement.outlooks()) {
@@ -23,9 +23,9 @@ final class PlacementCodec {
             if (each.waits() != null) {
                 outlook.setWaits(encode(each.waits()));
             }
-            told.addOutlooks(outlook);
+            encoded.addOutlooks(outlook);
         }
-        return told.build();
+        return encoded.build();
     }
 
     private static Waits encode(Placement.Waits waits) {

@@ -22,14 +22,4 @@ public record ReplicaView(
         double clockDriftMax,
         Supplier<String> peerRefusal,
         Map<String, LongSupplier> metrics,
-        Supplier<List<PeerRecord>> peers) {
-    /** For a replica without peers. */
-    public ReplicaView(
-            StoreReader store,
-            Published published,
-            double clockDriftMax,
-            Supplier<String> peerRefusal,
-            Map<String, LongSupplier> metrics) {
-        this(store, published, clockDriftMax, peerRefusal, metrics, List::of);
-    }
-}
+        Supplier<List<PeerRecord>> peers) {}

@@ -43,9 +43,9 @@ final class RequestValidator {
             case SET -> {
                 SetRequest set = request.getSet();
                 begin(Operation.SET, set.getSession(), set.getBirthIndex(), set.getNumber());
-                yield writes(set.getKey(), set.getValue());
+                yield validateSet(set.getKey(), set.getValue());
             }
-            case GET -> reads(request.getGet());
+            case GET -> validateGet(request.getGet());
             case TRANSACTION -> wrongWith(request.getTransaction());
             case GET_MANY -> wrongWith(request.getGetMany());
             case SCAN -> wrongWith(request.getScan());
@@ -86,7 +86,7 @@ final class RequestValidator {
         write.begin(operation, session, birthIndex, number);
     }
 
-    private String writes(ByteString key, ByteString value) {
+    private String validateSet(ByteString key, ByteString value) {
         wrap(write.key(), key);
         wrap(write.value(), value);
         String wrong = wrongWithWrite();
@@ -99,7 +99,7 @@ final class RequestValidator {
         buffer.wrap(bytes.array(), bytes.offset(), text.size());
     }
 
-    private String reads(GetRequest get) {
+    private String validateGet(GetRequest get) {
         keyRead = ByteStrings.of(get.getKey());
         // The fixed limit applies, so that a key stays readable after the configured limit is lowered.
         String wrong = Limits.tooLong("key", keyRead.length, Limits.KEY_BYTES_MAX);
@@ -110,13 +110,13 @@ final class RequestValidator {
     private String wrongWithWrite() {
         String wrong = Limits.tooLong("key", write.key().capacity(), limits.keyBytesMax());
         wrong = wrong == null ? Limits.tooLong("value", write.value().capacity(), limits.valueBytesMax()) : wrong;
-        return wrong == null ? wrongWithName(write.session(), write.birthIndex(), write.number()) : wrong;
+        return wrong == null ? wrongWithRequestId(write.session(), write.birthIndex(), write.number()) : wrong;
     }
 
     private String wrongWith(TransactionRequest transaction) {
         String wrong = Transactions.wrongWith(transaction, limits.keyBytesMax(), limits.valueBytesMax());
         return wrong == null
-                ? wrongWithName(transaction.getSession(), transaction.getBirthIndex(), transaction.getNumber())
+                ? wrongWithRequestId(transaction.getSession(), transaction.getBirthIndex(), transaction.getNumber())
                 : wrong;
     }
 
@@ -175,7 +175,7 @@ final class RequestValidator {
         return new KeyInterval(ByteStrings.of(span.getStart()), span.hasEnd() ? ByteStrings.of(span.getEnd()) : null);
     }
 
-    private static String wrongWithName(long session, long birthIndex, long number) {
+    private static String wrongWithRequestId(long session, long birthIndex, long number) {
         if (session == 0) {
             return "a write needs a session; open one first";
         }

@@ -10,7 +10,6 @@ import io.tenure.model.NodeStatus;
 import io.tenure.model.Placement;
 import io.tenure.model.Reply;
 import io.tenure.model.Response;
-import io.tenure.model.StoreReader;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
@@ -19,7 +18,6 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.NamedNumber;
 import io.tenure.protocol.proto.NodeReport;
 import io.tenure.protocol.proto.Outcome;
-import io.tenure.protocol.proto.PeerRecord;
 import io.tenure.protocol.proto.ScriptReply;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.SlowWrite;
@@ -33,7 +31,6 @@ import io.tenure.storage.entry.KeyValue;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /** Builds the responses to clients in the wire protocol. */
 final class Responses {
@@ -42,28 +39,20 @@ final class Responses {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /** An outcome as clients see it: its value on the wire, and a human-readable reason. */
-    private record Told(Outcome outcome, String reason) {}
+    private record Explained(Outcome outcome, String reason) {}
 
     private final ClusterView cluster;
-    private final Supplier<NodeStatus> published;
-    private final Supplier<Placement> placement;
-    private final StoreReader store;
+    private final ReplicaView replica;
+    private final LocalRead localRead;
     private final Clock clock;
-    private final Supplier<String> refusal;
-    private final Supplier<List<PeerRecord>> peers;
-    private final Map<String, LongSupplier> numbers;
     private final int sessionWindow;
     private int redirects;
 
-    Responses(ClusterView cluster, ReplicaView replica, Clock clock, int sessionWindow) {
+    Responses(ClusterView cluster, ReplicaView replica, LocalRead localRead, Clock clock, int sessionWindow) {
         this.cluster = cluster;
-        this.published = replica.published().status::get;
-        this.placement = replica.published().placement.placement()::get;
-        this.store = replica.store();
+        this.replica = replica;
+        this.localRead = localRead;
         this.clock = clock;
-        this.refusal = replica.peerRefusal();
-        this.numbers = replica.metrics();
-        this.peers = replica.peers();
         this.sessionWindow = sessionWindow;
     }
 
@@ -73,12 +62,12 @@ final class Responses {
 
     /** The published status, or that of an idle follower if none has been published yet. */
     NodeStatus status() {
-        NodeStatus status = published.get();
+        NodeStatus status = replica.published().status.get();
         return status == null ? BEFORE_FIRST : status;
     }
 
     ClientReply backup(long requestId, Response.BackupPart part) {
-        return answer(requestId, Outcome.DONE, status().term(), status().leader())
+        return newReply(requestId, Outcome.DONE, status().term(), status().leader())
                 .setBackup(BackupReply.newBuilder()
                         .setDownload(part.download())
                         .setBehind(part.isBehind())
@@ -89,7 +78,7 @@ final class Responses {
 
     ClientReply administered(long requestId, Response.Administered result) {
         try {
-            return answer(requestId, Outcome.DONE, result.term(), cluster.nodeId())
+            return newReply(requestId, Outcome.DONE, result.term(), cluster.nodeId())
                     .mergeFrom(result.reply())
                     .build();
         } catch (InvalidProtocolBufferException e) {
@@ -102,7 +91,7 @@ final class Responses {
     }
 
     ClientReply removed(long requestId) {
-        return refused(requestId, new Told(Outcome.NOT_LEADER, removedText()), status().term(), Reply.NO_LEADER);
+        return refused(requestId, new Explained(Outcome.NOT_LEADER, removedText()), status().term(), Reply.NO_LEADER);
     }
 
     private String removedText() {
@@ -117,7 +106,7 @@ final class Responses {
     }
 
     ClientReply scripted(long requestId, ScriptReply reply) {
-        return answer(requestId, Outcome.DONE, status().term(), status().leader())
+        return newReply(requestId, Outcome.DONE, status().term(), status().leader())
                 .setScript(reply)
                 .build();
     }
@@ -154,50 +143,43 @@ final class Responses {
     }
 
     private ClientReply notDone(long requestId, Outcome outcome, String reason) {
-        return refused(requestId, new Told(outcome, reason), status().term(), status().leader());
+        return refused(requestId, new Explained(outcome, reason), status().term(), status().leader());
     }
 
-    private ClientReply refused(long requestId, Told told, long term, int leader) {
-        return answer(requestId, told.outcome, term, isRemoved() ? hintOfRemovedNode() : leader)
-                .setReason(told.reason)
+    private ClientReply refused(long requestId, Explained explained, long term, int leader) {
+        return newReply(requestId, explained.outcome, term, isRemoved() ? hintOfRemovedNode() : leader)
+                .setReason(explained.reason)
                 .build();
     }
 
-    ClientReply leaseRead(long requestId, Tickets.Shape shape, LeaseRead read) {
-        ClientReply.Builder reply = answer(requestId, Outcome.DONE, read.term(), cluster.nodeId());
-        return withKeyValue(reply.setIndex(read.index()), shape, read.keyValue());
-    }
-
-    ClientReply holderRead(long requestId, Tickets.Shape shape, LeaseRead read) {
+    ClientReply immediateRead(long requestId, Tickets.Shape shape, ImmediateRead read) {
         NodeStatus status = status();
-        ClientReply.Builder reply = answer(requestId, Outcome.DONE, status.term(), status.leader());
-        return withKeyValue(reply.setIndex(read.index()), shape, read.keyValue());
-    }
-
-    ClientReply localRead(long requestId, Tickets.Shape shape, LocalRead read) {
-        NodeStatus status = status();
-        ClientReply.Builder reply = answer(requestId, Outcome.DONE, status.term(), status.leader());
+        ClientReply.Builder reply = read.usedLeaderLease()
+                ? newReply(requestId, Outcome.DONE, read.leaseTerm(), cluster.nodeId())
+                : newReply(requestId, Outcome.DONE, status.term(), status.leader());
         return withKeyValue(reply.setIndex(read.index()).setAgeMillis(read.ageMillis()), shape, read.keyValue());
     }
 
     /** Refuses a bounded-staleness read because the local data is too old and no leader has responded. */
-    ClientReply tooOld(long requestId, Reply reply, long ageMillis) {
+    private ClientReply tooOld(long requestId, Reply reply, long ageMillis) {
         String age = ageMillis == LocalRead.UNKNOWN_AGE
                 ? " does not know how stale its data is"
                 : " has data that is " + ageMillis + " ms old, which is staler than the read allows";
         String reason = "node " + cluster.nodeId() + age + ", and no leader has responded to it";
-        return refused(requestId, new Told(Outcome.NOT_CURRENT, reason), reply.term(), reply.leader());
+        return refused(requestId, new Explained(Outcome.NOT_CURRENT, reason), reply.term(), reply.leader());
     }
 
-    ClientReply longRead(long requestId, Tickets.Kind kind, LongRead read) {
+    ClientReply longRead(Tickets.Slot slot, LongRead read) {
         Reply reply = read.reply();
-        ClientReply.Builder answer = answer(requestId, Outcome.DONE, reply.term(), reply.leader());
-        return atIndex(answer, kind, reply).addAllVersions(read.versions()).build();
+        ClientReply.Builder builder = newReply(slot.requestId, Outcome.DONE, reply.term(), reply.leader());
+        return atIndex(builder, slot.kind, reply)
+                .addAllVersions(read.versions())
+                .build();
     }
 
-    private static ClientReply.Builder atIndex(ClientReply.Builder answer, Tickets.Kind kind, Reply read) {
-        answer.setIndex(read.index());
-        return kind == Tickets.Kind.GET_SESSION ? answer.setAgeMillis(LocalRead.UNKNOWN_AGE) : answer;
+    private static ClientReply.Builder atIndex(ClientReply.Builder builder, Tickets.Kind kind, Reply read) {
+        builder.setIndex(read.index());
+        return kind == Tickets.Kind.GET_SESSION ? builder.setAgeMillis(LocalRead.UNKNOWN_AGE) : builder;
     }
 
     private ClientReply withFound(ClientReply.Builder reply, Tickets.Shape shape, List<byte[]> found) {
@@ -226,17 +208,17 @@ final class Responses {
                 .build();
     }
 
-    ClientReply page(long requestId, Tickets.Kind kind, Response.Page page) {
-        return answer(requestId, Outcome.DONE, page.term(), page.leader())
+    ClientReply page(Tickets.Slot slot, Response.Page page) {
+        return newReply(slot.requestId, Outcome.DONE, page.term(), page.leader())
                 .setIndex(page.index())
-                .setAgeMillis(kind == Tickets.Kind.GET_SESSION ? LocalRead.UNKNOWN_AGE : 0)
+                .setAgeMillis(slot.kind == Tickets.Kind.GET_SESSION ? LocalRead.UNKNOWN_AGE : 0)
                 .setScan(TxnResultCodec.page(page))
                 .build();
     }
 
     ClientReply changes(long requestId, long index, WatchReply changes) {
         NodeStatus status = status();
-        return answer(requestId, Outcome.DONE, status.term(), status.leader())
+        return newReply(requestId, Outcome.DONE, status.term(), status.leader())
                 .setIndex(index)
                 .setWatch(changes)
                 .build();
@@ -262,18 +244,22 @@ final class Responses {
                 .build();
     }
 
-    ClientReply of(long requestId, Tickets.Kind kind, Tickets.Shape shape, Reply reply) {
-        if (reply.outcome() != io.tenure.raft.Outcome.DONE) {
-            return refused(requestId, told(reply.outcome()), reply.term(), reply.leader());
+    ClientReply of(Tickets.Slot slot, Reply reply) {
+        if (slot.kind == Tickets.Kind.GET_BOUNDED && reply.outcome() == io.tenure.raft.Outcome.LEADER_SILENT) {
+            return tooOld(slot.requestId, reply, localRead.ageMillisNow());
         }
-        ClientReply.Builder answer = answer(requestId, Outcome.DONE, reply.term(), reply.leader());
-        return switch (kind) {
-            case GET, GET_SESSION, GET_BOUNDED -> withFound(atIndex(answer, kind, reply), shape, reply.found());
-            case WRITE -> answer.setIndex(reply.index()).build();
-            case BACKUP, ADMIN -> throw new IllegalArgumentException(kind + " has its own kind of response");
-            case TRANSFER -> withLeaderAddress(answer, reply.leader()).build();
+        if (reply.outcome() != io.tenure.raft.Outcome.DONE) {
+            return refused(slot.requestId, explain(reply.outcome()), reply.term(), reply.leader());
+        }
+        ClientReply.Builder builder = newReply(slot.requestId, Outcome.DONE, reply.term(), reply.leader());
+        return switch (slot.kind) {
+            case GET, GET_SESSION, GET_BOUNDED ->
+                withFound(atIndex(builder, slot.kind, reply), slot.shape, reply.found());
+            case WRITE -> builder.setIndex(reply.index()).build();
+            case BACKUP, ADMIN -> throw new IllegalArgumentException(slot.kind + " has its own kind of response");
+            case TRANSFER -> withLeaderAddress(builder, reply.leader()).build();
             case OPEN_SESSION ->
-                answer.setSession(SessionOpened.newBuilder()
+                builder.setSession(SessionOpened.newBuilder()
                                 .setSession(reply.session())
                                 .setBirthIndex(reply.index())
                                 .setWindow(sessionWindow))
@@ -287,7 +273,8 @@ final class Responses {
         long leftMillis =
                 status.leased() ? Math.max(0, (status.leaseEndNanos() - clock.nanoTime()) / NANOS_PER_MILLI) : -1;
         MemberView members = cluster.members();
-        io.tenure.protocol.proto.NodeStatus.Builder told = io.tenure.protocol.proto.NodeStatus.newBuilder()
+        String refusal = members.isRemoved() ? "" : replica.peerRefusal().get();
+        io.tenure.protocol.proto.NodeStatus.Builder encoded = io.tenure.protocol.proto.NodeStatus.newBuilder()
                 .setNodeId(cluster.nodeId())
                 .setClusterId(cluster.clusterId())
                 .setRole(status.role().name())
@@ -296,32 +283,33 @@ final class Responses {
                 .setLeaseLeftMillis(leftMillis)
                 .setLastIndex(status.lastIndex())
                 .setCommitIndex(status.commitIndex())
-                .setAppliedIndex(store.appliedIndex())
+                .setAppliedIndex(replica.store().appliedIndex())
                 .addAllSlowWrites(slowWrites)
-                .setTrouble(members.isRemoved() ? removedText() + "; stop it" : joined(trouble(status), refusal.get()))
+                .setTrouble(members.isRemoved() ? removedText() + "; stop it" : joined(trouble(status), refusal))
                 .setRemoved(members.isRemoved())
                 .setConfigurationIndex(members.committed().position().index())
                 .setNextNodeId(members.committed().nextId());
         if (status.timing() != null) {
-            told.setTiming(timing(status.timing()));
+            encoded.setTiming(timing(status.timing()));
         }
         if (report != null) {
-            told.setReport(report);
+            encoded.setReport(report);
         }
-        Placement placement = this.placement.get();
+        Placement placement = replica.published().placement.placement().get();
         if (placement != null && isMonitor) {
-            told.setPlacement(PlacementCodec.encode(placement));
+            encoded.setPlacement(PlacementCodec.encode(placement));
         }
         if (isMonitor) {
-            told.addAllPeers(peers.get());
-            numbers.forEach((name, number) ->
-                    told.addNumbers(NamedNumber.newBuilder().setName(name).setValue(number.getAsLong())));
+            encoded.addAllPeers(replica.peers().get());
+            Map<String, LongSupplier> metrics = replica.metrics();
+            metrics.forEach((name, value) ->
+                    encoded.addNumbers(NamedNumber.newBuilder().setName(name).setValue(value.getAsLong())));
         }
         members.current().members().stream()
                 .filter(member -> !member.clientAddress().isEmpty())
-                .forEach(member -> told.addMembers(MemberCodec.encode(member)));
-        return answer(requestId, Outcome.DONE, status.term(), status.leader())
-                .setStatus(told)
+                .forEach(member -> encoded.addMembers(MemberCodec.encode(member)));
+        return newReply(requestId, Outcome.DONE, status.term(), status.leader())
+                .setStatus(encoded)
                 .build();
     }
 
@@ -334,41 +322,44 @@ final class Responses {
                 .build();
     }
 
-    private ClientReply.Builder answer(long requestId, Outcome outcome, long term, int leader) {
-        ClientReply.Builder answer = ClientReply.newBuilder()
+    private ClientReply.Builder newReply(long requestId, Outcome outcome, long term, int leader) {
+        ClientReply.Builder builder = ClientReply.newBuilder()
                 .setId(requestId)
                 .setOutcome(outcome)
                 .setNodeId(cluster.nodeId())
                 .setTerm(term)
                 .setLeaderId(leader);
-        return outcome == Outcome.DONE ? answer : withLeaderAddress(answer, leader);
+        return outcome == Outcome.DONE ? builder : withLeaderAddress(builder, leader);
     }
 
-    private ClientReply.Builder withLeaderAddress(ClientReply.Builder answer, int leader) {
+    private ClientReply.Builder withLeaderAddress(ClientReply.Builder builder, int leader) {
         HostPort address = cluster.clientAddresses().get(leader);
-        return address == null ? answer : answer.setLeaderAddress(address.toString());
+        return address == null ? builder : builder.setLeaderAddress(address.toString());
     }
 
-    private Told told(io.tenure.raft.Outcome outcome) {
+    private Explained explain(io.tenure.raft.Outcome outcome) {
         String node = "node " + cluster.nodeId();
         return switch (outcome) {
-            case DONE -> new Told(Outcome.DONE, "");
-            case NOT_LEADER -> new Told(Outcome.NOT_LEADER, node + " is not the leader");
-            case NO_LEASE -> new Told(Outcome.NO_LEASE, node + " is the leader, but has no valid lease at the moment");
-            case BUSY -> new Told(Outcome.BUSY, node + " has too many requests in flight");
-            case UNKNOWN -> new Told(Outcome.UNKNOWN, node + " lost leadership before it could respond");
-            case SESSION_EXPIRED -> new Told(Outcome.SESSION_EXPIRED, "the session has expired");
+            case DONE -> new Explained(Outcome.DONE, "");
+            case NOT_LEADER -> new Explained(Outcome.NOT_LEADER, node + " is not the leader");
+            case NO_LEASE ->
+                new Explained(Outcome.NO_LEASE, node + " is the leader, but has no valid lease at the moment");
+            case BUSY -> new Explained(Outcome.BUSY, node + " has too many requests in flight");
+            case UNKNOWN -> new Explained(Outcome.UNKNOWN, node + " lost leadership before it could respond");
+            case SESSION_EXPIRED -> new Explained(Outcome.SESSION_EXPIRED, "the session has expired");
             case NUMBER_TOO_OLD ->
-                new Told(Outcome.NUMBER_TOO_OLD, "the request ID is too old: it is below the session's window");
+                new Explained(Outcome.NUMBER_TOO_OLD, "the request ID is too old: it is below the session's window");
             case LEADER_SILENT ->
-                new Told(Outcome.NOT_CURRENT, node + " knows no leader, or got no response from the leader");
+                new Explained(Outcome.NOT_CURRENT, node + " knows no leader, or got no response from the leader");
             case BEHIND ->
-                new Told(Outcome.NOT_CURRENT, node + " has not yet applied the log entries that the read must reflect");
-            case DISK_FULL -> new Told(Outcome.DISK_FULL, diskFull());
+                new Explained(
+                        Outcome.NOT_CURRENT, node + " has not yet applied the log entries that the read must reflect");
+            case DISK_FULL -> new Explained(Outcome.DISK_FULL, diskFull());
             // Older clients know no outcome for full memory. The reason shows that the disk is not the problem.
-            case MEMORY_FULL -> new Told(Outcome.DISK_FULL, status().memory().toString());
+            case MEMORY_FULL ->
+                new Explained(Outcome.DISK_FULL, status().memory().toString());
             case TARGET_UNKNOWN ->
-                new Told(
+                new Explained(
                         Outcome.INVALID,
                         "no such member; members are "
                                 + cluster.clientAddresses().keySet());
@@ -386,8 +377,8 @@ final class Responses {
         };
     }
 
-    private static Told notTransferred(String reason) {
-        return new Told(Outcome.NOT_TRANSFERRED, reason);
+    private static Explained notTransferred(String reason) {
+        return new Explained(Outcome.NOT_TRANSFERRED, reason);
     }
 
     private String diskFull() {

@@ -2,6 +2,7 @@ package io.tenure.gateway;
 
 import io.tenure.model.CommitTimes;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.stage.Clock;
 import java.util.Arrays;
 
 /**
@@ -27,123 +28,104 @@ final class Tickets {
         MANY
     }
 
-    /** Returned instead of a ticket if the table is full. */
-    static final long NONE = -1;
+    /** What is needed to respond to one request. A slot is allocated on first use, and reused after {@link #release}. */
+    static final class Slot {
+        long ticket;
+        GatewayClient client;
+        long requestId;
+        Kind kind;
+        Shape shape;
+        long arrivedAtNanos;
+
+        /** Null unless the request is a read. */
+        ReadMode mode;
+
+        /** The version of the user table that authorized the request. */
+        long usersVersion;
+
+        /** Null unless the Raft agent has sampled this write's timings. */
+        CommitTimes times;
+    }
 
     private static final int SLOT_BITS = 24;
+    private static final int SLOT_MASK = (1 << SLOT_BITS) - 1;
 
-    private final ClientGateway.Client[] clients;
-    private final long[] requestIds;
-    private final Kind[] kinds;
-    private final Shape[] shapes;
-    private final ReadMode[] modes;
-    private final long[] arrivedAtNanos;
-    private final CommitTimes[] times;
-    private final long[] usersVersions;
-    private final long[] uses;
+    private final Clock clock;
+    private final Slot[] slots;
     private final int[] free;
     private int freeCount;
+    private long nowNanos;
+    private boolean isNowKnown;
 
-    Tickets(int ticketsMax) {
-        if (ticketsMax >= 1 << SLOT_BITS) {
-            throw new IllegalArgumentException("at most " + ((1 << SLOT_BITS) - 1) + " tickets");
+    Tickets(int ticketsMax, Clock clock) {
+        if (ticketsMax > SLOT_MASK) {
+            throw new IllegalArgumentException("at most " + SLOT_MASK + " tickets");
         }
-        clients = new ClientGateway.Client[ticketsMax];
-        requestIds = new long[ticketsMax];
-        kinds = new Kind[ticketsMax];
-        shapes = new Shape[ticketsMax];
-        modes = new ReadMode[ticketsMax];
-        arrivedAtNanos = new long[ticketsMax];
-        times = new CommitTimes[ticketsMax];
-        usersVersions = new long[ticketsMax];
-        uses = new long[ticketsMax];
+        this.clock = clock;
+        slots = new Slot[ticketsMax];
         free = new int[ticketsMax];
         Arrays.setAll(free, i -> ticketsMax - 1 - i);
         freeCount = ticketsMax;
     }
 
     int used() {
-        return clients.length - freeCount;
+        return slots.length - freeCount;
     }
 
-    long take(ClientGateway.Client client, long requestId, Kind kind, long nowNanos, long usersVersion) {
+    /** Returns the slot for a new request, or null if the table is full. */
+    Slot take(GatewayClient client, long requestId, Kind kind, long usersVersion) {
+        long now = now();
         if (freeCount == 0) {
-            return NONE;
+            return null;
         }
-        int slot = free[--freeCount];
-        clients[slot] = client;
-        requestIds[slot] = requestId;
-        kinds[slot] = kind;
-        arrivedAtNanos[slot] = nowNanos;
-        usersVersions[slot] = usersVersion;
+        int index = free[--freeCount];
+        if (slots[index] == null) {
+            slots[index] = new Slot();
+            slots[index].ticket = index;
+        }
+        Slot slot = slots[index];
+        slot.client = client;
+        slot.requestId = requestId;
+        slot.kind = kind;
+        slot.arrivedAtNanos = now;
+        slot.usersVersion = usersVersion;
         client.tickets++;
-        return uses[slot] << SLOT_BITS | slot;
+        return slot;
     }
 
-    /** Returns the slot of a pending ticket, or -1 if the ticket has been released. */
-    int find(long ticket) {
-        int slot = (int) (ticket & ((1 << SLOT_BITS) - 1));
-        boolean waits = slot < clients.length && clients[slot] != null && uses[slot] == ticket >>> SLOT_BITS;
-        return waits ? slot : -1;
+    /** Returns the slot of a pending ticket, or null if the ticket has been released. */
+    Slot find(long ticket) {
+        int index = (int) (ticket & SLOT_MASK);
+        Slot slot = index < slots.length ? slots[index] : null;
+        return slot != null && slot.client != null && slot.ticket == ticket ? slot : null;
     }
 
-    ClientGateway.Client client(int slot) {
-        return clients[slot];
-    }
-
-    long requestId(int slot) {
-        return requestIds[slot];
-    }
-
-    Kind kind(int slot) {
-        return kinds[slot];
-    }
-
-    Shape shape(int slot) {
-        return shapes[slot];
-    }
-
-    void setShape(long ticket, Shape shape) {
-        shapes[find(ticket)] = shape;
-    }
-
-    /** Returns null unless the request is a read. */
-    ReadMode mode(int slot) {
-        boolean isRead = kinds[slot] == Kind.GET || kinds[slot] == Kind.GET_SESSION || kinds[slot] == Kind.GET_BOUNDED;
-        return isRead ? modes[slot] : null;
-    }
-
-    void setMode(long ticket, ReadMode mode) {
-        modes[find(ticket)] = mode;
-    }
-
-    /** The version of the user table that authorized the request. */
-    long usersVersion(int slot) {
-        return usersVersions[slot];
-    }
-
-    long arrivedAtNanos(int slot) {
-        return arrivedAtNanos[slot];
-    }
-
-    /** Returns null unless the Raft agent has sampled this write's timings. */
-    CommitTimes times(int slot) {
-        return times[slot];
-    }
-
-    /** Ignores the timings of a ticket that has been released. */
-    void setTimes(CommitTimes told) {
-        int slot = find(told.ticket());
-        if (slot >= 0) {
-            times[slot] = told;
+    void setTimes(CommitTimes times) {
+        Slot slot = find(times.ticket());
+        if (slot != null) {
+            slot.times = times;
         }
     }
 
-    void release(int slot) {
-        clients[slot].tickets--;
-        clients[slot] = null;
-        times[slot] = null;
-        uses[slot] = (uses[slot] + 1) & (Long.MAX_VALUE >>> SLOT_BITS);
-        free[freeCount++] = slot;
+    void release(Slot slot) {
+        slot.client.tickets--;
+        slot.client = null;
+        slot.mode = null;
+        slot.times = null;
+        slot.ticket = (slot.ticket + (1L << SLOT_BITS)) & Long.MAX_VALUE;
+        free[freeCount++] = (int) (slot.ticket & SLOT_MASK);
+    }
+
+    /** The time for latency measurements. It is cached until {@link #forgetTime}, so a batch of requests reads the clock once. */
+    long now() {
+        if (!isNowKnown) {
+            nowNanos = clock.nanoTime();
+            isNowKnown = true;
+        }
+        return nowNanos;
+    }
+
+    void forgetTime() {
+        isNowKnown = false;
     }
 }

@@ -17,26 +17,26 @@ public final class TxnResultCodec {
     private TxnResultCodec() {}
 
     /** {@code index} is the transaction's log index, which becomes the revision of the keys that it changed. */
-    public static TransactionReply encode(TxnResult verdict, long index) {
+    public static TransactionReply encode(TxnResult result, long index) {
         TransactionReply.Builder reply = TransactionReply.newBuilder()
-                .setHeld(verdict.held())
-                .setChanged(verdict.changed())
-                .setSettled(verdict.settled())
-                .setForgotten(verdict.forgotten())
-                .setFailedAt(verdict.failedAt())
-                .setTimeMillis(verdict.timeMillis());
-        if (verdict.failedKey() != null) {
-            reply.setFailedKey(encode(verdict.failedKey(), index));
+                .setHeld(result.held())
+                .setChanged(result.changed())
+                .setSettled(result.settled())
+                .setForgotten(result.forgotten())
+                .setFailedAt(result.failedAt())
+                .setTimeMillis(result.timeMillis());
+        if (result.failedKey() != null) {
+            reply.setFailedKey(encode(result.failedKey(), index));
         }
-        for (TxnResult.Step step : verdict.steps()) {
-            StepReply.Builder told = StepReply.newBuilder()
+        for (TxnResult.Step step : result.steps()) {
+            StepReply.Builder encoded = StepReply.newBuilder()
                     .setSkipped(step.skipped())
                     .setChanged(step.changed())
                     .setRevision(revision(step.revision(), index))
                     .setDeadlineMillis(step.deadlineMillis())
                     .setNumber(step.number())
                     .setDecimal(step.decimal());
-            reply.addSteps(step.previous() == null ? told : told.setPrevious(encode(step.previous(), index)));
+            reply.addSteps(step.previous() == null ? encoded : encoded.setPrevious(encode(step.previous(), index)));
         }
         return reply.build();
     }
@@ -51,8 +51,8 @@ public final class TxnResultCodec {
                         .build();
     }
 
-    private static long revision(long judged, long index) {
-        return judged == VersionedValue.OWN_REVISION ? index : judged;
+    private static long revision(long evaluated, long index) {
+        return evaluated == VersionedValue.OWN_REVISION ? index : evaluated;
     }
 
     /** Encodes a {@link KeyValue} record. Null means that the key is absent. */

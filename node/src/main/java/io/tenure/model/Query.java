@@ -3,7 +3,7 @@ package io.tenure.model;
 import java.util.List;
 
 /** A read that the applier runs between two batches, so that it sees one consistent state. */
-public sealed interface Query {
+public sealed interface Query extends PendingRequest {
     /** What a key takes of memory beside its bytes. */
     int BESIDE_KEY_BYTES = 24;
 

@@ -15,7 +15,8 @@ public record TxnResult(
         int failedAt,
         VersionedValue failedKey,
         List<Step> steps,
-        long timeMillis) {
+        long timeMillis)
+        implements PendingRequest {
     /** The result of one step. {@code previous} is null unless it was requested. */
     public record Step(
             boolean skipped,

@@ -31,8 +31,8 @@ final class CommitTimer {
 
     // The numbers of the first turn that is not committed, not synced locally, not on a majority, and not begun.
     private long uncommitted;
-    private long unforced;
-    private long unclosed;
+    private long unsynced;
+    private long unreplicated;
     private long next;
 
     private long lastIndex;
@@ -58,20 +58,20 @@ final class CommitTimer {
 
     private void forgetTurns() {
         uncommitted = 0;
-        unforced = 0;
-        unclosed = 0;
+        unsynced = 0;
+        unreplicated = 0;
         next = 0;
     }
 
-    void onForced(long now, long index) {
-        for (; unforced < next && turn(unforced).lastIndex <= index; unforced++) {
-            turn(unforced).ownForceNanos = now - turn(unforced).appendedAtNanos;
+    void onSynced(long now, long index) {
+        for (; unsynced < next && turn(unsynced).lastIndex <= index; unsynced++) {
+            turn(unsynced).ownForceNanos = now - turn(unsynced).appendedAtNanos;
         }
     }
 
     void onMajority(int closedBy, long index) {
-        for (; unclosed < next && turn(unclosed).lastIndex <= index; unclosed++) {
-            turn(unclosed).closedBy = closedBy;
+        for (; unreplicated < next && turn(unreplicated).lastIndex <= index; unreplicated++) {
+            turn(unreplicated).closedBy = closedBy;
         }
     }
 
@@ -85,7 +85,7 @@ final class CommitTimer {
     void endTurn(long now, long logEnd, long commitIndex, List<Output.Ready> ready) {
         Output.Ready first = oldestWrite(ready);
         committedIndex = commitIndex;
-        for (; uncommitted < unclosed && turn(uncommitted).lastIndex <= commitIndex; uncommitted++) {
+        for (; uncommitted < unreplicated && turn(uncommitted).lastIndex <= commitIndex; uncommitted++) {
             Turn turn = turn(uncommitted);
             if (first != null && first.index() <= turn.lastIndex) {
                 recorder.accept(new CommitTimes(
@@ -98,7 +98,7 @@ final class CommitTimer {
                 first = null;
             }
         }
-        unforced = Math.max(unforced, uncommitted);
+        unsynced = Math.max(unsynced, uncommitted);
         if (logEnd > lastIndex) {
             append(logEnd);
         }
@@ -119,11 +119,11 @@ final class CommitTimer {
             forgetTurns(); // This way, a lightly loaded leader keeps reusing one Turn object.
         }
         if (next - uncommitted < TURNS_MAX) {
-            int place = (int) (next++ % TURNS_MAX);
-            turns[place] = turns[place] == null ? new Turn() : turns[place];
+            int slot = (int) (next++ % TURNS_MAX);
+            turns[slot] = turns[slot] == null ? new Turn() : turns[slot];
             // Read the clock again, because requests may have arrived after the turn began.
-            turns[place].appendedAtNanos = clock.nanoTime();
-            turns[place].ownForceNanos = CommitTimes.NOT_FORCED;
+            turns[slot].appendedAtNanos = clock.nanoTime();
+            turns[slot].ownForceNanos = CommitTimes.NOT_FORCED;
         }
         turn(next - 1).lastIndex = logEnd;
         lastIndex = logEnd;

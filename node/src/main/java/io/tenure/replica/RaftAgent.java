@@ -3,13 +3,13 @@ package io.tenure.replica;
 import io.tenure.cluster.CheckMessage;
 import io.tenure.cluster.PeerRepairs;
 import io.tenure.cluster.RepairMessage;
+import io.tenure.config.Settings;
 import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.ApplyBatch;
 import io.tenure.model.DiskSpace;
 import io.tenure.model.NodeStatus;
 import io.tenure.model.Published;
-import io.tenure.model.Query;
 import io.tenure.model.ReceivedSnapshot;
 import io.tenure.model.Response;
 import io.tenure.model.SnapshotHeader;
@@ -30,6 +30,9 @@ import io.tenure.replica.members.MemberPublisher;
 import io.tenure.replica.placement.LeaderPlacement;
 import io.tenure.replica.timeline.LeadershipRecorder;
 import io.tenure.replica.users.UserLines;
+import io.tenure.replica.write.ClientRequests;
+import io.tenure.replica.write.PendingRequests;
+import io.tenure.replica.write.ReplicaState;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Stage;
 import java.util.ArrayList;
@@ -44,14 +47,14 @@ import org.slf4j.LoggerFactory;
  * the clock, step the core, publish the lease, and only then pass one batch to each consumer.
  */
 final class RaftAgent implements Stage {
-    /** The state outside the core that the agent reads, or keeps in step with the log. */
-    record State(StateMachine store, SessionTable sessions, SnapshotSchedule snapshots, Published published) {}
+    /** Receives the results of a turn that pass through no queue. */
+    record Observers(SnapshotSchedule snapshots, Published published, NodeListener listener) {}
 
     /** The parts that serve administrative requests, publish the members, and choose the leader among them. */
     record Members(AdminRequests requests, MemberPublisher publisher, LeaderPlacement placement) {}
 
     private static final Logger LOGGER = LoggerFactory.getLogger(RaftAgent.class);
-    private static final int REQUESTS_A_TURN = 4096;
+    private static final int REQUESTS_PER_TURN = 4096;
 
     /** The warning about silent members waits for this many election timeouts, because they may just be starting. */
     private static final int AWAITED_TIMES_MIN = 5;
@@ -72,11 +75,12 @@ final class RaftAgent implements Stage {
     private final UserLines userLines;
 
     /** A peer message that bypasses the core: repair, the consistency check, or a ping. */
-    private record Aside(int from, PeerMessage message) {}
+    private record SideMessage(int from, PeerMessage message) {}
 
     private final List<Input> inputs = new ArrayList<>();
-    private final List<Aside> asides = new ArrayList<>();
+    private final List<SideMessage> sideMessages = new ArrayList<>();
     private final ClientRequests requests;
+    private final PendingRequests pending;
     /** The responses of this turn. Like all output, they are sent only after {@link #publishLease}. */
     private final List<Response> replies = new ArrayList<>();
 
@@ -87,7 +91,7 @@ final class RaftAgent implements Stage {
     private Lease publishedLease;
     private long appliedIndex;
     /** The session table includes the log entries up to this index. */
-    private long notedIndex;
+    private long trackedIndex;
 
     private EntryId installedLast;
     /** The silent members that the last warning named. */
@@ -101,42 +105,33 @@ final class RaftAgent implements Stage {
     private DiskSpace disk = DiskSpace.UNKNOWN;
 
     RaftAgent(
-            Raft raft,
-            State state,
+            Settings settings,
+            ReplicaState state,
             Members members,
-            TransactionRules rules,
+            Observers observers,
             Clock clock,
-            RaftQueues queues,
-            NodeListener listener) {
-        this.snapshots = state.snapshots();
+            RaftQueues queues) {
+        this.snapshots = observers.snapshots();
         this.store = state.store();
-        this.published = state.published();
-        this.self = rules.self();
+        this.published = observers.published();
+        this.self = settings.nodeId();
         this.members = members;
         this.placement = members.placement();
-        this.raft = raft;
+        this.raft = state.raft();
         this.sessions = state.sessions();
         this.clock = clock;
         this.queues = queues;
-        this.listener = listener;
-        this.userLines = members.requests().users().lines();
-        this.requests = new ClientRequests(
-                raft,
-                sessions,
-                store,
-                userLines,
-                members.requests().users().upgrade(),
-                rules,
-                clock,
-                this::step,
-                replies::add);
+        this.listener = observers.listener();
+        this.userLines = state.userLines();
+        pending = new PendingRequests(raft, replies::add);
+        requests = new ClientRequests(state, settings.limits().valueBytesMax(), pending, clock, this::step);
         meter = new RaftMeter(
                 raft,
-                rules.self(),
+                self,
                 placement.roundTrips(),
                 new CommitTimer(clock, queues.clients().commitTimes()::offer));
         leadership = new LeadershipRecorder(raft, self, clock.nanoTime(), published.leadership::set);
-        notedIndex = raft.log().lastIndex();
+        trackedIndex = raft.log().lastIndex();
         appliedIndex = Math.max(0, store.appliedIndex());
         raft.step(clock.nanoTime(), applied());
         publishMembers();
@@ -174,8 +169,8 @@ final class RaftAgent implements Stage {
         now = clock.nanoTime();
         meter.beginTurn(now);
         // These come before the inputs, so that a response never refers to entries that this turn is about to commit.
-        asides.forEach(this::answer);
-        asides.clear();
+        sideMessages.forEach(this::onSideMessage);
+        sideMessages.clear();
         for (Input input : inputs) {
             step(input);
         }
@@ -195,7 +190,7 @@ final class RaftAgent implements Stage {
         if (raft.hasResigned()) {
             resigned.complete(null);
         }
-        return somethingWaits() ? 1 : 0;
+        return hasMoreWork() ? 1 : 0;
     }
 
     private void tickIfDue() {
@@ -205,7 +200,7 @@ final class RaftAgent implements Stage {
     }
 
     /** Whether another turn is needed at once. A consumer with a full queue wakes this stage when it has capacity again. */
-    private boolean somethingWaits() {
+    private boolean hasMoreWork() {
         boolean clientsWait = (!queues.clients().requests().isEmpty()
                         || !queues.clients().admin().isEmpty()
                         || requests.hasUnfinished())
@@ -225,8 +220,8 @@ final class RaftAgent implements Stage {
             inputs.add(new Input.Persisted(persisted));
         }
         long applied = store.appliedIndex();
-        boolean roomChanged = store.dataBytesMax() != raft.ownDataBytesMax();
-        if (applied > appliedIndex || roomChanged) {
+        boolean limitChanged = store.dataBytesMax() != raft.ownDataBytesMax();
+        if (applied > appliedIndex || limitChanged) {
             appliedIndex = Math.max(applied, appliedIndex);
             inputs.add(applied());
         }
@@ -257,24 +252,24 @@ final class RaftAgent implements Stage {
     }
 
     private void receive(int from, PeerMessage message) {
-        if (message instanceof Message ofCore) {
-            inputs.add(new Input.Receive(from, ofCore));
+        if (message instanceof Message forCore) {
+            inputs.add(new Input.Receive(from, forCore));
         } else {
-            asides.add(new Aside(from, message));
+            sideMessages.add(new SideMessage(from, message));
         }
     }
 
-    private void answer(Aside aside) {
-        if (aside.message instanceof RepairMessage.Request request) {
+    private void onSideMessage(SideMessage side) {
+        if (side.message instanceof RepairMessage.Request request) {
             // Offer only entries that are both committed and synced here. Where a committed entry is not written yet,
             // the file may still hold an entry from an older term.
             long committed = Math.min(raft.commitIndex(), raft.durableIndex());
-            queues.log().repairs.ask(new PeerRepairs.Question(aside.from, request, committed));
+            queues.log().repairs.ask(new PeerRepairs.Question(side.from, request, committed));
             snapshots.onWanted(request.lowestIndex());
-        } else if (aside.message instanceof CheckMessage check) {
-            members.requests().check().receive(now, aside.from, check.frame());
+        } else if (side.message instanceof CheckMessage check) {
+            members.requests().check().receive(now, side.from, check.frame());
         } else {
-            placement.receive(now, aside.from, aside.message);
+            placement.receive(now, side.from, side.message);
             published.roundTripNanos.set(placement.ownRoundTripNanos());
         }
     }
@@ -283,15 +278,15 @@ final class RaftAgent implements Stage {
         raft.step(now, input);
         meter.onStep(input);
         leadership.onStep(now, input);
-        noteInstalled();
-        noteLogChanges();
+        trackInstalledSnapshot();
+        trackLogChanges();
         if (input instanceof Input.SnapshotWritten written) {
             snapshots.onWritten(written.last(), written.bytes());
         }
     }
 
     /** If a snapshot has replaced the log, restores the session table from it before the next request is looked up. */
-    private void noteInstalled() {
+    private void trackInstalledSnapshot() {
         EntryId installed = raft.installed();
         if (installed == null || installed.equals(installedLast)) {
             return;
@@ -304,31 +299,31 @@ final class RaftAgent implements Stage {
         sessions.reset(received.header());
         received.sessions().forEach(sessions::restore);
         queues.log().received.compareAndSet(received, null);
-        notedIndex = installed.index();
-        userLines.onInstalled(notedIndex);
+        trackedIndex = installed.index();
+        userLines.onInstalled(trackedIndex);
         snapshots.onInstalled(installed, received.bytes());
     }
 
     /** Keeps the session table in step with the log, before the next request is looked up in it. */
-    private void noteLogChanges() {
+    private void trackLogChanges() {
         long truncatedFrom = raft.takeTruncation();
         if (truncatedFrom > 0) {
             sessions.onTruncate(truncatedFrom);
             userLines.onTruncate(truncatedFrom);
-            notedIndex = Math.min(notedIndex, truncatedFrom - 1);
+            trackedIndex = Math.min(trackedIndex, truncatedFrom - 1);
         }
-        while (notedIndex < raft.log().lastIndex()) {
-            notedIndex++;
-            Entry entry = raft.log().entry(notedIndex);
-            sessions.onAppend(notedIndex, entry);
-            userLines.onAppend(notedIndex, entry);
+        while (trackedIndex < raft.log().lastIndex()) {
+            trackedIndex++;
+            Entry entry = raft.log().entry(trackedIndex);
+            sessions.onAppend(trackedIndex, entry);
+            userLines.onAppend(trackedIndex, entry);
         }
     }
 
     /** Requests stay in the ring while a downstream queue is full, or while leadership is being transferred. */
     private void takeRequests() {
         if (takesRequests()) {
-            requests.take(now, queues.clients().requests(), REQUESTS_A_TURN);
+            requests.take(now, queues.clients().requests(), REQUESTS_PER_TURN);
         }
     }
 
@@ -368,10 +363,10 @@ final class RaftAgent implements Stage {
             queues.log().commitIndex.set(raft.commitIndex());
         }
         handOverMessages(output);
-        requests.openSessions(output.ready());
+        pending.openSessions(output.ready());
         handOverCommitted(output);
         for (Output.Refused refused : output.refused()) {
-            requests.refuse(refused.ticket(), refused.outcome());
+            requests.onRefused(refused.ticket(), refused.outcome());
         }
         handOverReplies();
         output.diskTasks().forEach(this::handOverDiskTask);
@@ -504,20 +499,6 @@ final class RaftAgent implements Stage {
             return;
         }
         waitingForApplier = null;
-        List<Output.Ready> writes = new ArrayList<>(output.ready().size());
-        List<ApplyBatch.Read> reads = new ArrayList<>();
-        List<Response> verdicts = new ArrayList<>();
-        for (Output.Ready ready : output.ready()) {
-            Query query = requests.takeQuery(ready.ticket());
-            Response verdict = requests.takeResult(ready);
-            if (query != null) {
-                reads.add(new ApplyBatch.Read(ready.ticket(), query, ready.index()));
-            } else if (verdict != null) {
-                verdicts.add(verdict);
-            } else {
-                writes.add(ready);
-            }
-        }
         ApplyBatch batch = new ApplyBatch(
                 raft.currentTerm(),
                 raft.leader(),
@@ -526,9 +507,12 @@ final class RaftAgent implements Stage {
                 output.installed(),
                 output.committed(),
                 snapshotDue(output),
-                writes,
-                verdicts,
-                reads);
+                new ArrayList<>(output.ready().size()),
+                new ArrayList<>(),
+                new ArrayList<>());
+        for (Output.Ready ready : output.ready()) {
+            pending.moveTo(batch, ready);
+        }
         queues.applier().add(batch);
     }
 
@@ -546,7 +530,7 @@ final class RaftAgent implements Stage {
                 0,
                 raft.durableTime().millis(),
                 sessions.restoredAt());
-        snapshots.onOrdered(header.last());
+        snapshots.onStarted(header.last());
         return new SnapshotRequest(header, sessions.recordsUpTo(index));
     }
 

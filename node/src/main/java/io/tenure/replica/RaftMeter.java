@@ -91,7 +91,7 @@ public final class RaftMeter {
             return;
         }
         if (input instanceof Input.Persisted) {
-            timer.onForced(turnNanos, raft.durableIndex());
+            timer.onSynced(turnNanos, raft.durableIndex());
             onDurable(self, raft.durableIndex());
         } else if (input instanceof Input.Receive received
                 && received.message() instanceof Message.AppendEntryReply reply

@@ -19,11 +19,10 @@ import java.util.concurrent.Executor;
 
 /** Rebuilds the store and the session table while the journal is opened: first the snapshot, then the entries after it. */
 final class Replay implements JournalVisitor {
-
     private final SessionTable sessions;
     private final StateMachine store;
     private final Applier applier;
-    private final StoreLoader filling;
+    private final StoreLoader loader;
     private long committedBytes;
     /** Committed entries that wait to be applied as a batch, which is faster than one at a time. */
     private final List<Entry> entries = new ArrayList<>();
@@ -39,7 +38,7 @@ final class Replay implements JournalVisitor {
         this.sessions = sessions;
         this.store = store;
         this.applier = applier;
-        this.filling = new StoreLoader(
+        this.loader = new StoreLoader(
                 store, background, () -> new StorageException("Can't start: " + StoreLoader.heapTooSmall()));
     }
 
@@ -56,7 +55,7 @@ final class Replay implements JournalVisitor {
                 this);
         try {
             apply();
-            filling.finish();
+            loader.finish();
         } catch (RuntimeException e) {
             StorageException.closeAfter(e, journal);
             throw e;
@@ -86,7 +85,7 @@ final class Replay implements JournalVisitor {
 
     @Override
     public void expect(long values) {
-        filling.expect(values);
+        loader.expect(values);
     }
 
     @Override
@@ -96,7 +95,7 @@ final class Replay implements JournalVisitor {
 
     @Override
     public void value(byte[] keyValue) {
-        filling.load(keyValue);
+        loader.load(keyValue);
     }
 
     @Override
@@ -116,12 +115,12 @@ final class Replay implements JournalVisitor {
 
     private void apply() {
         if (snapshotIndex > 0) {
-            filling.finishLoad(snapshotIndex);
+            loader.finishLoad(snapshotIndex);
             snapshotIndex = 0;
         }
         long first = firstIndex;
         List<Entry> batch = List.copyOf(entries);
-        filling.write(bytes, () -> applier.apply(first, batch));
+        loader.write(bytes, () -> applier.apply(first, batch));
         entries.clear();
         bytes = 0;
     }

@@ -31,6 +31,7 @@ import io.tenure.replica.members.MemberRequests;
 import io.tenure.replica.placement.LeaderPlacement;
 import io.tenure.replica.users.UserLines;
 import io.tenure.replica.users.UserRequests;
+import io.tenure.replica.write.ReplicaState;
 import io.tenure.security.Access;
 import io.tenure.security.AppliedUsers;
 import io.tenure.security.Audit;
@@ -129,11 +130,14 @@ public final class Replica {
                 dependencies.random(),
                 clock.nanoTime());
         storage.members.empty().forEach(peer -> raft.step(clock.nanoTime(), new Input.KnownEmpty(peer)));
+        FormatUpgrade upgrade = new FormatUpgrade(settings.nodeId(), raft, store(), storage.sessions, storage.formats);
+        UserLines lines =
+                new UserLines(store(), access::users, published, raft.log().lastIndex());
         return new RaftAgent(
-                raft,
-                new RaftAgent.State(storage.store, storage.sessions, storage.schedule, published),
+                settings,
+                new ReplicaState(raft, store(), storage.sessions, lines, upgrade),
                 new RaftAgent.Members(
-                        newAdminRequests(settings, dependencies, raft),
+                        newAdminRequests(settings, dependencies, raft, lines, upgrade),
                         new MemberPublisher(
                                 settings.self()
                                         .asVoter()
@@ -142,20 +146,13 @@ public final class Replica {
                                 queues.sender(),
                                 wakeups.log),
                         new LeaderPlacement(settings, published.placement)),
-                new TransactionRules(
-                        settings.limits().valueBytesMax(),
-                        settings.nodeId(),
-                        storage.members.founding().ids(),
-                        storage.formats),
+                new RaftAgent.Observers(storage.schedule, published, storage.dump),
                 clock,
-                queues,
-                storage.dump);
+                queues);
     }
 
-    private AdminRequests newAdminRequests(Settings settings, Dependencies dependencies, Raft raft) {
-        FormatUpgrade upgrade = new FormatUpgrade(settings.nodeId(), raft, store(), storage.sessions, storage.formats);
-        UserLines lines =
-                new UserLines(store(), access::users, published, raft.log().lastIndex());
+    private AdminRequests newAdminRequests(
+            Settings settings, Dependencies dependencies, Raft raft, UserLines lines, FormatUpgrade upgrade) {
         return new AdminRequests(
                 raft,
                 new MemberRequests(

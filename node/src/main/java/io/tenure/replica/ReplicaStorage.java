@@ -202,8 +202,8 @@ final class ReplicaStorage {
     private Disk withoutReserve() {
         return new ForwardingDisk(dependencies.disk()) {
             @Override
-            public long usableBytes(String folder) throws IOException {
-                return Math.max(0, super.usableBytes(folder) - compactionReserveBytes());
+            public long usableBytes(String directory) throws IOException {
+                return Math.max(0, super.usableBytes(directory) - compactionReserveBytes());
             }
         };
     }

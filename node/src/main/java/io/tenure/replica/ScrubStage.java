@@ -21,25 +21,25 @@ final class ScrubStage implements Stage {
     /** The interval between the starts of two passes is at least this many times the duration of a pass. */
     private static final long PERIOD_FACTOR = 4;
 
-    private static final long TELL_AGAIN_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final Scrub scrub;
-    private final Runnable verifyNotes;
+    private final Runnable verifyStateFiles;
     private final Clock clock;
     private final SettingsScrub settings;
     private final AtomicLong passes = new AtomicLong();
 
-    private boolean underway;
+    private boolean isInProgress;
     private long beginNanos;
     private long dueNanos;
-    private long toldNanos;
+    private long loggedAtNanos;
 
     /**
-     * The first pass waits a full interval, because startup has just read everything. Each pass begins with {@code verifyNotes},
+     * The first pass waits a full interval, because startup has just read everything. Each pass begins with {@code verifyStateFiles},
      * for the small files that {@code scrub} does not read.
      */
-    ScrubStage(Scrub scrub, Runnable verifyNotes, Clock clock, SettingsScrub settings) {
-        this.verifyNotes = verifyNotes;
+    ScrubStage(Scrub scrub, Runnable verifyStateFiles, Clock clock, SettingsScrub settings) {
+        this.verifyStateFiles = verifyStateFiles;
         this.scrub = scrub;
         this.clock = clock;
         this.settings = settings;
@@ -67,10 +67,10 @@ final class ScrubStage implements Stage {
         if (now - dueNanos < 0) {
             return 0;
         }
-        if (!underway) {
-            underway = true;
+        if (!isInProgress) {
+            isInProgress = true;
             beginNanos = now;
-            verifyNotes.run();
+            verifyStateFiles.run();
         }
         if (scrub.step(STEP_BYTES)) {
             endPass(clock.nanoTime());
@@ -91,7 +91,7 @@ final class ScrubStage implements Stage {
     }
 
     private void endPass(long now) {
-        underway = false;
+        isInProgress = false;
         long tookNanos = now - beginNanos;
         dueNanos = beginNanos
                 + Math.max(TimeUnit.MILLISECONDS.toNanos(settings.everyMillis()), PERIOD_FACTOR * readNanos());
@@ -99,8 +99,8 @@ final class ScrubStage implements Stage {
             return; // An incomplete pass does not count, even though it found no corruption.
         }
         boolean first = passes.getAndIncrement() == 0;
-        if (first || now - toldNanos >= TELL_AGAIN_NANOS) {
-            toldNanos = now;
+        if (first || now - loggedAtNanos >= LOG_INTERVAL_NANOS) {
+            loggedAtNanos = now;
             LOGGER.info(
                     "scrub: all files are intact (pass {} since the start; {} KiB in {} ms)",
                     passes.get(),

@@ -16,17 +16,17 @@ import java.util.List;
  */
 final class SnapshotSchedule {
     /** When disk space is low, a snapshot must free at least the size of the data divided by this. */
-    private static final int WORTH_SHARE = 64;
+    private static final int GAIN_DIVISOR = 64;
 
     private final long everyLogBytes;
-    private double lateShare;
+    private double delayFraction;
     private long committedBytes;
     /** Whether this node's schedule is already offset from those of the other members. */
-    private boolean inTurn;
+    private boolean isStaggered;
 
     private long snapshotBytes;
     /** The last entry of the snapshot that is in progress, or null. */
-    private EntryId ordered;
+    private EntryId inProgress;
     /** The last index of the newest complete snapshot. */
     private long lastIndex;
 
@@ -35,35 +35,35 @@ final class SnapshotSchedule {
     /** The peak size of the data since low disk space last triggered a snapshot. */
     private long scarceDataBytes;
     /** Whether the last snapshot was abandoned. */
-    private boolean gaveUp;
+    private boolean wasAbandoned;
 
     /**
      * Continues from the state that recovery found.
      *
      * @param everyLogBytes the amount of committed log between two snapshots
-     * @param lateShare the fraction of that amount by which this node delays its first snapshot
+     * @param delayFraction the fraction of that amount by which this node delays its first snapshot
      * @param last the last entry of the existing snapshot, or {@link EntryId#NONE}
      * @param lastBytes the size of that snapshot
      * @param committedBytes the amount of log committed after it
      */
-    SnapshotSchedule(long everyLogBytes, double lateShare, EntryId last, long lastBytes, long committedBytes) {
+    SnapshotSchedule(long everyLogBytes, double delayFraction, EntryId last, long lastBytes, long committedBytes) {
         this.snapshotBytes = lastBytes;
         this.everyLogBytes = everyLogBytes;
-        this.lateShare = lateShare;
-        this.inTurn = !last.equals(EntryId.NONE);
+        this.delayFraction = delayFraction;
+        this.isStaggered = !last.equals(EntryId.NONE);
         this.lastIndex = last.index();
         this.committedBytes = committedBytes;
     }
 
     /** Spreads the members' delays evenly over one interval. No member gets a delay of zero. */
-    static double lateShare(int place, int members) {
-        return (place + 0.5) / members;
+    static double delayFraction(int position, int members) {
+        return (position + 0.5) / members;
     }
 
     /** Derives this node's delay from its position among the members. */
     void follow(Configuration members, int self) {
-        lateShare =
-                lateShare(Math.max(0, members.slotOf(self)), members.members().size());
+        delayFraction = delayFraction(
+                Math.max(0, members.slotOf(self)), members.members().size());
     }
 
     /** Requests a snapshot that includes this index, for a peer's repair, for a backup, or to free disk space. */
@@ -73,11 +73,11 @@ final class SnapshotSchedule {
 
     /** When disk space is low, requests a snapshot if it would free enough log or enough deleted keys. */
     void onDiskScarce(long logEnd, long dataBytes) {
-        boolean hasShrunk = dataBytes < scarceDataBytes - scarceDataBytes / WORTH_SHARE;
+        boolean hasShrunk = dataBytes < scarceDataBytes - scarceDataBytes / GAIN_DIVISOR;
         scarceDataBytes = Math.max(scarceDataBytes, dataBytes);
         // If the last snapshot did not fit on the disk, a longer log is no reason to try again.
-        boolean freesLog = !gaveUp && committedBytes > dataBytes / WORTH_SHARE;
-        if (ordered == null && wantedIndex <= lastIndex && (freesLog || hasShrunk)) {
+        boolean freesLog = !wasAbandoned && committedBytes > dataBytes / GAIN_DIVISOR;
+        if (inProgress == null && wantedIndex <= lastIndex && (freesLog || hasShrunk)) {
             scarceDataBytes = dataBytes;
             onWanted(logEnd);
         }
@@ -85,45 +85,45 @@ final class SnapshotSchedule {
 
     /** Requests a snapshot for a follower. If the last one was abandoned, the follower waits for the next regular one. */
     void onWantedByFollower(long index) {
-        if (!gaveUp) {
+        if (!wasAbandoned) {
             onWanted(index);
         }
     }
 
     /** Whether a requested snapshot can start now. */
     boolean isWanted(long commitIndex) {
-        return ordered == null && lastIndex < wantedIndex && wantedIndex <= commitIndex;
+        return inProgress == null && lastIndex < wantedIndex && wantedIndex <= commitIndex;
     }
 
     /**
      * Counts newly committed entries, and returns whether a snapshot is due after them.
      *
-     * @param isUntimely whether a snapshot would need much memory now; that delays it by at most one interval
+     * @param isCostly whether a snapshot would need much memory now; that delays it by at most one interval
      */
-    boolean isDue(List<Entry> committed, long commitIndex, boolean isUntimely) {
+    boolean isDue(List<Entry> committed, long commitIndex, boolean isCostly) {
         for (Entry entry : committed) {
             committedBytes += entry.length();
         }
-        boolean enough = !committed.isEmpty() && committedBytes >= (isUntimely ? 2 : 1) * dueBytes();
-        return ordered == null && (enough || isWanted(commitIndex));
+        boolean enough = !committed.isEmpty() && committedBytes >= (isCostly ? 2 : 1) * dueBytes();
+        return inProgress == null && (enough || isWanted(commitIndex));
     }
 
     private long dueBytes() {
         long usual = Math.max(everyLogBytes, snapshotBytes);
-        return inTurn ? usual : usual + Math.round(usual * lateShare);
+        return isStaggered ? usual : usual + Math.round(usual * delayFraction);
     }
 
-    void onOrdered(EntryId last) {
-        ordered = last;
-        inTurn = true;
+    void onStarted(EntryId last) {
+        inProgress = last;
+        isStaggered = true;
         committedBytes = 0;
     }
 
     /** Ends the snapshot in progress. {@code bytes} is 0 if it was abandoned. */
     void onWritten(EntryId last, long bytes) {
-        if (last.equals(ordered)) {
-            ordered = null;
-            gaveUp = bytes == 0;
+        if (last.equals(inProgress)) {
+            inProgress = null;
+            wasAbandoned = bytes == 0;
             snapshotBytes = bytes > 0 ? bytes : snapshotBytes;
             lastIndex = bytes > 0 ? Math.max(lastIndex, last.index()) : lastIndex;
             // An abandoned snapshot is retried only on a new request.
@@ -136,6 +136,6 @@ final class SnapshotSchedule {
         snapshotBytes = bytes;
         lastIndex = Math.max(lastIndex, last.index());
         committedBytes = 0;
-        inTurn = false;
+        isStaggered = false;
     }
 }

@@ -27,10 +27,10 @@ import java.util.function.Consumer;
 final class SnapshotStage implements Stage {
     private static final int TURN_BYTES = 64 << 10;
     /** Limits the pause after a turn. A longer turn was waiting for the disk, not using the CPU. */
-    private static final long REST_NANOS_MAX = 10_000_000;
+    private static final long PAUSE_NANOS_MAX = 10_000_000;
 
     /** A snapshot for a backup pauses this many times as long as it works, to spare the latency of writes. */
-    private static final int BACKUP_REST_FACTOR = 9;
+    private static final int BACKUP_PAUSE_FACTOR = 9;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
@@ -50,7 +50,7 @@ final class SnapshotStage implements Stage {
     private Iterator<SessionRecord> sessions;
     private SnapshotWriter writer;
     private SnapshotTask.Load loading;
-    private long pacedNanos;
+    private long resumeAtNanos;
     private volatile long writtenBytes;
 
     /** The index that the latest backup needs. */
@@ -88,7 +88,7 @@ final class SnapshotStage implements Stage {
 
     @Override
     public long wakeAtNanos() {
-        return writing == null ? NEVER : pacedNanos;
+        return writing == null ? NEVER : resumeAtNanos;
     }
 
     @Override
@@ -101,7 +101,7 @@ final class SnapshotStage implements Stage {
                 load();
                 return 1;
             }
-            return writing == null || clock.nanoTime() - pacedNanos < 0 ? 0 : writeSome();
+            return writing == null || clock.nanoTime() - resumeAtNanos < 0 ? 0 : writeSome();
         } catch (DiskFullException e) {
             return abandonOnFullDisk();
         } catch (IOException e) {
@@ -142,7 +142,7 @@ final class SnapshotStage implements Stage {
                 checkFreeSpace();
                 writer = new SnapshotWriter(destination.disk(), destination.directory(), write.header());
                 sessions = write.sessions().iterator();
-                pacedNanos = clock.nanoTime();
+                resumeAtNanos = clock.nanoTime();
             }
         } catch (DiskFullException e) {
             abandonOnFullDisk();
@@ -177,10 +177,10 @@ final class SnapshotStage implements Stage {
         // The writer never catches up on lost time, because a burst would delay the log's fsyncs.
         boolean isForBackup = finishedIndex < backupIndex
                 && backupIndex <= writing.header().last().index();
-        long restNanos = Math.max(
-                Math.min(tookNanos, REST_NANOS_MAX) * (isForBackup ? BACKUP_REST_FACTOR : 1), dueNanos - tookNanos);
-        pacedNanos = endNanos + restNanos;
-        return restNanos > 0 ? 0 : 1;
+        long pauseNanos = Math.max(
+                Math.min(tookNanos, PAUSE_NANOS_MAX) * (isForBackup ? BACKUP_PAUSE_FACTOR : 1), dueNanos - tookNanos);
+        resumeAtNanos = endNanos + pauseNanos;
+        return pauseNanos > 0 ? 0 : 1;
     }
 
     /** Writes the next session or, after all sessions, the next key. Returns false if nothing was left. */
@@ -224,12 +224,12 @@ final class SnapshotStage implements Stage {
     }
 
     private void load() throws IOException {
-        StoreLoader filling = new StoreLoader(
+        StoreLoader loader = new StoreLoader(
                 store.machine(),
                 store.background(),
                 () -> new JournalFailure("The leader's snapshot can't be loaded: " + StoreLoader.heapTooSmall(), null));
         SnapshotHeader header =
-                Snapshots.readInstalled(destination.disk(), destination.directory(), new Loading(filling));
+                Snapshots.readInstalled(destination.disk(), destination.directory(), new Loading(loader));
         if (header.last().index() < loading.last().index()) {
             throw new JournalFailure(
                     destination.directory() + ": the snapshot ends at " + header.last()
@@ -238,12 +238,12 @@ final class SnapshotStage implements Stage {
         }
         loading = null;
         store.machine().loadHeader(header);
-        filling.finishLoad(header.last().index());
-        filling.finish();
+        loader.finishLoad(header.last().index());
+        loader.finish();
         store.applierWakeup().wake();
     }
 
-    private record Loading(StoreLoader filling) implements SnapshotVisitor {
+    private record Loading(StoreLoader loader) implements SnapshotVisitor {
         @Override
         public void begin(SnapshotHeader header) {
             // The applier has cleared the state already.
@@ -251,7 +251,7 @@ final class SnapshotStage implements Stage {
 
         @Override
         public void expect(long values) {
-            filling.expect(values);
+            loader.expect(values);
         }
 
         @Override
@@ -261,7 +261,7 @@ final class SnapshotStage implements Stage {
 
         @Override
         public void value(byte[] keyValue) {
-            filling.load(keyValue);
+            loader.load(keyValue);
         }
     }
 }

@@ -18,15 +18,15 @@ final class StoreLoader {
 
     private final StateMachine store;
     private final TaskPipeline steps;
-    private final Supplier<RuntimeException> overfull;
+    private final Supplier<RuntimeException> outOfMemory;
     private final List<byte[]> values = new ArrayList<>();
     private long valueBytes;
 
-    /** The methods throw the exception from {@code overfull} once the data exceeds the memory limit. */
-    StoreLoader(StateMachine store, Executor background, Supplier<RuntimeException> overfull) {
+    /** The methods throw the exception from {@code outOfMemory} once the data exceeds the memory limit. */
+    StoreLoader(StateMachine store, Executor background, Supplier<RuntimeException> outOfMemory) {
         this.store = store;
         this.steps = new TaskPipeline(background, AHEAD_BYTES_MAX);
-        this.overfull = overfull;
+        this.outOfMemory = outOfMemory;
     }
 
     /** Sizes the table for about this many keys. */
@@ -38,18 +38,18 @@ final class StoreLoader {
         values.add(keyValue);
         valueBytes += keyValue.length;
         if (valueBytes > BATCH_BYTES) {
-            handOnValues();
+            queueValues();
         }
     }
 
     /** Completes the loading of the snapshot that ends at {@code index}. */
     void finishLoad(long index) {
-        handOnValues();
+        queueValues();
         // This must be the last access to the store, because the applier may write to it from then on.
         steps.add(0, () -> store.finishLoad(index));
     }
 
-    private void handOnValues() {
+    private void queueValues() {
         List<byte[]> batch = List.copyOf(values);
         values.clear();
         write(valueBytes, () -> batch.forEach(store::load));
@@ -62,7 +62,7 @@ final class StoreLoader {
             step.run();
             // Each write collects a fixed amount of garbage, so large writes leave more than they collect.
             if (!store.cleanUntilItFits()) {
-                throw overfull.get();
+                throw outOfMemory.get();
             }
         });
     }

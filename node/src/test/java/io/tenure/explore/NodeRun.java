@@ -162,7 +162,7 @@ final class NodeRun {
             case READ_STEP -> {
                 if (!read.advance()) {
                     effects.readOver = true;
-                    effects.leaseAnswer = read.read().answered() ? Entries.numberOf(read.value()) : -1;
+                    effects.leaseAnswer = read.read().succeeded() ? Entries.numberOf(read.value()) : -1;
                     read = null;
                 }
             }

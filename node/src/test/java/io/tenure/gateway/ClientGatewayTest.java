@@ -37,7 +37,7 @@ public class ClientGatewayTest {
 
     private final GatewayFixture node = new GatewayFixture(new GatewayLimits(4096, VALUE_BYTES_MAX, 8, 4, 1000));
     private final GatewayFixture.FakeConnection connection = new GatewayFixture.FakeConnection();
-    private final ClientGateway.Client client = node.gateway.connect(GatewayFixture.CALLER, connection);
+    private final GatewayClient client = node.gateway.connect(GatewayFixture.CALLER, connection);
 
     @Test
     void aLeaseReadIsServedWithoutTheCore() {
@@ -74,7 +74,7 @@ public class ClientGatewayTest {
     @Test
     void busyWatchersDoNotKeepOtherRepliesWaiting() {
         node.lead(4);
-        List<ClientGateway.Client> watchers = Stream.generate(
+        List<GatewayClient> watchers = Stream.generate(
                         () -> node.gateway.connect(GatewayFixture.CALLER, new GatewayFixture.FakeConnection()))
                 .limit(300)
                 .toList();

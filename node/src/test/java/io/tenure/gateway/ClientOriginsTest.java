@@ -62,7 +62,7 @@ final class ClientOriginsTest {
     void onlyRequestsThatNeededThisLeaderCount() {
         GatewayFixture node = new GatewayFixture(new GatewayLimits(4096, 100, 8, 4, 1000));
         GatewayFixture.FakeConnection connection = new GatewayFixture.FakeConnection();
-        ClientGateway.Client client = node.gateway.connect(GatewayFixture.CALLER, connection);
+        GatewayClient client = node.gateway.connect(GatewayFixture.CALLER, connection);
         node.follow(4, 0);
         node.gateway.onRequest(client, get());
         node.lead(5);
@@ -71,7 +71,7 @@ final class ClientOriginsTest {
         node.gateway.onRequest(client, get());
         node.gateway.onRequest(client, getAnywhere());
         node.gateway.onRequest(client, status(roundTrips(10, 20, 30)));
-        assertThat(node.board.clients().get())
+        assertThat(node.placement.clients().get())
                 .singleElement()
                 .satisfies(group -> assertThat(group.reads()).isEqualTo(2));
 

@@ -16,7 +16,7 @@ final class FlightRecorderTest {
     /** Records a write that spends 1 ms in the queue and 2 ms being applied. */
     private void write(long at, long index, long commitMillis, int closedBy) {
         long committedAt = at + (1 + commitMillis) * MILLI;
-        recorder.onAnswered(
+        recorder.onResponse(
                 at,
                 new CommitTimes(0, index, at + MILLI, CommitTimes.NOT_FORCED, committedAt, closedBy),
                 committedAt + 2 * MILLI);
@@ -45,7 +45,7 @@ final class FlightRecorderTest {
         for (int second = 0; second <= FlightRecorder.SECONDS_MAX; second++) {
             write(second * SECOND, second, 900 - second, 3);
         }
-        assertThat(recorder.slowest(0)).hasSize(FlightRecorder.TOLD_MAX);
+        assertThat(recorder.slowest(0)).hasSize(FlightRecorder.REPORTED_MAX);
         assertThat(recorder.slowest(0).get(0).getIndex()).isEqualTo(1);
     }
 
@@ -66,7 +66,7 @@ final class FlightRecorderTest {
 
     @Test
     void aRetryIsCountedButNotListedAsSlow() {
-        recorder.onAnswered(50, new CommitTimes(0, 1, 40, 5, 60, 3), 70);
+        recorder.onResponse(50, new CommitTimes(0, 1, 40, 5, 60, 3), 70);
         assertThat(recorder.writes().counts()[0]).isEqualTo(1);
         assertThat(recorder.slowest(80)).isEmpty();
     }

@@ -21,9 +21,9 @@ class GatewayCapacityTest {
     private final GatewayFixture.FakeConnection one = new GatewayFixture.FakeConnection();
     private final GatewayFixture.FakeConnection two = new GatewayFixture.FakeConnection();
     private final GatewayFixture.FakeConnection three = new GatewayFixture.FakeConnection();
-    private final ClientGateway.Client clientOne = node.gateway.connect(GatewayFixture.CALLER, one);
-    private final ClientGateway.Client clientTwo = node.gateway.connect(GatewayFixture.CALLER, two);
-    private final ClientGateway.Client clientThree = node.gateway.connect(GatewayFixture.CALLER, three);
+    private final GatewayClient clientOne = node.gateway.connect(GatewayFixture.CALLER, one);
+    private final GatewayClient clientTwo = node.gateway.connect(GatewayFixture.CALLER, two);
+    private final GatewayClient clientThree = node.gateway.connect(GatewayFixture.CALLER, three);
 
     @Test
     void aClientAtItsInFlightLimitIsPausedButNotRefused() {
@@ -35,9 +35,9 @@ class GatewayCapacityTest {
         assertThat(one.sent).isEmpty();
 
         node.drainRing();
-        answer(1);
-        assertThat(one.isPaused).as("still more than half under way").isTrue();
-        answer(1);
+        respond(1);
+        assertThat(one.isPaused).as("still more than half in flight").isTrue();
+        respond(1);
         assertThat(one.isPaused).isFalse();
     }
 
@@ -54,8 +54,8 @@ class GatewayCapacityTest {
         assertThat(three.isPaused).isTrue();
         assertThat(node.drainRing()).hasSize(TICKETS_MAX);
 
-        answer(1);
-        assertThat(three.isPaused).as("there is a place again").isFalse();
+        respond(1);
+        assertThat(three.isPaused).as("a ticket is free again").isFalse();
         write(clientThree, 1);
         assertThat(node.drainRing()).hasSize(1);
     }
@@ -74,7 +74,7 @@ class GatewayCapacityTest {
         for (int i = 0; i < TICKETS_MAX; i++) {
             node.gateway.onRequest(clientTwo, ClientGatewayTest.get(i, "k"));
         }
-        assertThat(two.sent).as("no place was lost").isEmpty();
+        assertThat(two.sent).as("no ticket was lost").isEmpty();
     }
 
     /** Otherwise the responses in flight could overflow their queue. */
@@ -88,9 +88,9 @@ class GatewayCapacityTest {
 
         assertThat(three.isPaused).isTrue();
         node.drainRing();
-        answer(TICKETS_MAX);
+        respond(TICKETS_MAX);
 
-        assertThat(three.isPaused).as("nothing is under way any more").isFalse();
+        assertThat(three.isPaused).as("nothing is in flight any more").isFalse();
         assertThat(one.sent).isEmpty();
         assertThat(two.sent).isEmpty();
         write(clientThree, 1);
@@ -130,7 +130,7 @@ class GatewayCapacityTest {
             write(clientOne, 1);
             node.drainRing();
             assertThat(seen.add(node.lastTicket)).isTrue();
-            answer(1);
+            respond(1);
         }
     }
 
@@ -151,13 +151,13 @@ class GatewayCapacityTest {
         assertThat(node.gateway.wakeAtNanos()).isEqualTo(Stage.NEVER);
     }
 
-    private void write(ClientGateway.Client client, int count) {
+    private void write(GatewayClient client, int count) {
         for (int i = 0; i < count; i++) {
             node.gateway.onRequest(client, ClientGatewayTest.set(i, "k", "v", 1));
         }
     }
 
-    private void answer(int count) {
+    private void respond(int count) {
         for (int i = 0; i < count; i++) {
             node.done(5, 0, null);
         }

@@ -67,7 +67,7 @@ public final class GatewayFixture {
     public final ClientGateway gateway;
     public long nowNanos = 1_000_000_000;
     final List<Input.Transfer> transfers = new ArrayList<>();
-    final PlacementState board = published.placement;
+    final PlacementState placement = published.placement;
     public volatile Users users = Users.NONE;
     public final RecordedAudit audit = new RecordedAudit();
     final Inbox<AdminCall> adminCalls = new Inbox<>(2, () -> {});
@@ -143,7 +143,7 @@ public final class GatewayFixture {
                         new Inbox<>(2, () -> {}),
                         backups,
                         adminCalls),
-                new ReplicaView(store, published, 0.01, () -> "", Map.of("answers", () -> 42)),
+                new ReplicaView(store, published, 0.01, () -> "", Map.of("answers", () -> 42), List::of),
                 limits,
                 new Access(() -> users, audit),
                 (operation, key, value) -> received.add(operation + " " + key + (value == null ? "" : " " + value)));
@@ -183,7 +183,7 @@ public final class GatewayFixture {
         ring.drain(
                 new ClientRing.Handler() {
                     @Override
-                    public void onWrite(long ticket, Write write) {
+                    public void onWrite(long ticket, Write write, long usersVersion) {
                         took(ticket);
                         taken.add(write.operation().word() + " " + text(write.key()) + " " + text(write.value())
                                 + " session " + write.session() + " born " + write.birthIndex() + " number "
@@ -191,7 +191,7 @@ public final class GatewayFixture {
                     }
 
                     @Override
-                    public void onTransaction(long ticket, TransactionRequest transaction) {
+                    public void onTransaction(long ticket, TransactionRequest transaction, long usersVersion) {
                         tickets.add(ticket);
                     }
 

@@ -24,7 +24,7 @@ final class KeyReservationsTest {
     private final GatewayFixture node =
             new GatewayFixture(new GatewayLimits(100, 4096, TICKETS_MAX, TICKETS_MAX, WINDOW));
     private final GatewayFixture.FakeConnection connection = new GatewayFixture.FakeConnection();
-    private final ClientGateway.Client client = node.gateway.connect(GatewayFixture.CALLER, connection);
+    private final GatewayClient client = node.gateway.connect(GatewayFixture.CALLER, connection);
     private long number;
 
     @BeforeEach

@@ -128,7 +128,7 @@ class LeaseReadTest {
             published = null;
 
             finish();
-            assertThat(read.answered())
+            assertThat(read.succeeded())
                     .as("given up before step %d", before + 1)
                     .isFalse();
         }
@@ -144,7 +144,7 @@ class LeaseReadTest {
                 published = again;
 
                 finish();
-                assertThat(read.answered())
+                assertThat(read.succeeded())
                         .as("%s before step %d", again, before + 1)
                         .isFalse();
             }
@@ -161,7 +161,7 @@ class LeaseReadTest {
             published = lease(4, 0, 500, 10);
 
             finish();
-            assertThat(read.answered())
+            assertThat(read.succeeded())
                     .as("cut short before step %d", before + 1)
                     .isFalse();
         }
@@ -176,7 +176,9 @@ class LeaseReadTest {
             published = lease(4, 0, 2 * END_NANOS, 10);
 
             finish();
-            assertThat(read.answered()).as("renewed before step %d", before + 1).isTrue();
+            assertThat(read.succeeded())
+                    .as("renewed before step %d", before + 1)
+                    .isTrue();
         }
     }
 
@@ -192,7 +194,7 @@ class LeaseReadTest {
             nowNanos = END_NANOS;
 
             finish();
-            assertThat(read.answered()).as("paused before step %d", before + 1).isEqualTo(before > clockStep);
+            assertThat(read.succeeded()).as("paused before step %d", before + 1).isEqualTo(before > clockStep);
         }
     }
 
@@ -202,7 +204,7 @@ class LeaseReadTest {
      */
     @Test
     void aReadNeverReturnsAValueReplacedBeforeItBegan() {
-        List<String> answered = new ArrayList<>();
+        List<String> succeeded = new ArrayList<>();
         for (int lossBefore = 0; lossBefore <= STEPS; lossBefore++) {
             for (boolean byTime : new boolean[] {true, false}) {
                 nowNanos = 0;
@@ -215,13 +217,13 @@ class LeaseReadTest {
                     published = null;
                 }
                 finish();
-                if (read.answered()) {
-                    answered.add(lossBefore + (byTime ? " by time" : " given up"));
+                if (read.succeeded()) {
+                    succeeded.add(lossBefore + (byTime ? " by time" : " given up"));
                     assertThat(newValueExistsAtStart).isFalse();
                 }
             }
         }
-        assertThat(answered).containsExactly("4 by time", "5 by time", "5 given up");
+        assertThat(succeeded).containsExactly("4 by time", "5 by time", "5 given up");
     }
 
     private boolean read(String key) {

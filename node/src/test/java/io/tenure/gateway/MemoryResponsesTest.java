@@ -21,7 +21,7 @@ final class MemoryResponsesTest {
 
     private final GatewayFixture node = new GatewayFixture(new GatewayLimits(100, 1000, 16, 16, 1000));
     private final GatewayFixture.FakeConnection connection = new GatewayFixture.FakeConnection();
-    private final ClientGateway.Client client = node.gateway.connect(GatewayFixture.CALLER, connection);
+    private final GatewayClient client = node.gateway.connect(GatewayFixture.CALLER, connection);
 
     @BeforeEach
     void fill() {

@@ -256,7 +256,7 @@ final class RequestGateTest {
 
     @Test
     void twoUpdatesOfOneMemberAreBothAudited() {
-        ClientGateway.Client client = connect(Identity.ROOT);
+        GatewayClient client = connect(Identity.ROOT);
         for (int priority : new int[] {1, 2}) {
             node.gateway.onRequest(
                     client,
@@ -308,7 +308,7 @@ final class RequestGateTest {
 
     @Test
     void aRepeatedAdministrativeRequestIsAuditedOnceAndWithoutTokenHashes() {
-        ClientGateway.Client client = connect(Identity.ROOT);
+        GatewayClient client = connect(Identity.ROOT);
         ClientRequest put = request()
                 .setUsers(UsersRequest.newBuilder()
                         .setName("writer")
@@ -343,7 +343,7 @@ final class RequestGateTest {
         assertThat(closed).containsExactly("token", "certificate");
     }
 
-    private ClientGateway.Client connect(Identity identity) {
+    private GatewayClient connect(Identity identity) {
         connection = new GatewayFixture.FakeConnection();
         return node.gateway.connect(new Caller(Caller.Port.CLIENT, "127.0.0.1:1", identity), connection);
     }

@@ -7,14 +7,13 @@ import org.junit.jupiter.api.Test;
 final class TicketsTest {
     @Test
     void aResponseForAnEarlierUseOfASlotFindsNothing() {
-        ClientGateway.Client client = new GatewayFixture(new GatewayLimits(10, 10, 8, 8, 8))
-                .gateway.connect(GatewayFixture.CALLER, reply -> {});
-        Tickets tickets = new Tickets(1);
-        long first = tickets.take(client, 1, Tickets.Kind.GET, 0, 0);
+        GatewayClient client = new GatewayClient(GatewayFixture.CALLER, reply -> {});
+        Tickets tickets = new Tickets(1, () -> 0);
+        long first = tickets.take(client, 1, Tickets.Kind.GET, 0).ticket;
         tickets.release(tickets.find(first));
-        long second = tickets.take(client, 2, Tickets.Kind.GET, 0, 0);
+        long second = tickets.take(client, 2, Tickets.Kind.GET, 0).ticket;
 
-        assertThat(tickets.find(first)).isNegative();
-        assertThat(tickets.requestId(tickets.find(second))).isEqualTo(2);
+        assertThat(tickets.find(first)).isNull();
+        assertThat(tickets.find(second).requestId).isEqualTo(2);
     }
 }

@@ -49,7 +49,7 @@ final class ClientRead {
     /** Takes the steps that are left. */
     String finish() {
         take(STEPS);
-        if (!steps.read().answered()) {
+        if (!steps.read().succeeded()) {
             return NOT_BY_LEASE;
         }
         return steps.value() == null ? ABSENT : steps.value();

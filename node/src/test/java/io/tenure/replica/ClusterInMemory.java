@@ -77,7 +77,7 @@ final class ClusterInMemory {
                     new Dependencies(
                             new ForwardingDisk(disks.computeIfAbsent(id, each -> new MemoryDisk())) {
                                 @Override
-                                public long usableBytes(String folder) {
+                                public long usableBytes(String directory) {
                                     return usableBytes;
                                 }
                             },
@@ -202,7 +202,7 @@ final class ClusterInMemory {
     /** Delivers the messages and runs each stage once. If all are idle, advances the clock to the next timer. */
     private void turn() {
         if (++turns > TURNS_MAX) {
-            throw new IllegalStateException("it never comes to that");
+            throw new IllegalStateException("the awaited condition never became true");
         }
         int work = 0;
         for (int waiting = wire.size(); waiting > 0; waiting--) {

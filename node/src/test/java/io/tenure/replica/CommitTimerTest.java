@@ -10,8 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class CommitTimerTest {
-    private final List<CommitTimes> told = new ArrayList<>();
-    private final CommitTimer timer = new CommitTimer(() -> this.now, told::add);
+    private final List<CommitTimes> reported = new ArrayList<>();
+    private final CommitTimer timer = new CommitTimer(() -> this.now, reported::add);
     private long now;
 
     private void endTurn(long at, long logEnd, long commitIndex, List<Output.Ready> ready) {
@@ -34,12 +34,12 @@ final class CommitTimerTest {
         endTurn(100, 11, 10, List.of());
         endTurn(130, 14, 10, List.of());
         endTurn(170, 15, 10, List.of());
-        timer.onForced(200, 14);
+        timer.onSynced(200, 14);
         timer.onMajority(1, 11);
         timer.onMajority(2, 15);
         // Entry 11 has no client, like a NO-OP.
         endTurn(300, 15, 15, ready(7, 12));
-        assertThat(told).containsExactly(new CommitTimes(7, 12, 130, 70, 300, 2));
+        assertThat(reported).containsExactly(new CommitTimes(7, 12, 130, 70, 300, 2));
     }
 
     @Test
@@ -47,10 +47,10 @@ final class CommitTimerTest {
         endTurn(100, 2, 0, List.of());
         timer.onMajority(1, 2);
         endTurn(150, 4, 2, ready(7, 1));
-        timer.onForced(160, 2);
+        timer.onSynced(160, 2);
         timer.onMajority(2, 4);
         endTurn(190, 4, 4, ready(9, 3));
-        assertThat(told)
+        assertThat(reported)
                 .containsExactly(
                         new CommitTimes(7, 1, 100, CommitTimes.NOT_FORCED, 150, 1),
                         new CommitTimes(9, 3, 150, CommitTimes.NOT_FORCED, 190, 2));
@@ -64,7 +64,7 @@ final class CommitTimerTest {
         }
         timer.onMajority(1, turns);
         endTurn(9000, turns, turns, ready(7, turns - 1));
-        assertThat(told).extracting(CommitTimes::appendedAtNanos).containsExactly((long) CommitTimer.TURNS_MAX);
+        assertThat(reported).extracting(CommitTimes::appendedAtNanos).containsExactly((long) CommitTimer.TURNS_MAX);
     }
 
     @Test

@@ -47,6 +47,9 @@ import io.tenure.replica.members.MemberRequests;
 import io.tenure.replica.placement.LeaderPlacement;
 import io.tenure.replica.users.UserLines;
 import io.tenure.replica.users.UserRequests;
+import io.tenure.replica.write.ClientRequests;
+import io.tenure.replica.write.PendingRequests;
+import io.tenure.replica.write.ReplicaState;
 import io.tenure.security.SessionIds;
 import io.tenure.security.Users;
 import io.tenure.stage.Inbox;
@@ -97,12 +100,12 @@ final class RaftAgentTest {
         peers.offer(1, new Message.AppendEntry(1, EntryId.NONE, entries, 2, 0, 0, 1));
         agent.doWork();
         assertThat(agent.raft().commitIndex()).isEqualTo(2);
-        assertThat(committedInAnswer()).isZero();
+        assertThat(commitIndexOfferedForRepair()).isZero();
 
         journal.drain(persist -> persistedSeq.set(persist.seq()), 16);
         assertThat(persistedSeq).hasPositiveValue();
         agent.doWork();
-        assertThat(committedInAnswer()).isEqualTo(2);
+        assertThat(commitIndexOfferedForRepair()).isEqualTo(2);
     }
 
     /** A flood from one peer must not cause an election. */
@@ -148,7 +151,7 @@ final class RaftAgentTest {
         clock.addAndGet(10_000_000_000L);
         Write write = new Write();
         write.begin(Operation.SET, 1, 1, 1);
-        clients.offerWrite(77, write);
+        clients.offerWrite(77, write, Users.ANY_VERSION);
         agent.doWork();
 
         assertThat(onlyReply().outcome()).isEqualTo(Outcome.NOT_LEADER);
@@ -162,7 +165,7 @@ final class RaftAgentTest {
         long later = agent.raft().currentTerm() + 1;
         Write write = new Write();
         write.begin(Operation.SET, (later + 1) << 32 | 1, 1, 1);
-        clients.offerWrite(77, write);
+        clients.offerWrite(77, write, Users.ANY_VERSION);
         agent.doWork();
 
         assertThat(onlyReply().outcome()).isEqualTo(Outcome.NOT_LEADER);
@@ -187,16 +190,8 @@ final class RaftAgentTest {
                 agent.raft().step(clock.get(), input);
             }
         };
-        ClientRequests requests = new ClientRequests(
-                agent.raft(),
-                new SessionTable(16, 16),
-                store,
-                userLines(new Published()),
-                new FormatUpgrade(0, agent.raft(), store, new SessionTable(16, 16), rules().formats()),
-                rules(),
-                clock::get,
-                step,
-                answer -> {});
+        PendingRequests pending = new PendingRequests(agent.raft(), response -> {});
+        ClientRequests requests = new ClientRequests(state(agent.raft()), 1024, pending, clock::get, step);
         Runnable turn = () -> {
             requests.take(clock.addAndGet(10_000_000), clients, 1);
             agent.raft().finishTurn();
@@ -205,38 +200,41 @@ final class RaftAgentTest {
         for (int turns = 0; turns < 10 && lines.size() < 2; turns++) {
             turn.run();
         }
-        requests.refuse(Input.NO_TICKET, Outcome.BUSY);
+        requests.onRefused(Input.NO_TICKET, Outcome.BUSY);
         turn.run();
 
         assertThat(lines).containsExactly("TXN DEL k1000", "TXN DEL k1250", "TXN DEL k1000");
     }
 
     @Test
+    void theFormatIsUpgradedOnlyIfEveryMemberAllowsIt() {
+        assertThat(refusalOfFormat2(2, Map.of(1, 2, 2, 2))).isNull();
+        assertThat(refusalOfFormat2(2, Map.of(1, 2, 2, 1))).contains("until node 2 is upgraded");
+        assertThat(refusalOfFormat2(2, Map.of(2, 2))).as("never connected").contains("until node 1 is upgraded");
+        assertThat(refusalOfFormat2(1, Map.of(1, 2, 2, 2))).contains("until node 0 is upgraded");
+        assertThat(refusalOfFormat2(1, Map.of())).contains("until nodes 0, 1 and 2 are upgraded");
+    }
+
+    private String refusalOfFormat2(int ownFormat, Map<Integer, Integer> formatByPeer) {
+        MemberFormats formats = new MemberFormats(ownFormat, formatByPeer, () -> {});
+        return new FormatUpgrade(0, agent.raft(), store, new SessionTable(16, 16), formats).refusalOfSecond();
+    }
+
+    @Test
     void aFormatUpgradeThatALeadershipTransferHasDroppedIsRetriedInTheSameTerm() {
         lead();
         Raft raft = agent.raft();
-        FormatUpgrade upgrade = new FormatUpgrade(0, raft, store, new SessionTable(16, 16), rules().formats());
+        FormatUpgrade upgrade = state(raft).upgrade();
         Consumer<Input> step = input -> raft.step(clock.get(), input);
         long lastIndex = raft.log().lastIndex();
 
         step.accept(new Input.Transfer(Input.NO_TICKET, 1, Long.MAX_VALUE));
-        upgrade.begin(step);
+        upgrade.beginThird(step, "a test");
         assertThat(raft.log().lastIndex()).as("during the transfer").isEqualTo(lastIndex);
 
         step.accept(new Input.LinkLost(1)); // This abandons the transfer.
-        upgrade.begin(step);
+        upgrade.beginThird(step, "a test");
         assertThat(Format.upgradeOf(raft.log().entry(raft.log().lastIndex()))).isEqualTo(Format.THIRD);
-    }
-
-    /** The request may have arrived during the pause, and cluster time will count the pause. */
-    @Test
-    void aTtlStartsAfterAPauseWithinTheTurn() {
-        lead();
-        Expiry expiry = new Expiry(agent.raft(), store.deadlines(), clock::get, null, input -> {});
-        expiry.beginTurn(clock.get());
-        clock.addAndGet(500_000_000);
-
-        assertThat(expiry.arrivalMillis()).isGreaterThan(agent.raft().timeMillis() + 500);
     }
 
     @Test
@@ -324,14 +322,14 @@ final class RaftAgentTest {
         write.begin(Operation.SET, 1, 1, ticket);
         write.key().wrap(new byte[] {'k'});
         write.value().wrap(value);
-        assertThat(clients.offerWrite(ticket, write)).isTrue();
+        assertThat(clients.offerWrite(ticket, write, Users.ANY_VERSION)).isTrue();
     }
 
     private Reply onlyReply() {
-        List<Response> answers = new ArrayList<>();
-        replies.drain(answers::add, 16);
-        assertThat(answers).hasSize(1);
-        return (Reply) answers.get(0);
+        List<Response> responses = new ArrayList<>();
+        replies.drain(responses::add, 16);
+        assertThat(responses).hasSize(1);
+        return (Reply) responses.get(0);
     }
 
     /** Elects this node with node 1's vote, and commits its first entry. */
@@ -340,16 +338,16 @@ final class RaftAgentTest {
         agent.doWork();
         peers.offer(1, new Message.RequestVoteReply(-1, true, true, 0, List.of()));
         agent.doWork();
-        force();
+        sync();
         peers.offer(1, new Message.RequestVoteReply(0, false, true, 0, List.of()));
         agent.doWork();
-        force();
+        sync();
         peers.offer(1, ack((Message.AppendEntry) sent.get(sent.size() - 1)));
         agent.doWork();
         assertThat(agent.raft().commitIndex()).isEqualTo(1);
     }
 
-    private void force() {
+    private void sync() {
         journal.drain(persist -> persistedSeq.set(persist.seq()), 16);
         agent.doWork();
     }
@@ -359,7 +357,7 @@ final class RaftAgentTest {
         return new Message.AppendEntryReply(append.term(), append.seq(), true, true, last, last, EntryId.NONE, false);
     }
 
-    private long committedInAnswer() {
+    private long commitIndexOfferedForRepair() {
         peers.offer(2, RepairMessage.Request.entries(1));
         agent.doWork();
         List<PeerRepairs.Question> questions = new ArrayList<>();
@@ -386,17 +384,18 @@ final class RaftAgentTest {
                 new Inbox<>(16, () -> {}),
                 null,
                 new Inbox<>(16, () -> {}));
-        RaftQueues queues = new RaftQueues(peers, new Notes(), new Inbox<>(16, () -> {}), clientQueues, log, applier);
+        RaftQueues queues =
+                new RaftQueues(peers, new RecordingSender(), new Inbox<>(16, () -> {}), clientQueues, log, applier);
         SnapshotSchedule snapshots = new SnapshotSchedule(1 << 30, 0, EntryId.NONE, 0, 0);
-        SessionTable sessions = new SessionTable(16, 16);
+        ReplicaState state = state(raft);
         Published published = new Published();
-        FormatUpgrade upgrade = new FormatUpgrade(0, raft, store, sessions, rules().formats());
+        FormatUpgrade upgrade = state.upgrade();
         RaftAgent.Members members = new RaftAgent.Members(
                 new AdminRequests(
                         raft,
                         new MemberRequests(
                                 raft, upgrade, settings, published.placement, new SplittableRandom(1), id -> ""),
-                        new UserRequests(raft, userLines(published), upgrade, clock::get, true),
+                        new UserRequests(raft, state.userLines(), upgrade, clock::get, true),
                         new ConsistencyCheck(
                                 settings,
                                 raft,
@@ -406,26 +405,19 @@ final class RaftAgentTest {
                                 0)),
                 new MemberPublisher(settings.self().asVoter(), published, queues.sender(), () -> {}),
                 new LeaderPlacement(settings, new PlacementState()));
-        return new RaftAgent(
-                raft,
-                new RaftAgent.State(store, sessions, snapshots, published),
-                members,
-                rules(),
-                clock::get,
-                queues,
-                new Silent());
+        RaftAgent.Observers observers = new RaftAgent.Observers(snapshots, published, new Silent());
+        return new RaftAgent(settings, state, members, observers, clock::get, queues);
     }
 
-    private UserLines userLines(Published published) {
-        return new UserLines(store, () -> Users.NONE, published, 0);
-    }
-
-    private static TransactionRules rules() {
-        return new TransactionRules(1024, 0, List.of(0, 1, 2), new MemberFormats(2, Map.of(), () -> {}));
+    private ReplicaState state(Raft raft) {
+        SessionTable sessions = new SessionTable(16, 16);
+        FormatUpgrade upgrade = new FormatUpgrade(0, raft, store, sessions, new MemberFormats(2, Map.of(), () -> {}));
+        UserLines userLines = new UserLines(store, () -> Users.NONE, new Published(), 0);
+        return new ReplicaState(raft, store, sessions, userLines, upgrade);
     }
 
     /** Records the messages instead of delivering them. */
-    private final class Notes implements PeerSender {
+    private final class RecordingSender implements PeerSender {
         @Override
         public boolean send(int peer, PeerMessage message) {
             sent.add(message);

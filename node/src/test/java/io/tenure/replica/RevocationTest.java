@@ -235,17 +235,7 @@ final class RevocationTest {
     }
 
     @Test
-    void aLeaderThatHasRunOutOfSessionIdsBeginsANewTerm() {
-        SessionIssuer issuer = new SessionIssuer();
-        long last = 0;
-        while (!issuer.isExhausted(4)) {
-            last = issuer.next(1, 4);
-        }
-        assertThat(last).isEqualTo(SessionIds.of(1, 4, SessionIds.USER_COUNTER_MAX));
-        assertThat(issuer.next(2, 4)).isEqualTo(SessionIssuer.NONE);
-        assertThat(issuer.next(SessionIds.NO_USER, 4)).isEqualTo(SessionIds.of(SessionIds.NO_USER, 4, 1));
-        assertThat(issuer.next(2, 5)).isEqualTo(SessionIds.of(2, 5, 1));
-
+    void aLeaderThatResignsForNewSessionIdsCausesANewTerm() {
         long term = cluster.node(leader).raft().currentTerm();
         cluster.node(leader).offer(new Input.Resign());
         cluster.await(() -> cluster.node(leader).raft().role() != Role.LEADER);

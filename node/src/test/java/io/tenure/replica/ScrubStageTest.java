@@ -13,14 +13,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Only complete passes count, because a clean pass is what separates new corruption from a failed repair. */
 final class ScrubStageTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private long nowNanos = 7;
 
     @Test
     void anIncompletePassIsNotCounted() {
         SettingsScrub settings = new SettingsScrub(1_000, 1 << 20);
-        Scrub scrub = new Scrub(new FileDisk(), folder.toString(), problems -> {});
+        Scrub scrub = new Scrub(new FileDisk(), directory.toString(), problems -> {});
         ScrubStage stage = new ScrubStage(scrub, () -> {}, () -> nowNanos, settings);
         for (int pass = 1; pass <= 3; pass++) {
             nowNanos += TimeUnit.SECONDS.toNanos(1);

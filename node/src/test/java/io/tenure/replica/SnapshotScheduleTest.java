@@ -20,9 +20,9 @@ final class SnapshotScheduleTest {
     @Test
     void afterAnInstallNoSnapshotStartsUntilTheOneInProgressEnds() {
         SnapshotSchedule schedule = new SnapshotSchedule(1, 0, EntryId.NONE, 0, 0);
-        EntryId ordered = new EntryId(7, 1);
+        EntryId inProgress = new EntryId(7, 1);
         assertThat(schedule.isDue(ENOUGH, 7, false)).isTrue();
-        schedule.onOrdered(ordered);
+        schedule.onStarted(inProgress);
         schedule.onInstalled(new EntryId(20, 2), 1);
         schedule.onWanted(25);
         assertThat(schedule.isDue(ENOUGH, 25, false)).isFalse();
@@ -30,7 +30,7 @@ final class SnapshotScheduleTest {
         assertThat(schedule.isDue(ENOUGH, 26, false))
                 .as("another one was written")
                 .isFalse();
-        schedule.onWritten(ordered, 0);
+        schedule.onWritten(inProgress, 0);
         assertThat(schedule.isDue(ENOUGH, 27, false)).isTrue();
     }
 
@@ -44,7 +44,7 @@ final class SnapshotScheduleTest {
         assertThat(schedule.isWanted(35)).as("installed").isFalse();
         schedule.onWanted(31);
         assertThat(schedule.isWanted(35)).isTrue();
-        schedule.onOrdered(new EntryId(35, 2));
+        schedule.onStarted(new EntryId(35, 2));
         schedule.onWritten(new EntryId(35, 2), 100);
         schedule.onWanted(35);
         assertThat(schedule.isWanted(40)).as("written").isFalse();
@@ -56,11 +56,11 @@ final class SnapshotScheduleTest {
         SnapshotSchedule schedule = new SnapshotSchedule(1 << 20, 0, EntryId.NONE, 0, 0);
         schedule.onWantedByFollower(10);
         assertThat(schedule.isWanted(10)).isTrue();
-        schedule.onOrdered(new EntryId(10, 1));
+        schedule.onStarted(new EntryId(10, 1));
         schedule.onWritten(new EntryId(10, 1), 0);
         schedule.onWantedByFollower(10);
         assertThat(schedule.isWanted(10)).isFalse();
-        schedule.onOrdered(new EntryId(20, 1));
+        schedule.onStarted(new EntryId(20, 1));
         schedule.onWritten(new EntryId(20, 1), 100);
         schedule.onWantedByFollower(30);
         assertThat(schedule.isWanted(30)).isTrue();
@@ -72,8 +72,8 @@ final class SnapshotScheduleTest {
         List<Entry> entry = List.of(LineEncoder.noOp(1));
         int bytes = entry.get(0).length();
         List<SnapshotSchedule> members = new ArrayList<>();
-        for (int place = 0; place < 3; place++) {
-            double share = SnapshotSchedule.lateShare(place, 3);
+        for (int position = 0; position < 3; position++) {
+            double share = SnapshotSchedule.delayFraction(position, 3);
             members.add(new SnapshotSchedule(60L * bytes, share, EntryId.NONE, 0, 0));
         }
         List<List<Long>> due = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
@@ -82,11 +82,11 @@ final class SnapshotScheduleTest {
             if (index == 200) {
                 members.get(0).onInstalled(last, 1);
             }
-            for (int place = 0; place < 3; place++) {
-                SnapshotSchedule member = members.get(place);
+            for (int position = 0; position < 3; position++) {
+                SnapshotSchedule member = members.get(position);
                 if (member.isDue(entry, index, false)) {
-                    due.get(place).add(index);
-                    member.onOrdered(last);
+                    due.get(position).add(index);
+                    member.onStarted(last);
                     member.onWritten(last, 1);
                 }
             }
@@ -130,9 +130,9 @@ final class SnapshotScheduleTest {
         assertThat(entriesUntilDue(schedule, true)).isEqualTo(6);
     }
 
-    private static int entriesUntilDue(SnapshotSchedule schedule, boolean isUntimely) {
+    private static int entriesUntilDue(SnapshotSchedule schedule, boolean isCostly) {
         int count = 1;
-        while (count < 100 && !schedule.isDue(ENOUGH, 20L + count, isUntimely)) {
+        while (count < 100 && !schedule.isDue(ENOUGH, 20L + count, isCostly)) {
             count++;
         }
         return count;

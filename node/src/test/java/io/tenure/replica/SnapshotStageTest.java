@@ -31,7 +31,7 @@ final class SnapshotStageTest {
     private static final long NANOS_A_VALUE = 3_000;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final RefusingDisk disk = new RefusingDisk(new FileDisk());
     private final Inbox<SnapshotTask> tasks = new Inbox<>(4, () -> {});
@@ -42,7 +42,7 @@ final class SnapshotStageTest {
 
     private SnapshotStage stage() {
         return new SnapshotStage(
-                new SnapshotStage.Destination(disk, folder.toString(), 1L << 40, LEFT_BYTES_MIN),
+                new SnapshotStage.Destination(disk, directory.toString(), 1L << 40, LEFT_BYTES_MIN),
                 () -> nowNanos,
                 tasks,
                 new SnapshotStage.Store(new StateMachine(), Runnable::run, new Wakeup()),
@@ -78,7 +78,7 @@ final class SnapshotStageTest {
     }
 
     private List<String> names() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.map(path -> path.getFileName().toString()).toList();
         }
     }
@@ -123,7 +123,7 @@ final class SnapshotStageTest {
     void theFileStatesTheRequestedIndex() throws IOException {
         ask();
         run(stage());
-        assertThat(Files.readString(folder.resolve("snapshot.tmp")).substring(0, 100))
+        assertThat(Files.readString(directory.resolve("snapshot.tmp")).substring(0, 100))
                 .contains("last 7 2");
     }
 

@@ -27,10 +27,10 @@ final class StoreLoaderTest {
 
     private void load(StateMachine store, int keys) {
         store.startLoad();
-        StoreLoader filling = new StoreLoader(store, background, () -> new IllegalStateException("overfull"));
-        IntStream.range(0, keys).forEach(key -> filling.load(KeyValue.of("k" + key, "v".repeat(100) + key)));
-        filling.finishLoad(7);
-        filling.finish();
+        StoreLoader loader = new StoreLoader(store, background, () -> new IllegalStateException("overfull"));
+        IntStream.range(0, keys).forEach(key -> loader.load(KeyValue.of("k" + key, "v".repeat(100) + key)));
+        loader.finishLoad(7);
+        loader.finish();
     }
 
     @Test
@@ -47,16 +47,16 @@ final class StoreLoaderTest {
     void aLogOfLargeOverwritesFitsIfItsResultFits() {
         StateMachine store = new StateMachine(new MemoryBounds(40_000, 80_000, 0));
         Applier applier = new Applier(store, () -> 0, null, null, null, null);
-        StoreLoader filling = new StoreLoader(store, background, () -> new IllegalStateException("overfull"));
+        StoreLoader loader = new StoreLoader(store, background, () -> new IllegalStateException("overfull"));
         store.beginCatchingUp();
         for (int index = 1; index <= 1000; index++) {
             long at = index;
             Entry entry = index % 5 == 0
                     ? LineEncoder.set("k" + index, "v", 1, index, 0)
                     : LineEncoder.set("large", "v".repeat(900), 1, index, 0);
-            filling.write(entry.length(), () -> applier.apply(at, List.of(entry)));
+            loader.write(entry.length(), () -> applier.apply(at, List.of(entry)));
         }
-        filling.finish();
+        loader.finish();
         assertThat(store.size()).isEqualTo(201);
     }
 

@@ -2,7 +2,7 @@ package io.tenure.sim;
 
 import com.google.protobuf.ByteString;
 import io.tenure.gateway.ClientConnection;
-import io.tenure.gateway.ClientGateway;
+import io.tenure.gateway.GatewayClient;
 import io.tenure.gateway.GatewayFixture;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -33,7 +33,7 @@ final class LateCopy implements ClientConnection {
     /** Has the node take this one. */
     void deliver(SimProcess node, ClientRequest request) {
         node.gatewayThread().submit(() -> {
-            ClientGateway.Client client = node.gateway().connect(GatewayFixture.CALLER, this);
+            GatewayClient client = node.gateway().connect(GatewayFixture.CALLER, this);
             node.gateway().onRequest(client, request);
             node.gateway().onReadComplete(client);
         });

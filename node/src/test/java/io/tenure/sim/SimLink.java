@@ -1,7 +1,7 @@
 package io.tenure.sim;
 
 import io.tenure.gateway.ClientConnection;
-import io.tenure.gateway.ClientGateway;
+import io.tenure.gateway.GatewayClient;
 import io.tenure.gateway.GatewayFixture;
 import io.tenure.model.Response;
 import io.tenure.protocol.ProtocolVersion;
@@ -36,7 +36,7 @@ final class SimLink implements ClientConnection {
     private long inRequest = NO_REQUEST;
 
     private SimProcess process;
-    private ClientGateway.Client handle;
+    private GatewayClient handle;
     private boolean clientEndOpen = true;
     private boolean hangs;
     private boolean paused;
@@ -222,7 +222,7 @@ final class SimLink implements ClientConnection {
     }
 
     @Override
-    public void sendJudgedSet(long requestId, int node, Response.Evaluated evaluated) {
+    public void sendEvaluatedSet(long requestId, int node, Response.Evaluated evaluated) {
         answer(requestId, Outcome.DONE, evaluated.index());
         nodeEnd.frames()
                 .addJudgedSet(

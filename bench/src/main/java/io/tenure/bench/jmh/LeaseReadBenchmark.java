@@ -6,6 +6,7 @@ import io.tenure.gateway.ClientConnection;
 import io.tenure.gateway.ClientGateway;
 import io.tenure.gateway.ClientQueues;
 import io.tenure.gateway.ClientRing;
+import io.tenure.gateway.GatewayClient;
 import io.tenure.gateway.GatewayLimits;
 import io.tenure.gateway.LeaseRead;
 import io.tenure.gateway.ReplicaView;
@@ -70,7 +71,7 @@ public class LeaseReadBenchmark extends Forked {
     private ClientRequest[] requests;
     private LeaseRead leaseRead;
     private ClientGateway gateway;
-    private ClientGateway.Client client;
+    private GatewayClient client;
     private int next;
 
     /** Fills the store and publishes a lease. */
@@ -110,7 +111,7 @@ public class LeaseReadBenchmark extends Forked {
                         new Inbox<>(2, () -> {}),
                         new Inbox<>(2, () -> {}),
                         new Inbox<>(2, () -> {})),
-                new ReplicaView(store, published, 0.01, () -> "", Map.of()),
+                new ReplicaView(store, published, 0.01, () -> "", Map.of(), List::of),
                 new GatewayLimits(Limits.KEY_BYTES_MAX, 1 << 20, REQUESTS_MAX, REQUESTS_MAX, WINDOW),
                 Access.WITHOUT_USERS,
                 (operation, key, value) -> {});

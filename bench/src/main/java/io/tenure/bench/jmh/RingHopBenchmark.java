@@ -9,6 +9,7 @@ import io.tenure.model.Response;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Outcome;
+import io.tenure.security.Users;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
 import io.tenure.stage.StageThread;
@@ -107,7 +108,7 @@ public class RingHopBenchmark extends Forked {
         answered = 0;
         for (int i = 0; i < count; i++) {
             write.begin(Operation.SET, Writes.SESSION, 0, i + 1);
-            if (!ring.offerWrite(i, write)) {
+            if (!ring.offerWrite(i, write, Users.ANY_VERSION)) {
                 throw new IllegalStateException("the ring is full");
             }
             wakeup.wake();
@@ -139,7 +140,7 @@ public class RingHopBenchmark extends Forked {
         }
 
         @Override
-        public void onWrite(long ticket, Write taken) {
+        public void onWrite(long ticket, Write taken, long usersVersion) {
             Reply reply = new Reply(ticket, Outcome.DONE, Writes.TERM, 0, taken.number(), taken.session(), null);
             if (!replies.offer(reply)) {
                 throw new IllegalStateException("the inbox is full");
@@ -147,7 +148,7 @@ public class RingHopBenchmark extends Forked {
         }
 
         @Override
-        public void onTransaction(long ticket, TransactionRequest transaction) {
+        public void onTransaction(long ticket, TransactionRequest transaction, long usersVersion) {
             throw new IllegalStateException("no transaction was sent");
         }
 

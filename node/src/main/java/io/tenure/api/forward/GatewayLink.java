@@ -1,6 +1,7 @@
 package io.tenure.api.forward;
 
 import io.tenure.gateway.ClientGateway;
+import io.tenure.gateway.GatewayClient;
 import io.tenure.protocol.Link;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -13,7 +14,7 @@ import java.util.function.Consumer;
  */
 public final class GatewayLink implements Link {
     private final ClientGateway gateway;
-    private final ClientGateway.Client client;
+    private final GatewayClient client;
 
     /** Connects; {@code replies} may be called before {@link #send} returns. */
     public GatewayLink(ClientGateway gateway, Caller caller, Consumer<ClientReply> replies) {

@@ -40,7 +40,7 @@ public final class AuditLog implements Audit, Stage {
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
-    private record Line(long epochMillis, String verdict, Caller caller, String action, String reason) {}
+    private record Line(long epochMillis, String decision, Caller caller, String action, String reason) {}
 
     private final RotatedFile file;
     private final Clock clock;
@@ -51,7 +51,7 @@ public final class AuditLog implements Audit, Stage {
     private final AtomicLong leftOut = new AtomicLong();
 
     /** Separate limits keep a flood of anonymous requests from hiding what authenticated callers have tried. */
-    private final Limit strangers = new Limit();
+    private final Limit anonymous = new Limit();
 
     private final Limit authenticated = new Limit();
 
@@ -63,8 +63,8 @@ public final class AuditLog implements Audit, Stage {
 
     /** With less free disk space than {@code reserveBytes}, nothing is written. The file is created with its first line. */
     public AuditLog(
-            Disk disk, String folder, long reserveBytes, Clock clock, InstantSource wallClock, Wakeable wakeup) {
-        this.file = new RotatedFile(disk, folder, "audit", FILE_BYTES_MAX, FILES_KEPT, reserveBytes);
+            Disk disk, String directory, long reserveBytes, Clock clock, InstantSource wallClock, Wakeable wakeup) {
+        this.file = new RotatedFile(disk, directory, "audit", FILE_BYTES_MAX, FILES_KEPT, reserveBytes);
         this.clock = clock;
         this.wallClock = wallClock;
         this.wakeup = wakeup;
@@ -73,7 +73,7 @@ public final class AuditLog implements Audit, Stage {
     @Override
     public void refused(Caller caller, String action, String reason) {
         refusals.incrementAndGet();
-        boolean isAllowed = (caller.identity().isAnonymous() ? strangers : authenticated).take(clock.nanoTime());
+        boolean isAllowed = (caller.identity().isAnonymous() ? anonymous : authenticated).take(clock.nanoTime());
         if (isAllowed && waiting.size() < WAITING_LINES_MAX / 2) {
             add(new Line(wallClock.millis(), "refused", caller, action, ": " + reason));
         } else {
@@ -146,7 +146,7 @@ public final class AuditLog implements Audit, Stage {
                 line.epochMillis(),
                 String.join(
                         " ",
-                        line.verdict(),
+                        line.decision(),
                         caller.identity().toString(),
                         caller.port().name().toLowerCase(Locale.ROOT),
                         caller.address().replaceFirst("^/", ""),
@@ -199,9 +199,9 @@ public final class AuditLog implements Audit, Stage {
                 beginNanos = nowNanos;
                 taken = 0;
             }
-            boolean hasRoom = taken < REFUSALS_A_MINUTE_MAX;
-            taken += hasRoom ? 1 : 0;
-            return hasRoom;
+            boolean isAllowed = taken < REFUSALS_A_MINUTE_MAX;
+            taken += isAllowed ? 1 : 0;
+            return isAllowed;
         }
     }
 }

@@ -64,9 +64,9 @@ public final class DumpStatements {
         String request =
                 operation + " " + field(key) + (value == null ? "" : " " + (showsValues ? field(value) : OMITTED));
         byte[] bytes = request.getBytes(StandardCharsets.UTF_8);
-        int end = endOfTold(bytes, 0, bytes.length);
-        String told = end == bytes.length ? request : new String(bytes, 0, end, StandardCharsets.UTF_8) + "...";
-        return "Node " + nodeId + " (leader) received an " + told + " request.";
+        int end = endOfShown(bytes, 0, bytes.length);
+        String shown = end == bytes.length ? request : new String(bytes, 0, end, StandardCharsets.UTF_8) + "...";
+        return "Node " + nodeId + " (leader) received an " + shown + " request.";
     }
 
     /** Writes the statement about an applied entry to the start of {@code to} without allocating, and returns its length in bytes. */
@@ -74,16 +74,16 @@ public final class DumpStatements {
         byte[] before = leader ? committedByLeader : committed;
         byte[] after = leader ? TO_STATE_MACHINE_OF_LEADER : TO_STATE_MACHINE;
         int end = endOfOperation(entry);
-        int toldEnd = endOfTold(entry.bytes(), entry.offset(), end);
+        int shownEnd = endOfShown(entry.bytes(), entry.offset(), end);
         to.putBytes(0, before);
         int at = before.length;
         if (showsValues && !Operation.USER.begins(entry)) {
-            to.putBytes(at, entry.bytes(), entry.offset(), toldEnd - entry.offset());
-            at += toldEnd - entry.offset();
+            to.putBytes(at, entry.bytes(), entry.offset(), shownEnd - entry.offset());
+            at += shownEnd - entry.offset();
         } else {
-            at = putWithoutSecrets(entry, toldEnd, to, at);
+            at = putWithoutSecrets(entry, shownEnd, to, at);
         }
-        if (toldEnd < end) {
+        if (shownEnd < end) {
             to.putBytes(at, AND_MORE);
             at += AND_MORE.length;
         }
@@ -151,7 +151,7 @@ public final class DumpStatements {
     }
 
     /** Returns where to truncate an operation without splitting a UTF-8 character. */
-    private static int endOfTold(byte[] bytes, int start, int end) {
+    private static int endOfShown(byte[] bytes, int start, int end) {
         if (end - start <= OPERATION_BYTES_MAX) {
             return end;
         }

@@ -87,13 +87,13 @@ public final class DumpWriter implements NodeListener, Stage {
     /**
      * Creates the stage. The file is created with its first line.
      *
-     * @param folder the data directory, which must exist by the stage's first turn
+     * @param directory the data directory, which must exist by the stage's first turn
      * @param reserveBytes with less free disk space, nothing is written
      * @param wakeup wakes this stage
      */
     public DumpWriter(
             Disk disk,
-            String folder,
+            String directory,
             DumpStatements statements,
             Settings.Dump dump,
             long reserveBytes,
@@ -108,15 +108,15 @@ public final class DumpWriter implements NodeListener, Stage {
         this.ring = new ManyToOneRingBuffer(
                 new UnsafeBuffer(ByteBuffer.allocateDirect(capacity + RingBufferDescriptor.TRAILER_LENGTH)
                         .order(ByteOrder.nativeOrder())));
-        this.file = new RotatedFile(disk, folder, "dump", dump.fileBytesMax(), dump.filesKept(), reserveBytes);
+        this.file = new RotatedFile(disk, directory, "dump", dump.fileBytesMax(), dump.filesKept(), reserveBytes);
     }
 
     @Override
     public void event(Event event) {
         switch (event.kind()) {
             case APPEND_ACCEPTED, APPEND_REJECTED -> {
-                if (mayTell()) {
-                    tell(statements.of(event));
+                if (admitOptional()) {
+                    offerOrDrop(statements.of(event));
                 }
             }
             default -> {
@@ -129,19 +129,19 @@ public final class DumpWriter implements NodeListener, Stage {
 
     @Override
     public void rpcFailed(int peer) {
-        if (mayTell()) {
-            tell(statements.rpcFailed(peer));
+        if (admitOptional()) {
+            offerOrDrop(statements.rpcFailed(peer));
         }
     }
 
     @Override
     public boolean takesNext() {
-        return mayTell();
+        return admitOptional();
     }
 
     @Override
     public void received(String operation, String key, String value) {
-        tell(statements.received(operation, key, value));
+        offerOrDrop(statements.received(operation, key, value));
     }
 
     @Override
@@ -149,14 +149,14 @@ public final class DumpWriter implements NodeListener, Stage {
         if (!enabled || entries.isEmpty()) {
             return;
         }
-        int most = hasRoom() ? budget.take(entries.size(), clock.nanoTime()) : 0;
-        int told = 0;
-        while (told < most
-                && hasRoom()
-                && offer(statement, statements.committed(entries.get(told), leader, statement))) {
-            told++;
+        int most = acceptsOptional() ? budget.take(entries.size(), clock.nanoTime()) : 0;
+        int written = 0;
+        while (written < most
+                && acceptsOptional()
+                && offer(statement, statements.committed(entries.get(written), leader, statement))) {
+            written++;
         }
-        if (told < entries.size() && budget.leaveOut(firstIndex + told, firstIndex + entries.size() - 1)) {
+        if (written < entries.size() && budget.leaveOut(firstIndex + written, firstIndex + entries.size() - 1)) {
             wake();
         }
     }
@@ -220,22 +220,22 @@ public final class DumpWriter implements NodeListener, Stage {
     }
 
     /** Whether the ring and the rate limit allow one more optional statement. If not, counts it as dropped. */
-    private boolean mayTell() {
+    private boolean admitOptional() {
         if (!enabled) {
             return false;
         }
-        if (hasRoom() && budget.take(1, clock.nanoTime()) == 1) {
+        if (acceptsOptional() && budget.take(1, clock.nanoTime()) == 1) {
             return true;
         }
         leaveOut(1);
         return false;
     }
 
-    private boolean hasRoom() {
+    private boolean acceptsOptional() {
         return ring.size() < RESERVED_FROM_BYTES;
     }
 
-    private void tell(String statement) {
+    private void offerOrDrop(String statement) {
         if (!offer(statement)) {
             leaveOut(1);
         }

@@ -16,7 +16,7 @@ final class RotatedFile implements AutoCloseable {
     private static final long UNKNOWN = -1;
 
     private final Disk disk;
-    private final String folder;
+    private final String directory;
     private final String baseName;
     private final Pattern olderName;
     private final long fileBytesMax;
@@ -26,10 +26,10 @@ final class RotatedFile implements AutoCloseable {
     private long size = UNKNOWN;
 
     /** An append fails while the disk has less free space than {@code reserveBytes}. */
-    RotatedFile(Disk disk, String folder, String baseName, long fileBytesMax, int filesKept, long reserveBytes) {
+    RotatedFile(Disk disk, String directory, String baseName, long fileBytesMax, int filesKept, long reserveBytes) {
         this.reserveBytes = reserveBytes;
         this.disk = disk;
-        this.folder = folder;
+        this.directory = directory;
         this.baseName = baseName;
         this.olderName = Pattern.compile(baseName + "\\.([1-9][0-9]{0,8})\\.txt");
         this.fileBytesMax = fileBytesMax;
@@ -39,7 +39,7 @@ final class RotatedFile implements AutoCloseable {
     /** Appends whole lines, to a new file if this one is full. On an error nothing counts as appended. */
     void append(ByteBuffer lines) throws IOException {
         try {
-            long usableBytes = disk.usableBytes(folder);
+            long usableBytes = disk.usableBytes(directory);
             if (usableBytes < reserveBytes) {
                 throw new DiskFullException(
                         "the disk is full, " + usableBytes + " bytes left and " + reserveBytes + " reserved");
@@ -92,7 +92,7 @@ final class RotatedFile implements AutoCloseable {
 
     private void rotate() throws IOException {
         close();
-        for (String name : disk.list(folder)) {
+        for (String name : disk.list(directory)) {
             Matcher older = olderName.matcher(name);
             if (older.matches() && Integer.parseInt(older.group(1)) > filesKept) {
                 disk.delete(path(name));
@@ -121,6 +121,6 @@ final class RotatedFile implements AutoCloseable {
     }
 
     private String path(String name) {
-        return folder + "/" + name;
+        return directory + "/" + name;
     }
 }

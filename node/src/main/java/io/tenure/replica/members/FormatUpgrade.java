@@ -3,6 +3,7 @@ package io.tenure.replica.members;
 import io.tenure.cluster.MemberFormats;
 import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
+import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Input;
 import io.tenure.raft.MemberHealth;
@@ -16,7 +17,10 @@ import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The upgrade to format 3, which changes of members or users and large transactions need. Confined to the Raft agent's thread. */
+/**
+ * Decides whether the members allow a storage format, and appends its {@code FORMAT} entry. Every write other than a plain SET needs
+ * format 2. Changes of members or users, and large transactions, need format 3. Confined to the Raft agent's thread.
+ */
 public final class FormatUpgrade {
     private static final Logger LOGGER = LoggerFactory.getLogger(FormatUpgrade.class);
 
@@ -43,35 +47,39 @@ public final class FormatUpgrade {
         return applied >= raft.log().base().index() && raft.log().term(applied) == raft.currentTerm();
     }
 
-    public boolean isNeeded() {
+    public boolean needsThird() {
         return store.format() < Format.THIRD;
     }
 
-    /** The members that did not allow the upgrade when they last connected. */
-    public List<Integer> membersBehind() {
-        return raft.configuration().idsOf(member -> !allowsUpgrade(member.id()));
+    /** The members that did not allow this format when they last connected. */
+    public List<Integer> membersBehind(int format) {
+        return raft.configuration().idsOf(member -> formatAllowedBy(member.id()) < format);
     }
 
-    /** Whether this node and a majority allow the upgrade. */
+    /** Whether this node and a majority allow format 3. */
     boolean isAllowedByQuorum() {
-        return allowsUpgrade(self) && raft.configuration().isQuorum(this::allowsUpgrade);
+        return allowsThird(self) && raft.configuration().isQuorum(this::allowsThird);
     }
 
-    private boolean allowsUpgrade(int member) {
-        return (member == self ? formats.own() : formats.ofPeers().getOrDefault(member, Format.FIRST)) >= Format.THIRD;
+    private boolean allowsThird(int member) {
+        return formatAllowedBy(member) >= Format.THIRD;
+    }
+
+    private int formatAllowedBy(int member) {
+        return member == self ? formats.own() : formats.ofPeers().getOrDefault(member, Format.FIRST);
     }
 
     /** Returns why format 3 must wait, or null. Older nodes get no entries after the upgrade, so the others must be able to commit alone. */
-    public Obstacle obstacle() {
+    Obstacle obstacle() {
         Configuration current = raft.configuration();
         IntPredicate storesWrites = id -> !isSilent(id) && !raft.isFull(id);
         List<Integer> full = current.idsOf(member -> member.votes() && raft.isFull(member.id()));
         if (!full.isEmpty()
                 && current.isQuorum(storesWrites)
-                && !current.isQuorum(storesWrites.and(this::allowsUpgrade))) {
+                && !current.isQuorum(storesWrites.and(this::allowsThird))) {
             return new Obstacle(Obstacle.Kind.VOTERS_FULL, full);
         }
-        return current.isQuorum(id -> allowsUpgrade(id) && !isSilent(id))
+        return current.isQuorum(id -> allowsThird(id) && !isSilent(id))
                 ? null
                 : new Obstacle(Obstacle.Kind.NO_QUORUM, current.idsOf(member -> isSilent(member.id())));
     }
@@ -80,30 +88,66 @@ public final class FormatUpgrade {
         return member != self && raft.healthOf(member).promiseLeftNanos() == MemberHealth.NONE;
     }
 
-    /** Logs why this leader has appended a {@code FORMAT} entry. {@code cause} is a noun phrase, and must not quote a client. */
-    public static void logCause(int format, String cause) {
-        LOGGER.info("upgrading the storage format to {} for {}", format, cause);
-    }
-
-    /** Like {@link #begin(Consumer)}, and logs the cause if the upgrade was appended. */
-    public void begin(Consumer<Input> step, String cause) {
-        long termBefore = upgradeTerm;
-        begin(step);
-        if (upgradeTerm != termBefore) {
-            logCause(Format.THIRD, cause);
+    /** Returns why format 2 is not allowed, as a sentence for the client, or null. */
+    public String refusalOfSecond() {
+        List<String> behind =
+                membersBehind(Format.SECOND).stream().map(String::valueOf).toList();
+        if (behind.isEmpty()) {
+            return null;
         }
+        int last = behind.size() - 1;
+        String who = last == 0
+                ? "node " + behind.get(0) + " is"
+                : "nodes " + String.join(", ", behind.subList(0, last)) + " and " + behind.get(last) + " are";
+        return "deletes, conditions, counters, transactions and binary (non-UTF-8) data are refused until " + who
+                + " upgraded and started without formatMax: " + Format.FIRST;
     }
 
-    /** Appends the entries of the upgrade, once in each term. */
-    public void begin(Consumer<Input> step) {
+    /** Proposes {@code FORMAT 2} under the ticket of the transaction that needs it. */
+    public void beginSecond(Consumer<Input> step, long ticket, TransactionRequest request) {
+        String detail = request.getStepsCount() == 0
+                ? ""
+                : " (a transaction that begins with " + request.getSteps(0).getKind() + ")";
+        Input input = new Input.Propose(ticket, LineEncoder.formatUpgrade(Format.SECOND, raft.currentTerm()));
+        append(step, input, Format.SECOND, "a request other than a plain SET of text" + detail);
+    }
+
+    /** Starts the upgrade for a write of this many keys if it can. Returns why the write is refused, or null if it should be retried. */
+    public String beginThirdForWrite(Consumer<Input> step, int keys) {
+        if (hasAppliedOwnEntry() && needsThird()) {
+            String cause = "an atomic write of " + keys + " keys";
+            List<Integer> behind = membersBehind(Format.THIRD);
+            if (!behind.isEmpty()) {
+                return cause + " needs storage format " + Format.THIRD + ", which the nodes " + behind
+                        + " do not allow. Upgrade them and start them without formatMax, or write at most "
+                        + Format.SECOND_CHANGES_MAX + " keys at once";
+            }
+            if (obstacle() == null) {
+                beginThird(step, cause);
+            }
+        }
+        return null;
+    }
+
+    /** Appends the missing entries up to {@code FORMAT 3}, once per term. {@code cause} is logged, and must not quote client data. */
+    public void beginThird(Consumer<Input> step, String cause) {
         if (!sessions.hasSwitch()) {
             step.accept(new Input.Administer(LineEncoder.formatUpgrade(Format.SECOND, raft.currentTerm())));
         }
         if (upgradeTerm != raft.currentTerm()) {
-            long lastIndex = raft.log().lastIndex();
-            step.accept(new Input.Administer(LineEncoder.formatUpgrade(Format.THIRD, raft.currentTerm())));
-            // The core appends nothing during a leadership transfer, which may yet be abandoned.
-            upgradeTerm = raft.log().lastIndex() > lastIndex ? raft.currentTerm() : upgradeTerm;
+            Input input = new Input.Administer(LineEncoder.formatUpgrade(Format.THIRD, raft.currentTerm()));
+            upgradeTerm = append(step, input, Format.THIRD, cause) ? raft.currentTerm() : upgradeTerm;
         }
+    }
+
+    /** Returns whether the core appended the entry. It does not during a leadership transfer, which may yet be abandoned. */
+    private boolean append(Consumer<Input> step, Input input, int format, String cause) {
+        long lastIndex = raft.log().lastIndex();
+        step.accept(input);
+        boolean isAppended = raft.log().lastIndex() > lastIndex;
+        if (isAppended) {
+            LOGGER.info("upgrading the storage format to {} for {}", format, cause);
+        }
+        return isAppended;
     }
 }

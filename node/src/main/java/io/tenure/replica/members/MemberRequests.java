@@ -97,7 +97,7 @@ public final class MemberRequests {
             return;
         }
         if (!upgrade.hasAppliedOwnEntry()
-                || (upgrade.isNeeded() && !upgrade.membersBehind().isEmpty())) {
+                || (upgrade.needsThird() && !upgrade.membersBehind(Format.THIRD).isEmpty())) {
             return;
         }
         try {
@@ -112,8 +112,8 @@ public final class MemberRequests {
     }
 
     private void append(Configuration current, Configuration next, Consumer<Input> step, String cause) {
-        if (upgrade.isNeeded()) {
-            upgrade.begin(step, cause);
+        if (upgrade.needsThird()) {
+            upgrade.beginThird(step, cause);
         } else {
             step.accept(new Input.Reconfigure(
                     current.isFounding() ? next.withClusterUid(random.nextLong(1, Long.MAX_VALUE)) : next));
@@ -137,7 +137,7 @@ public final class MemberRequests {
         if (next == null) {
             return Optional.empty();
         }
-        boolean needsUpgrade = upgrade.isNeeded();
+        boolean needsUpgrade = upgrade.needsThird();
         if (needsUpgrade) {
             requireUpgradedMembers(request);
         }
@@ -157,7 +157,7 @@ public final class MemberRequests {
 
     /** A member that the request removes is not waited for, or a machine that died before the upgrade could never be replaced. */
     private void requireUpgradedMembers(MembersRequest request) throws ChangePlan.RefusedException {
-        List<Integer> behind = upgrade.membersBehind();
+        List<Integer> behind = upgrade.membersBehind(Format.THIRD);
         boolean mayBeLeftBehind = request.getRemoveList().containsAll(behind) && upgrade.isAllowedByQuorum();
         if (!behind.isEmpty() && !mayBeLeftBehind) {
             throw new ChangePlan.RefusedException(

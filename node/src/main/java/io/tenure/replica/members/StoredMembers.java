@@ -31,14 +31,14 @@ public record StoredMembers(Configuration founding, Configuration cached, Sorted
         if (file.configuration() != null) {
             return of(settings, file.configuration().founders(), file.configuration());
         }
-        List<Integer> noted = files.members().founders().orElse(settings.memberIds());
+        List<Integer> recorded = files.members().founders().orElse(settings.memberIds());
         // The log is searched only if configuration.txt may have been lost. The core later reads the members from the
         // log.
-        Optional<Configuration> logged = noted.equals(settings.memberIds()) && !file.exists()
+        Optional<Configuration> logged = recorded.equals(settings.memberIds()) && !file.exists()
                 ? Optional.empty()
                 : LoggedMembers.find(disk, settings.nodeFolder());
         if (file.exists() || logged.isPresent()) {
-            return of(settings, logged.map(Configuration::founders).orElse(noted), null);
+            return of(settings, logged.map(Configuration::founders).orElse(recorded), null);
         }
         SortedSet<Integer> empty = files.members()
                 .checkOrStore(settings.memberIds(), settings.source().fileName());

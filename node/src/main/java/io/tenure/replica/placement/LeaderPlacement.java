@@ -39,7 +39,7 @@ public final class LeaderPlacement {
     private final SettingsPlacement wanted;
     private final Map<Integer, Integer> ranks = new HashMap<>();
     private final boolean byLatency;
-    private final PlacementState board;
+    private final PlacementState published;
     private final LeaderChoice choice;
     private final PeerRoundTrips roundTrips;
     private final LeadershipLog leadership = new LeadershipLog();
@@ -49,16 +49,16 @@ public final class LeaderPlacement {
     private List<Integer> ids = List.of();
     private boolean leads;
     /** The time of the last evaluation of the candidates, or the start of this leadership. */
-    private long lookedNanos;
+    private long evaluatedAtNanos;
     /** The commit index at the last evaluation. A follower that has reached it counts as caught up. */
-    private long lookedCommitIndex;
+    private long evaluatedCommitIndex;
     /** The target of the transfer in progress, or {@link LeaderChoice#NOBODY}. */
     private int successor = LeaderChoice.NOBODY;
 
-    public LeaderPlacement(Settings settings, PlacementState board) {
+    public LeaderPlacement(Settings settings, PlacementState published) {
         this.wanted = settings.placement();
         this.byLatency = wanted.byLatency();
-        this.board = board;
+        this.published = published;
         this.choice = new LeaderChoice(TimeUnit.MILLISECONDS.toNanos(wanted.settleMillis()), ranks);
         this.roundTrips = new PeerRoundTrips(settings.nodeId(), ids);
     }
@@ -96,14 +96,14 @@ public final class LeaderPlacement {
     public Input.Transfer turn(long now, Raft raft) {
         roundTrips.turn(now);
         if (ids.size() > 1) {
-            leadership.look(now, raft);
+            leadership.turn(now, raft);
         }
         if (raft.leader() != Raft.NO_LEADER) {
             choice.onLeader(now, raft.leader(), raft.currentTerm());
         }
         if (raft.role() != Role.LEADER) {
             if (leads) {
-                board.placement().set(null);
+                published.placement().set(null);
                 leads = false;
                 successor = LeaderChoice.NOBODY;
             }
@@ -113,9 +113,9 @@ public final class LeaderPlacement {
             // The first evaluation waits for an election timeout, so that a new leader serves its clients first.
             leads = true;
             // Discard the client locations from an earlier leadership, which may be outdated.
-            board.clients().set(List.of());
-            lookedNanos = now;
-            lookedCommitIndex = Long.MAX_VALUE;
+            published.clients().set(List.of());
+            evaluatedAtNanos = now;
+            evaluatedCommitIndex = Long.MAX_VALUE;
         }
         if (raft.holdsRequests() || raft.configuration().isJoint()) {
             return null;
@@ -128,28 +128,28 @@ public final class LeaderPlacement {
                     choice.settleMillis(successor));
             successor = LeaderChoice.NOBODY;
         }
-        if (now - lookedNanos < raft.timing().electionTimeoutMinNanos()) {
+        if (now - evaluatedAtNanos < raft.timing().electionTimeoutMinNanos()) {
             return null;
         }
-        successor = look(now, raft);
+        successor = evaluate(now, raft);
         return successor == LeaderChoice.NOBODY ? null : new Input.Transfer(Input.NO_TICKET, successor, Long.MAX_VALUE);
     }
 
-    private int look(long now, Raft raft) {
+    private int evaluate(long now, Raft raft) {
         SortedMap<Integer, Boolean> fit = new TreeMap<>();
         for (Successor each : raft.successors()) {
-            fit.put(each.node(), each.isFit() && each.matchIndex() >= lookedCommitIndex);
+            fit.put(each.node(), each.isFit() && each.matchIndex() >= evaluatedCommitIndex);
         }
         fit.put(raft.leader(), true);
-        lookedNanos = now;
-        lookedCommitIndex = raft.commitIndex();
+        evaluatedAtNanos = now;
+        evaluatedCommitIndex = raft.commitIndex();
 
         WaitForecast forecast = new WaitForecast(
                 ids,
                 members.stream().filter(Member::holdsReadLease).map(Member::id).toList(),
                 roundTrips.distances(),
-                board.clients().get());
-        boolean waitsCount = byLatency && forecast.reads() + forecast.writes() >= REQUESTS_MIN;
+                published.clients().get());
+        boolean usesLatency = byLatency && forecast.reads() + forecast.writes() >= REQUESTS_MIN;
         List<Outlook> outlooks = new ArrayList<>();
         List<Candidate> others = new ArrayList<>();
         Candidate present = null;
@@ -163,7 +163,7 @@ public final class LeaderPlacement {
                     fit.get(id),
                     waits,
                     forecast.ofReadLease(raft.leader(), id)));
-            double waitNanos = waitsCount && waits != null ? forecast.meanNanos(waits) : Double.NaN;
+            double waitNanos = usesLatency && waits != null ? forecast.meanNanos(waits) : Double.NaN;
             Candidate candidate = new Candidate(id, fit.get(id), waitNanos);
             if (id == raft.leader()) {
                 present = candidate;
@@ -171,7 +171,7 @@ public final class LeaderPlacement {
                 others.add(candidate);
             }
         }
-        board.placement().set(new Placement(outlooks, Math.round(forecast.reads()), Math.round(forecast.writes())));
+        published.placement().set(new Placement(outlooks, Math.round(forecast.reads()), Math.round(forecast.writes())));
         int chosen = choice.choose(now, present, others);
         if (chosen != LeaderChoice.NOBODY) {
             LOGGER.info(

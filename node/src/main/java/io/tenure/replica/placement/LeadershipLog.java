@@ -14,12 +14,12 @@ final class LeadershipLog {
 
     private int leader = Raft.NO_LEADER;
     private long term = -1;
-    private boolean hasLooked;
+    private boolean hasStarted;
     private boolean hasWarned;
     private long lastLeaderNanos;
 
     /** Call it once in each turn. */
-    void look(long now, Raft raft) {
+    void turn(long now, Raft raft) {
         warnIfLeaderless(now, raft);
         if (raft.leader() == leader && (raft.currentTerm() == term || leader == Raft.NO_LEADER)) {
             return;
@@ -38,8 +38,8 @@ final class LeadershipLog {
     }
 
     private void warnIfLeaderless(long now, Raft raft) {
-        if (!hasLooked || raft.leader() != Raft.NO_LEADER) {
-            hasLooked = true;
+        if (!hasStarted || raft.leader() != Raft.NO_LEADER) {
+            hasStarted = true;
             hasWarned = false;
             lastLeaderNanos = now;
         } else if (!hasWarned

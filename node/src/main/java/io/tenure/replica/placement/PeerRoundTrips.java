@@ -27,10 +27,10 @@ final class PeerRoundTrips {
     private final int self;
     private List<Integer> peers;
     private final SortedMap<Integer, List<Long>> samples = new TreeMap<>();
-    private final SortedMap<Integer, SortedMap<Integer, Long>> told = new TreeMap<>();
+    private final SortedMap<Integer, SortedMap<Integer, Long>> reportedByPeer = new TreeMap<>();
     private final SortedMap<Integer, LatencyHistogram> durations = new ConcurrentSkipListMap<>();
-    private final List<Integer> answersDue = new ArrayList<>();
-    private final List<Long> answers = new ArrayList<>();
+    private final List<Integer> pongTargets = new ArrayList<>();
+    private final List<Long> pongNumbers = new ArrayList<>();
     private long number = Ping.NUMBER_MIN;
     private boolean pinged;
     private long pingedNanos;
@@ -45,7 +45,8 @@ final class PeerRoundTrips {
     void follow(List<Integer> members) {
         peers = members.stream().filter(each -> each != self).toList();
         peers.forEach(peer -> durations.putIfAbsent(peer, new LatencyHistogram()));
-        Stream.of(samples, told, durations).forEach(byPeer -> byPeer.keySet().retainAll(peers));
+        Stream.of(samples, reportedByPeer, durations)
+                .forEach(byPeer -> byPeer.keySet().retainAll(peers));
     }
 
     /** The histograms of all measured round trips, by peer. Any thread may read them. */
@@ -55,8 +56,8 @@ final class PeerRoundTrips {
 
     void receive(long now, int from, PeerMessage message) {
         if (message instanceof Ping ping) {
-            answersDue.add(from);
-            answers.add(ping.number());
+            pongTargets.add(from);
+            pongNumbers.add(ping.number());
         } else if (message instanceof Pong pong && peers.contains(from)) {
             onPong(now, from, pong);
         }
@@ -65,7 +66,7 @@ final class PeerRoundTrips {
     private void onPong(long now, int from, Pong pong) {
         SortedMap<Integer, Long> roundTrips = new TreeMap<>();
         pong.roundTrips().forEach(each -> roundTrips.put(each.peer(), each.nanos()));
-        told.put(from, roundTrips);
+        reportedByPeer.put(from, roundTrips);
         if (pong.number() == number) {
             List<Long> newest = samples.computeIfAbsent(from, peer -> new ArrayList<>());
             newest.add(now - pingedNanos);
@@ -87,11 +88,11 @@ final class PeerRoundTrips {
 
     /** Sends the pending pings and responses. Lost ones are not retried. */
     void send(PeerSender sender) {
-        for (int i = 0; i < answersDue.size(); i++) {
-            sender.send(answersDue.get(i), new Pong(answers.get(i), measured()));
+        for (int i = 0; i < pongTargets.size(); i++) {
+            sender.send(pongTargets.get(i), new Pong(pongNumbers.get(i), measured()));
         }
-        answersDue.clear();
-        answers.clear();
+        pongTargets.clear();
+        pongNumbers.clear();
         if (pingDue) {
             pingDue = false;
             peers.forEach(peer -> sender.send(peer, new Ping(number)));
@@ -106,7 +107,7 @@ final class PeerRoundTrips {
 
     /** Combines this node's measurements with those that its peers have reported. */
     Distances distances() {
-        SortedMap<Integer, SortedMap<Integer, Long>> all = new TreeMap<>(told);
+        SortedMap<Integer, SortedMap<Integer, Long>> all = new TreeMap<>(reportedByPeer);
         all.put(self, own());
         return new Distances(all);
     }

@@ -55,8 +55,8 @@ final class WaitForecast {
         if (commitNanos == Distances.UNKNOWN) {
             return null;
         }
-        Waiting forReads = new Waiting();
-        Waiting forWrites = new Waiting();
+        Latencies forReads = new Latencies();
+        Latencies forWrites = new Latencies();
         for (ClientGroup group : groups) {
             long nanos = nanosTo(leader, group);
             if (nanos == Distances.UNKNOWN) {
@@ -112,7 +112,7 @@ final class WaitForecast {
     }
 
     /** A distribution of latencies, weighted by the number of requests. */
-    private static final class Waiting {
+    private static final class Latencies {
         private static final double P99 = 0.99;
 
         private final NavigableMap<Long, Double> requests = new TreeMap<>();
@@ -150,9 +150,9 @@ final class WaitForecast {
 
     /** The round trip that the clients have measured, or otherwise an estimate through their nearest member. */
     private long nanosTo(int leader, ClientGroup group) {
-        Long told = group.roundTripNanos().get(leader);
-        if (told != null) {
-            return told;
+        Long measured = group.roundTripNanos().get(leader);
+        if (measured != null) {
+            return measured;
         }
         long rest = distances.between(group.nearest(), leader);
         return rest == Distances.UNKNOWN ? rest : rest + group.roundTripNanos().getOrDefault(group.nearest(), 0L);

@@ -124,7 +124,7 @@ public final class LeadershipRecorder {
             if (last.hasEndMillis()) {
                 begin(now);
             }
-            noteProgress(now, events);
+            recordProgress(now, events);
         }
         turnNanos = now;
         if (hasChanged) {
@@ -165,7 +165,7 @@ public final class LeadershipRecorder {
         hasChanged = true;
     }
 
-    private void noteProgress(long now, List<Event> events) {
+    private void recordProgress(long now, List<Event> events) {
         if (!last.hasFirstCommitMillis()) {
             if (has(events, Event.Kind.WAITING_FOR_OLD_LEASE)) {
                 last.setWaitedForOldLease(true);

@@ -45,10 +45,6 @@ public final class UserRequests {
         return lines;
     }
 
-    public FormatUpgrade upgrade() {
-        return upgrade;
-    }
-
     /** Returns the leader's response; {@code step} passes an input to the core. */
     public Response serve(long ticket, UsersRequest request, Consumer<Input> step) {
         if (!dialsTls) {
@@ -92,18 +88,18 @@ public final class UserRequests {
         if (wrong != null) {
             return new Response.Invalid(ticket, wrong);
         }
-        if (!upgrade.isNeeded()) {
+        if (!upgrade.needsThird()) {
             step.accept(new Input.Administer(LineEncoder.user(UserText.of(next), raft.currentTerm())));
             return waiting(ticket, "the change is being committed");
         }
-        List<Integer> behind = upgrade.membersBehind();
+        List<Integer> behind = upgrade.membersBehind(Format.THIRD);
         if (!behind.isEmpty()) {
             return new Response.Invalid(
                     ticket,
                     "users need storage format " + Format.THIRD + ", which the nodes " + behind
                             + " did not allow when last connected. Upgrade them to this release and start them without formatMax");
         }
-        upgrade.begin(step, "the first user");
+        upgrade.beginThird(step, "the first user");
         return waiting(ticket, "the storage format is being upgraded to " + Format.THIRD);
     }
 

@@ -11,6 +11,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.gateway.ClientConnection;
 import io.tenure.gateway.ClientGateway;
+import io.tenure.gateway.GatewayClient;
 import io.tenure.model.Response;
 import io.tenure.protocol.AcceptHandshake;
 import io.tenure.protocol.FrameDecoder;
@@ -178,7 +179,7 @@ public final class ClientServer {
         private FrameGroup replies;
         private Caller caller;
         private Access.Registration login;
-        private ClientGateway.Client client;
+        private GatewayClient client;
         private boolean pausedByGateway;
         private boolean waitsForTurn;
         private int requests;
@@ -333,7 +334,7 @@ public final class ClientServer {
         }
 
         @Override
-        public void sendJudgedSet(long requestId, int nodeId, Response.Evaluated evaluated) {
+        public void sendEvaluatedSet(long requestId, int nodeId, Response.Evaluated evaluated) {
             replies.addJudgedSet(
                     requestId,
                     nodeId,

@@ -25,7 +25,7 @@ final class AuditLogTest {
             new Caller(Caller.Port.REDIS, "/127.0.0.1:5002", TestUsers.identityOf(TestUsers.READER));
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final RefusingDisk disk = new RefusingDisk(new FileDisk());
     private long nowNanos;
@@ -35,7 +35,7 @@ final class AuditLogTest {
     void open() {
         audit = new AuditLog(
                 disk,
-                folder.toString(),
+                directory.toString(),
                 1,
                 () -> nowNanos,
                 InstantSource.fixed(Instant.parse("2027-01-02T03:04:05Z")),
@@ -86,7 +86,7 @@ final class AuditLogTest {
         audit.doWork();
         audit.allowed(ROOT, "second");
         audit.doWork();
-        assertThat(folder.resolve("audit.txt")).doesNotExist();
+        assertThat(directory.resolve("audit.txt")).doesNotExist();
 
         disk.refuseAfterBytes(Long.MAX_VALUE);
         nowNanos = audit.wakeAtNanos();
@@ -99,6 +99,6 @@ final class AuditLogTest {
     }
 
     private List<String> lines() throws IOException {
-        return Files.readAllLines(folder.resolve("audit.txt"));
+        return Files.readAllLines(directory.resolve("audit.txt"));
     }
 }

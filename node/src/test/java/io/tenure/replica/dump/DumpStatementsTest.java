@@ -66,14 +66,14 @@ final class DumpStatementsTest {
             NO-OP                                   | NO-OP
             """)
     void valuesCanBeOmitted(String line, String shown) {
-        assertThat(told(new DumpStatements(1, false), line))
+        assertThat(format(new DumpStatements(1, false), line))
                 .isEqualTo("Node 1 committed the entry " + shown + " to the state machine");
     }
 
     @Test
     void noPartOfALongValueOrOfARequestedValueIsShown() {
         DumpStatements statements = new DumpStatements(1, false);
-        assertThat(told(statements, "SET k " + "secret".repeat(5000)))
+        assertThat(format(statements, "SET k " + "secret".repeat(5000)))
                 .contains("SET k <omitted>...")
                 .doesNotContain("secret");
         assertThat(statements.received("SET", "k", "secret"))
@@ -82,11 +82,11 @@ final class DumpStatementsTest {
 
     @Test
     void tokenHashesAreNeverShown() {
-        assertThat(told(STATEMENTS, "USER alice number=1 version=1 read=app/ token=abcd token=ef01"))
+        assertThat(format(STATEMENTS, "USER alice number=1 version=1 read=app/ token=abcd token=ef01"))
                 .contains("USER alice number=1 version=1 read=app/ token=<omitted> token=<omitted> to the");
     }
 
-    private static String told(DumpStatements statements, String operation) {
+    private static String format(DumpStatements statements, String operation) {
         byte[] line = (operation + " 3\n").getBytes(StandardCharsets.UTF_8);
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         int length = statements.committed(TaggedLines.one(3, 0, 0, 0, line, 0, line.length), false, buffer);

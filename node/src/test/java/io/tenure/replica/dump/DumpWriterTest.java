@@ -31,10 +31,10 @@ final class DumpWriterTest {
     private static final Event HEARTBEAT = new Event(Kind.HEARTBEAT, 0, 3);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final RefusingDisk disk = new RefusingDisk(new FileDisk());
-    private final AtomicInteger rings = new AtomicInteger();
+    private final AtomicInteger wakeups = new AtomicInteger();
     private long now = 1_000_000_000_000L;
 
     @Test
@@ -50,7 +50,7 @@ final class DumpWriterTest {
     void firstStatementWakesTheStageAndIsWrittenAtOnce() throws IOException {
         DumpWriter writer = writer(2000);
         writer.event(LEADER);
-        assertThat(rings).hasValue(1);
+        assertThat(wakeups).hasValue(1);
         assertThat(writer.doWork()).isZero();
         assertThat(lines()).containsExactly("Node 0 became the leader for term 3");
     }
@@ -63,7 +63,7 @@ final class DumpWriterTest {
 
         writer.event(HEARTBEAT);
         writer.applied(1, List.of(ENTRY), false);
-        assertThat(rings).as("nobody is woken for a line that can wait").hasValue(1);
+        assertThat(wakeups).as("nobody is woken for a line that can wait").hasValue(1);
         assertThat(writer.doWork()).isZero();
         assertThat(lines()).hasSize(1);
         assertThat(writer.wakeAtNanos() - now).isBetween(1L, TimeUnit.MILLISECONDS.toNanos(100));
@@ -76,7 +76,7 @@ final class DumpWriterTest {
         writer.doWork();
         assertThat(writer.wakeAtNanos()).isEqualTo(Stage.NEVER);
         writer.event(HEARTBEAT);
-        assertThat(rings).hasValue(2);
+        assertThat(wakeups).hasValue(2);
     }
 
     private static void receive(DumpWriter writer, String operation, String key, String value) {
@@ -118,11 +118,11 @@ final class DumpWriterTest {
         writer.doWork();
         assertThat(lines()).containsExactly(COMMITTED, COMMITTED, COMMITTED, "Node 0 became the leader for term 3");
 
-        runUntilRest(writer);
+        runUntilIdle(writer);
         assertThat(lines()).hasSize(5).last().isEqualTo("... 1234 more statements, entries 17 to 1250");
 
         writer.applied(1251, List.of(ENTRY), false);
-        runUntilRest(writer);
+        runUntilIdle(writer);
         assertThat(lines()).hasSize(6).last().isEqualTo(COMMITTED);
     }
 
@@ -146,8 +146,8 @@ final class DumpWriterTest {
     void aLimitOfZeroStillWritesTheSummary() throws IOException {
         DumpWriter writer = writer(0);
         writer.applied(5, List.of(ENTRY), false);
-        assertThat(rings).hasValue(1);
-        runUntilRest(writer);
+        assertThat(wakeups).hasValue(1);
+        runUntilIdle(writer);
 
         assertThat(lines()).containsExactly("... 1 more statement, entry 5");
     }
@@ -162,15 +162,15 @@ final class DumpWriterTest {
         for (int i = 0; i < 5000; i++) {
             writer.event(HEARTBEAT);
         }
-        runUntilRest(writer);
+        runUntilIdle(writer);
 
         assertThat(lines().stream().filter(line -> line.startsWith("Leader 0 sending heartbeat")))
                 .hasSize(5000);
-        long told = lines().stream().filter(COMMITTED::equals).count();
-        assertThat(told).isBetween(1000L, 99_999L);
+        long written = lines().stream().filter(COMMITTED::equals).count();
+        assertThat(written).isBetween(1000L, 99_999L);
         assertThat(lines())
                 .last()
-                .isEqualTo("... " + (100_000 - told) + " more statements, entries " + (told + 1) + " to 100000");
+                .isEqualTo("... " + (100_000 - written) + " more statements, entries " + (written + 1) + " to 100000");
     }
 
     @Test
@@ -178,8 +178,8 @@ final class DumpWriterTest {
         DumpWriter writer = writer(1_000_000);
         writer.event(LEADER);
         writer.doWork();
-        int before = rings.get();
-        for (int index = 1; rings.get() == before; index++) {
+        int before = wakeups.get();
+        for (int index = 1; wakeups.get() == before; index++) {
             writer.applied(index, List.of(ENTRY), false);
         }
 
@@ -220,23 +220,23 @@ final class DumpWriterTest {
         writer.onClose();
 
         assertThat(names()).containsExactly("dump.1.txt", "dump.2.txt", "dump.txt");
-        List<String> told = new ArrayList<>();
+        List<String> written = new ArrayList<>();
         for (String name : List.of("dump.2.txt", "dump.1.txt", "dump.txt")) {
-            assertThat(Files.size(folder.resolve(name))).isLessThanOrEqualTo(4096);
-            told.addAll(Files.readAllLines(folder.resolve(name)));
+            assertThat(Files.size(directory.resolve(name))).isLessThanOrEqualTo(4096);
+            written.addAll(Files.readAllLines(directory.resolve(name)));
         }
         List<String> expected = new ArrayList<>();
-        for (int term = 400 - told.size() + 1; term <= 400; term++) {
+        for (int term = 400 - written.size() + 1; term <= 400; term++) {
             expected.add("Node 0 became the leader for term " + term);
         }
-        assertThat(told).hasSizeGreaterThan(200).isEqualTo(expected);
+        assertThat(written).hasSizeGreaterThan(200).isEqualTo(expected);
     }
 
     @Test
     void rotationDeletesOldFilesAfterTheLimitIsLowered() throws IOException {
-        Files.writeString(folder.resolve("dump.1.txt"), "one\n");
-        Files.writeString(folder.resolve("dump.7.txt"), "seven\n");
-        Files.writeString(folder.resolve("dump.txt"), "x".repeat(4090) + "\n");
+        Files.writeString(directory.resolve("dump.1.txt"), "one\n");
+        Files.writeString(directory.resolve("dump.7.txt"), "seven\n");
+        Files.writeString(directory.resolve("dump.txt"), "x".repeat(4090) + "\n");
         DumpWriter writer = writer(new Settings.Dump(true, 10, 4096, 0));
         writer.event(LEADER);
         writer.onClose();
@@ -247,7 +247,7 @@ final class DumpWriterTest {
 
     @Test
     void aRestartContinuesTheFileOnALineOfItsOwn() throws IOException {
-        Files.writeString(folder.resolve("dump.txt"), "Node 0 election timer\nVote gran");
+        Files.writeString(directory.resolve("dump.txt"), "Node 0 election timer\nVote gran");
         DumpWriter writer = writer(2000);
         writer.event(LEADER);
         writer.onClose();
@@ -272,7 +272,7 @@ final class DumpWriterTest {
         assertThat(writer.errors()).isEqualTo(3);
 
         disk.refuseAfterBytes(Long.MAX_VALUE);
-        runUntilRest(writer);
+        runUntilIdle(writer);
         assertThat(lines())
                 .containsExactly(
                         "Node 0 became the leader for term 3",
@@ -286,19 +286,19 @@ final class DumpWriterTest {
     void theDiskReserveIsNotUsed() throws IOException {
         DumpWriter writer = new DumpWriter(
                 disk,
-                folder.toString(),
+                directory.toString(),
                 new DumpStatements(0, true),
                 new Settings.Dump(true, 2000, 1 << 20, 2),
                 10_000,
                 () -> now,
-                rings::incrementAndGet);
+                wakeups::incrementAndGet);
         disk.refuseAfterBytes(9_999);
         writer.event(LEADER);
         writer.doWork();
         assertThat(names()).isEmpty();
 
         disk.refuseAfterBytes(20_000);
-        runUntilRest(writer);
+        runUntilIdle(writer);
         assertThat(lines()).containsExactly("Node 0 became the leader for term 3");
     }
 
@@ -311,11 +311,12 @@ final class DumpWriterTest {
         }
         writer.doWork();
         disk.refuseAfterBytes(Long.MAX_VALUE);
-        runUntilRest(writer);
+        runUntilIdle(writer);
 
-        long told = lines().stream().filter(line -> line.startsWith("Leader 0")).count();
-        assertThat(told).isBetween(10_000L, 30_000L);
-        assertThat(lines()).last().isEqualTo("... " + (100_000 - told) + " more statements");
+        long written =
+                lines().stream().filter(line -> line.startsWith("Leader 0")).count();
+        assertThat(written).isBetween(10_000L, 30_000L);
+        assertThat(lines()).last().isEqualTo("... " + (100_000 - written) + " more statements");
     }
 
     @Test
@@ -328,7 +329,7 @@ final class DumpWriterTest {
         writer.doWork();
         writer.onClose();
 
-        assertThat(rings).hasValue(0);
+        assertThat(wakeups).hasValue(0);
         assertThat(names()).isEmpty();
     }
 
@@ -338,7 +339,7 @@ final class DumpWriterTest {
         StageThread[] thread = new StageThread[1];
         DumpWriter writer = new DumpWriter(
                 disk,
-                folder.toString(),
+                directory.toString(),
                 new DumpStatements(0, true),
                 new Settings.Dump(true, 1_000_000, 1 << 30, 2),
                 0,
@@ -379,11 +380,11 @@ final class DumpWriterTest {
 
     private DumpWriter writer(Settings.Dump dump) {
         return new DumpWriter(
-                disk, folder.toString(), new DumpStatements(0, true), dump, 0, () -> now, rings::incrementAndGet);
+                disk, directory.toString(), new DumpStatements(0, true), dump, 0, () -> now, wakeups::incrementAndGet);
     }
 
     /** Runs turns and advances the clock until the stage is idle. */
-    private void runUntilRest(DumpWriter writer) {
+    private void runUntilIdle(DumpWriter writer) {
         for (int turn = 0; turn < 100; turn++) {
             int work = writer.doWork();
             if (work == 0 && writer.wakeAtNanos() == Stage.NEVER) {
@@ -395,10 +396,10 @@ final class DumpWriterTest {
     }
 
     private List<String> lines() throws IOException {
-        return Files.readAllLines(folder.resolve("dump.txt"));
+        return Files.readAllLines(directory.resolve("dump.txt"));
     }
 
     private List<String> names() throws IOException {
-        return new FileDisk().list(folder.toString());
+        return new FileDisk().list(directory.toString());
     }
 }

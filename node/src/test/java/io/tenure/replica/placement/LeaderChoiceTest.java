@@ -37,10 +37,10 @@ final class LeaderChoiceTest {
     void theSettleTimeDoublesWithEachFailureUpToALimit() {
         lead(0, 0);
         long now = 0;
-        for (int whiles : new int[] {1, 2, 4, 8, 16, 32, 64, 64}) {
+        for (int factor : new int[] {1, 2, 4, 8, 16, 32, 64, 64}) {
             choose(now, true);
-            assertThat(choose(now + 10L * whiles - 1, true)).isEqualTo(LeaderChoice.NOBODY);
-            now += 10L * whiles;
+            assertThat(choose(now + 10L * factor - 1, true)).isEqualTo(LeaderChoice.NOBODY);
+            now += 10L * factor;
             assertThat(choose(now, true)).isEqualTo(2);
             choice.onFailure(2);
         }
@@ -107,10 +107,10 @@ final class LeaderChoiceTest {
     }
 
     /** Returns the choice of leader 0 while node 1 is healthy. The argument says whether node 2 is. */
-    private int choose(long seconds, boolean isWell) {
+    private int choose(long seconds, boolean isHealthy) {
         return choice.choose(
                 seconds * SECOND,
                 new Candidate(0, true, UNKNOWN),
-                List.of(new Candidate(1, true, UNKNOWN), new Candidate(2, isWell, UNKNOWN)));
+                List.of(new Candidate(1, true, UNKNOWN), new Candidate(2, isHealthy, UNKNOWN)));
     }
 }

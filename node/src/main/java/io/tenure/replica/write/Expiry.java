@@ -1,4 +1,4 @@
-package io.tenure.replica;
+package io.tenure.replica.write;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -25,10 +25,10 @@ import java.util.function.Supplier;
  */
 final class Expiry {
     /** With the pause, this deletes up to 50,000 keys per second, in entries small enough not to delay client writes. */
-    private static final int KEYS_A_SWEEP = 250;
+    private static final int KEYS_PER_SWEEP = 250;
 
     private static final long SWEEP_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final int KEY_BYTES_A_LINE = 64 << 10;
+    private static final int KEY_BYTES_PER_ENTRY = 64 << 10;
 
     private final Raft raft;
     private final ExpiryIndex deadlines;
@@ -38,7 +38,7 @@ final class Expiry {
 
     private long turnNanos;
     private long sweptNanos;
-    private boolean hasDeadlines;
+    private boolean hasExpiringKeys;
     /** The next sweep continues after this key, to skip deletions that are not applied yet. Null starts from the beginning. */
     private byte[] sweptKey;
 
@@ -54,10 +54,10 @@ final class Expiry {
     /** Reports to the core whether any key has a TTL, which also advances the cluster time to {@code now}. */
     void beginTurn(long now) {
         turnNanos = now;
-        boolean had = hasDeadlines;
-        hasDeadlines = deadlines.firstMillis() != ExpiryIndex.NONE;
-        if (had || hasDeadlines) {
-            step.accept(new Input.Deadlines(hasDeadlines));
+        boolean had = hasExpiringKeys;
+        hasExpiringKeys = deadlines.firstMillis() != ExpiryIndex.NONE;
+        if (had || hasExpiringKeys) {
+            step.accept(new Input.Deadlines(hasExpiringKeys));
         }
     }
 
@@ -83,17 +83,17 @@ final class Expiry {
 
     /** Deletes the next expired keys if that is due. The pending state is requested only then. */
     void sweep(Supplier<PendingState> pendingState) {
-        if (!hasDeadlines || dueNanos() > turnNanos) {
+        if (!hasExpiringKeys || dueNanos() > turnNanos) {
             return;
         }
         sweptNanos = turnNanos;
-        List<byte[]> due = deadlines.due(raft.timeMillis(), sweptKey, KEYS_A_SWEEP);
+        List<byte[]> due = deadlines.due(raft.timeMillis(), sweptKey, KEYS_PER_SWEEP);
         List<ByteString> keys = due.stream()
                 .map(each -> UnsafeByteOperations.unsafeWrap(KeyValue.keyBytes(each)))
                 .toList();
         if (pendingState.get().prepare(keys)) {
-            sweptKey = due.size() < KEYS_A_SWEEP || !pendingState.get().catchUp() ? null : due.get(due.size() - 1);
-            deleteOverdue(keys, pendingState.get());
+            sweptKey = due.size() < KEYS_PER_SWEEP || !pendingState.get().catchUp() ? null : due.get(due.size() - 1);
+            deleteExpired(keys, pendingState.get());
         }
     }
 
@@ -103,30 +103,30 @@ final class Expiry {
     }
 
     /** Appends deletions for the given keys that have expired. The caller must first propose any encoded writes to these keys. */
-    void deleteOverdue(List<ByteString> keys, PendingState pendingState) {
-        if (!hasDeadlines || raft.lease() == null || !pendingState.catchUp()) {
+    void deleteExpired(List<ByteString> keys, PendingState pendingState) {
+        if (!hasExpiringKeys || raft.lease() == null || !pendingState.catchUp()) {
             return;
         }
-        List<Change> line = new ArrayList<>();
+        List<Change> deletions = new ArrayList<>();
         int keyBytes = 0;
         for (ByteString key : new LinkedHashSet<>(keys)) {
             if (pendingState.isOverdue(key, raft.timeMillis())) {
-                line.add(new Change(Operation.DEL, KeyValue.copyOf(key.toByteArray(), 0, key.size(), 0)));
+                deletions.add(new Change(Operation.DEL, KeyValue.copyOf(key.toByteArray(), 0, key.size(), 0)));
                 keyBytes += key.size();
             }
-            if (line.size() == KEYS_A_SWEEP || keyBytes >= KEY_BYTES_A_LINE) {
-                propose(line);
+            if (deletions.size() == KEYS_PER_SWEEP || keyBytes >= KEY_BYTES_PER_ENTRY) {
+                propose(deletions);
                 keyBytes = 0;
             }
         }
-        propose(line);
+        propose(deletions);
     }
 
-    private void propose(List<Change> line) {
-        if (!line.isEmpty()) {
-            proposals.addAtOnce(Input.NO_TICKET, line, SessionTag.LEADER, 1);
+    private void propose(List<Change> deletions) {
+        if (!deletions.isEmpty()) {
+            proposals.addAtOnce(Input.NO_TICKET, deletions, SessionTag.LEADER, 1);
             proposals.propose();
-            line.clear();
+            deletions.clear();
         }
     }
 }

@@ -1,4 +1,4 @@
-package io.tenure.replica;
+package io.tenure.replica.write;
 
 import io.tenure.security.SessionIds;
 

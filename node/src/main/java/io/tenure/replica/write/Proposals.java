@@ -1,4 +1,4 @@
-package io.tenure.replica;
+package io.tenure.replica.write;
 
 import io.tenure.gateway.Write;
 import io.tenure.raft.Entry;
@@ -33,11 +33,11 @@ final class Proposals {
 
     private final Raft raft;
     private final Consumer<Input> step;
-    private final Refusals refusals;
+    private final PendingRequests pending;
     private final TurnBudget budget;
     private final LineEncoder encoder = new LineEncoder();
     private final LongArrayList tickets = new LongArrayList();
-    private final LongHashSet names = new LongHashSet();
+    private final LongHashSet requestIdHashes = new LongHashSet();
     private final LongHashSet keyHashes = new LongHashSet();
 
     /** Whether the batch changes keys that are not in {@link #keyHashes}. The keys of plain SETs are never tracked. */
@@ -53,13 +53,8 @@ final class Proposals {
 
     private record LargeWrite(long ticket, long term, LineEncoder.OpenLine line) {}
 
-    /** Refuses a request that will not be proposed after all. */
-    interface Refusals {
-        void refuse(long ticket, Outcome outcome);
-    }
-
-    Proposals(Raft raft, Consumer<Input> step, Refusals refusals, TurnBudget budget) {
-        this.refusals = refusals;
+    Proposals(Raft raft, Consumer<Input> step, PendingRequests pending, TurnBudget budget) {
+        this.pending = pending;
         this.budget = budget;
         this.raft = raft;
         this.step = step;
@@ -80,7 +75,7 @@ final class Proposals {
             // The write was evaluated against the log of an earlier term, which may have changed.
             large = null;
             encoder.begin();
-            refusals.refuse(write.ticket(), Outcome.NOT_LEADER);
+            pending.refuse(write.ticket(), Outcome.NOT_LEADER);
         } else if (budget.finish(() -> write.line().appendSome(TurnBudget.STEP_BYTES))) {
             large = null;
             tickets.addLong(write.ticket());
@@ -106,14 +101,14 @@ final class Proposals {
             step.accept(new Input.Propose(tickets.getLong(i), entries.get(i)));
         }
         tickets.clear();
-        names.clear();
+        requestIdHashes.clear();
         keyHashes.clear();
         hasOtherKeys = false;
     }
 
     /** Proposes the batch if it may contain this request ID, so that the session table sees it. A hash collision is harmless. */
-    void proposeIfNamed(long session, long number) {
-        if (!names.isEmpty() && names.contains(nameHash(session, number))) {
+    void proposeIfContains(long session, long number) {
+        if (!requestIdHashes.isEmpty() && requestIdHashes.contains(requestIdHash(session, number))) {
             propose();
         }
     }
@@ -126,16 +121,11 @@ final class Proposals {
     }
 
     void add(long ticket, Write write) {
-        if (write.value().capacity() > TurnBudget.STEP_BYTES) {
-            byte[] keyValue =
-                    KeyValue.allocate(write.key().capacity(), write.value().capacity());
+        int valueLength = write.value().capacity();
+        if (valueLength > TurnBudget.STEP_BYTES) {
+            byte[] keyValue = KeyValue.allocate(write.key().capacity(), valueLength);
             write.key().getBytes(0, keyValue, KeyValue.keyStart(), write.key().capacity());
-            write.value()
-                    .getBytes(
-                            0,
-                            keyValue,
-                            KeyValue.valueStart(keyValue),
-                            write.value().capacity());
+            write.value().getBytes(0, keyValue, KeyValue.valueStart(keyValue), valueLength);
             addLarge(ticket, List.of(new Change(write.operation(), keyValue)), write.session(), write.number());
             return;
         }
@@ -146,7 +136,7 @@ final class Proposals {
     }
 
     /** Adds a compare-and-set whose condition has succeeded. */
-    void addJudged(long ticket, Write write, long keyHash) {
+    void addCompareAndSet(long ticket, Write write, long keyHash) {
         long sessionTag = SessionTag.ofTransaction(write.session(), true);
         encoder.append(write.operation(), write.key(), write.value(), sessionTag, write.number(), raft.currentTerm());
         hasOtherKeys |= keyHashes.size() == KEYS_MAX;
@@ -182,40 +172,40 @@ final class Proposals {
 
     private void onAdded(long ticket, long session, long number) {
         tickets.addLong(ticket);
-        names.add(nameHash(session, number));
+        requestIdHashes.add(requestIdHash(session, number));
         if (encoder.bytes() >= ENCODED_BYTES_MAX) {
             propose();
         }
     }
 
-    /** Reserves memory for a write if the limit is not near. Otherwise returns false, and {@link #takeLastRoom} decides. */
-    boolean takeRoom(long addedBytes) {
+    /** Reserves memory for a write if the limit is not near. Otherwise returns false, and {@link #reserveNearLimit} decides. */
+    boolean reserve(long addedBytes) {
         if (encoder.count() == 0) {
             leftBytes = memoryLeftBytes();
             takesOnlyDeletions = raft.takesOnlyDeletions();
         }
-        boolean hasRoom = addedBytes == 0 || (leftBytes >= addedBytes && !takesOnlyDeletions);
-        leftBytes -= hasRoom ? addedBytes : 0;
-        return hasRoom;
+        boolean fits = addedBytes == 0 || (leftBytes >= addedBytes && !takesOnlyDeletions);
+        leftBytes -= fits ? addedBytes : 0;
+        return fits;
     }
 
     /**
      * Reserves memory near the limit, and returns the refusal or null. Only a write that does not grow the data is accepted. Even
      * those are limited, because each needs memory until it is applied.
      */
-    Outcome takeLastRoom(long addedBytes, boolean grows) {
+    Outcome reserveNearLimit(long addedBytes, boolean grows) {
         if (takesOnlyDeletions) {
             return Outcome.DISK_FULL;
         }
         MemoryUse use = raft.memoryUse();
-        boolean nothingIsUnderWay = encoder.count() == 0 && leftBytes == use.dataBytesMax() - use.dataBytes();
-        boolean passesBy = nothingIsUnderWay || leftBytes + use.dataBytesMax() / SPARE_SHARE >= addedBytes;
-        if (passesBy && !grows) {
+        boolean isIdle = encoder.count() == 0 && leftBytes == use.dataBytesMax() - use.dataBytes();
+        boolean fitsInSpare = isIdle || leftBytes + use.dataBytesMax() / SPARE_SHARE >= addedBytes;
+        if (fitsInSpare && !grows) {
             leftBytes -= addedBytes;
             return null;
         }
-        boolean waits = use.dataBytes() + addedBytes <= use.dataBytesMax();
-        return waits ? Outcome.BUSY : Outcome.MEMORY_FULL;
+        boolean fitsLater = use.dataBytes() + addedBytes <= use.dataBytesMax();
+        return fitsLater ? Outcome.BUSY : Outcome.MEMORY_FULL;
     }
 
     /** The core counts an unapplied entry by its length. Once applied it can need several times that, because the trees copy its key. */
@@ -227,7 +217,7 @@ final class Proposals {
                 : left - (Entry.APPLIED_TIMES_MAX - 1) * (use.dataBytesMax() - use.dataBytes() - left);
     }
 
-    private static long nameHash(long session, long number) {
+    private static long requestIdHash(long session, long number) {
         return session * 0x9E3779B97F4A7C15L + number;
     }
 }

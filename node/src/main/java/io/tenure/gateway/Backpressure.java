@@ -1,0 +1,84 @@
+package io.tenure.gateway;
+
+import java.util.ArrayDeque;
+
+/**
+ * Limits the requests in flight without blocking. A request that does not fit gets BUSY, and its connection is not read until there is
+ * capacity again. Confined to the network thread.
+ */
+final class Backpressure {
+
+    private final GatewayLimits limits;
+    private final Tickets tickets;
+    private final Responses responses;
+    private final ResponseSender sender;
+    private final ArrayDeque<GatewayClient> paused = new ArrayDeque<>();
+
+    Backpressure(GatewayLimits limits, Tickets tickets, Responses responses, ResponseSender sender) {
+        this.limits = limits;
+        this.tickets = tickets;
+        this.responses = responses;
+        this.sender = sender;
+    }
+
+    /** Returns the slot with the request's ticket, or null after refusing the request. */
+    Tickets.Slot admit(GatewayClient client, long id, Tickets.Kind kind, long usersVersion) {
+        Tickets.Slot slot = tickets.take(client, id, kind, usersVersion);
+        if (slot == null) {
+            refuseBusy(client, id, "the node has reached its limit of " + limits.ticketsMax() + " requests in flight");
+        }
+        return slot;
+    }
+
+    void onQueued(GatewayClient client) {
+        if (client.tickets >= limits.ticketsPerClientMax()) {
+            pause(client);
+        }
+    }
+
+    void onQueueFull(Tickets.Slot slot) {
+        GatewayClient client = slot.client;
+        long id = slot.requestId;
+        tickets.release(slot);
+        refuseBusy(client, id, "the queue of requests is full");
+    }
+
+    void onDisconnect(GatewayClient client) {
+        if (client.isPaused) {
+            client.isPaused = false;
+            paused.remove(client);
+        }
+    }
+
+    private void refuseBusy(GatewayClient client, long id, String reason) {
+        sender.sendDirect(client, responses.busy(id, reason));
+        pause(client);
+    }
+
+    private void pause(GatewayClient client) {
+        if (!client.isPaused) {
+            client.isPaused = true;
+            paused.add(client);
+            client.connection.pauseReading();
+            client.connection.flush();
+        }
+    }
+
+    /** Resumes clients in the order in which they were paused. A resumed client may deliver requests and be paused again at once. */
+    void resumePaused() {
+        for (int left = paused.size(); left > 0 && hasCapacity() && !paused.isEmpty(); left--) {
+            GatewayClient client = paused.poll();
+            if (client.tickets > limits.ticketsPerClientMax() / 2) {
+                paused.add(client);
+            } else {
+                client.isPaused = false;
+                client.connection.resumeReading();
+            }
+        }
+    }
+
+    /** Whether an eighth of the tickets is free, and at least one. This is true on an idle node, so no client stays paused forever. */
+    private boolean hasCapacity() {
+        return tickets.used() < limits.ticketsMax() && tickets.used() <= limits.ticketsMax() - limits.ticketsMax() / 8;
+    }
+}

@@ -1,0 +1,24 @@
+package io.tenure.gateway;
+
+import io.tenure.security.Caller;
+
+/** The gateway's state for one connection, and the handle that {@link ClientGateway#connect} returns. Confined to the network thread. */
+public final class GatewayClient {
+    final Caller caller;
+    final ClientConnection connection;
+    boolean closed;
+    boolean isPaused;
+    boolean needsFlush;
+    long unflushedBytes;
+    int tickets;
+    String lastAudited;
+
+    // The requests that needed this leader since the client last reported its round trips, for leader placement.
+    long reads;
+    long writes;
+
+    GatewayClient(Caller caller, ClientConnection connection) {
+        this.caller = caller;
+        this.connection = connection;
+    }
+}

@@ -1,0 +1,66 @@
+package io.tenure.gateway;
+
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.stage.Clock;
+import io.tenure.storage.entry.KeyHash;
+
+/**
+ * Reads one key on the network thread, without the Raft core. As far as the read mode allows, it tries the leader's lease, then a
+ * follower's read lease, and then local data that is fresh enough. The accessors describe the last read, if that succeeded.
+ */
+final class ImmediateRead {
+    private final LeaseRead leaderRead;
+    private final LeaseRead holderRead;
+    private final LocalRead localRead;
+
+    /** The lease read that succeeded, or null if no lease was used. */
+    private LeaseRead leased;
+
+    ImmediateRead(ReplicaView replica, LocalRead localRead, Clock clock) {
+        this.leaderRead = new LeaseRead(replica.published().lease::get, replica.store(), clock, KeyHash::of);
+        this.holderRead = new LeaseRead(replica.published().readLease::get, replica.store(), clock, KeyHash::of);
+        this.localRead = localRead;
+    }
+
+    /** Returns false if the read must go through the Raft core. */
+    boolean read(byte[] key, ReadMode mode, long leastIndex, long ageMillisMax) {
+        leased = null;
+        return switch (mode) {
+            case LEASE -> tryLease(leaderRead, key);
+            case FOLLOWER -> tryLease(leaderRead, key) || tryLease(holderRead, key);
+            case BOUNDED ->
+                tryLease(leaderRead, key) || tryLease(holderRead, key) || localRead.read(key, leastIndex, ageMillisMax);
+            case SESSION -> localRead.read(key, leastIndex, LocalRead.ANY_AGE);
+            case QUORUM, UNRECOGNIZED -> false;
+        };
+    }
+
+    private boolean tryLease(LeaseRead read, byte[] key) {
+        leased = read.read(key) ? read : null;
+        return leased != null;
+    }
+
+    boolean usedLeaderLease() {
+        return leaderRead.equals(leased);
+    }
+
+    boolean usedReadLease() {
+        return holderRead.equals(leased);
+    }
+
+    long leaseTerm() {
+        return leased.term();
+    }
+
+    byte[] keyValue() {
+        return leased == null ? localRead.keyValue() : leased.keyValue();
+    }
+
+    long index() {
+        return leased == null ? localRead.index() : leased.index();
+    }
+
+    long ageMillis() {
+        return leased == null ? localRead.ageMillis() : 0;
+    }
+}

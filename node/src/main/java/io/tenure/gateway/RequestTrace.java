@@ -1,0 +1,80 @@
+package io.tenure.gateway;
+
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.storage.entry.Operation;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
+import org.agrona.DirectBuffer;
+
+/** Formats the requests that a leader receives for {@code dump.txt}, but only those within its rate limit. Confined to the network thread. */
+final class RequestTrace {
+    /** Formatting more keys and values than this for one request would delay heartbeats. */
+    private static final int BYTES_PER_REQUEST_MAX = 128 << 10;
+
+    private final RequestListener listener;
+
+    RequestTrace(RequestListener listener) {
+        this.listener = listener;
+    }
+
+    void get(byte[] key) {
+        if (listener.takesNext()) {
+            listener.received("GET", new String(key, StandardCharsets.UTF_8), null);
+        }
+    }
+
+    void getMany(List<ByteString> keys) {
+        traceEach(keys, ByteString::size, key -> listener.received("GET", key.toStringUtf8(), null));
+    }
+
+    void write(Write write) {
+        if (listener.takesNext()) {
+            String value = write.operation().hasValue() ? text(write.value()) : null;
+            listener.received(write.operation().word(), text(write.key()), value);
+        }
+    }
+
+    void transaction(List<KeyStep> steps) {
+        traceEach(steps, KeyStep::getSerializedSize, this::trace);
+    }
+
+    private <T> void traceEach(List<T> parts, ToIntFunction<T> bytesOf, Consumer<T> trace) {
+        long bytes = 0;
+        for (int i = 0; i < parts.size(); i++) {
+            if (bytes > BYTES_PER_REQUEST_MAX) {
+                listener.leaveOut(parts.size() - i);
+                return;
+            }
+            if (!listener.takesNext()) {
+                return;
+            }
+            trace.accept(parts.get(i));
+            bytes += Math.min(RequestListener.VALUE_BYTES_MAX, bytesOf.applyAsInt(parts.get(i)));
+        }
+    }
+
+    private void trace(KeyStep step) {
+        String value = switch (step.getKind()) {
+            case SET, APPEND, SET_RANGE, ADD_DECIMAL ->
+                step.getValue()
+                        .substring(0, Math.min(step.getValue().size(), RequestListener.VALUE_BYTES_MAX))
+                        .toStringUtf8();
+            case ADD -> Long.toString(step.getAmount());
+            default -> null;
+        };
+        listener.received(
+                step.getKind() == StepKind.DELETE
+                        ? Operation.DEL.word()
+                        : step.getKind().name(),
+                step.getKey().toStringUtf8(),
+                value);
+    }
+
+    private static String text(DirectBuffer utf8) {
+        return utf8.getStringWithoutLengthUtf8(0, Math.min(utf8.capacity(), RequestListener.VALUE_BYTES_MAX));
+    }
+}

@@ -1,0 +1,237 @@
+package io.tenure.replica.write;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.gateway.ClientRing;
+import io.tenure.gateway.Write;
+import io.tenure.kv.store.SessionTable;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.model.PendingRequest;
+import io.tenure.model.Query;
+import io.tenure.protocol.Transactions;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.raft.Input;
+import io.tenure.raft.Outcome;
+import io.tenure.raft.Raft;
+import io.tenure.raft.Role;
+import io.tenure.replica.users.UserLines;
+import io.tenure.security.SessionIds;
+import io.tenure.stage.Clock;
+import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.KeyHash;
+import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
+
+/**
+ * Handles the requests from the {@link ClientRing}. Writes are checked against the session table, encoded once and
+ * proposed in batches. Reads and new sessions wait for the Raft core. Confined to the Raft agent's thread.
+ */
+public final class ClientRequests implements ClientRing.Handler {
+    private final Raft raft;
+    private final SessionTable sessions;
+    private final StateMachine store;
+    private final UserLines userLines;
+    private final Consumer<Input> step;
+    private final PendingRequests pending;
+    private final TurnBudget budget;
+    private final Proposals proposals;
+    private final Expiry expiry;
+    private final ClientTransactions transactions;
+
+    /** A transaction that outlasted the previous turn's budget, or null. It continues before any request in the ring. */
+    private Postponed postponed;
+
+    private record Postponed(long ticket, TransactionRequest transaction, long usersVersion) {}
+
+    /** {@code step} passes an input to the core. */
+    public ClientRequests(
+            ReplicaState state, int valueBytesMax, PendingRequests pending, Clock clock, Consumer<Input> step) {
+        this.raft = state.raft();
+        this.sessions = state.sessions();
+        this.store = state.store();
+        this.userLines = state.userLines();
+        this.step = step;
+        this.pending = pending;
+        budget = new TurnBudget(clock);
+        proposals = new Proposals(raft, step, pending, budget);
+        expiry = new Expiry(raft, store.deadlines(), clock, proposals, step);
+        transactions = new ClientTransactions(state, valueBytesMax, pending, proposals, expiry, budget, step);
+    }
+
+    /** Finishes what the last turn has left, deletes keys that have expired, then takes up to {@code countMax} requests. */
+    public void take(long now, ClientRing ring, int countMax) {
+        budget.beginTurn();
+        if (pending.isOutOfSessionIds()) {
+            step.accept(new Input.Resign());
+        }
+        expiry.beginTurn(now);
+        transactions.beginTurn();
+        proposals.continueEncoding();
+        if (!proposals.isEncoding()) {
+            transactions.sweep();
+        }
+        if (postponed != null) {
+            Postponed again = postponed;
+            postponed = null;
+            onTransaction(again.ticket(), again.transaction(), again.usersVersion());
+            if (postponed == null) {
+                transactions.dropUnfinished();
+            }
+        }
+        if (takesMore()) {
+            ring.drain(this, countMax);
+        }
+        proposals.propose();
+    }
+
+    /** Whether a request was taken from the ring, and needs another turn. */
+    public boolean hasUnfinished() {
+        return postponed != null || proposals.isEncoding();
+    }
+
+    @Override
+    public boolean takesMore() {
+        return !budget.isSpent() && !hasUnfinished();
+    }
+
+    /** When {@link #take} must run to delete expired keys, even if no request arrives. */
+    public long wakeAtNanos() {
+        return expiry.dueNanos();
+    }
+
+    /** Handles a refusal by the core. Entries without a ticket are the deletions of expired keys. */
+    public void onRefused(long ticket, Outcome outcome) {
+        if (ticket == Input.NO_TICKET) {
+            expiry.onRefused();
+        } else {
+            pending.refuse(ticket, outcome);
+        }
+    }
+
+    @Override
+    public void onWrite(long ticket, Write write, long usersVersion) {
+        budget.spend(TurnBudget.ITEM_BYTES
+                + Math.min(
+                        TurnBudget.STEP_BYTES,
+                        write.key().capacity() + write.value().capacity()));
+        SessionTable.Answer known = lookUp(ticket, write.session(), write.birthIndex(), write.number(), usersVersion);
+        if (write.isCompareAndSet()) {
+            onCompareAndSet(ticket, known, write, usersVersion);
+        } else if (known == SessionTable.Answer.NEW) {
+            propose(ticket, write);
+        }
+    }
+
+    private void propose(long ticket, Write write) {
+        int valueLength = write.value().capacity();
+        long addedBytes = store.addedBytes(write.key().capacity(), valueLength);
+        Outcome refusal = proposals.reserve(addedBytes)
+                ? null
+                : proposals.reserveNearLimit(addedBytes, !store.holdsAsLong(bytes(write.key()), valueLength));
+        if (refusal == null) {
+            proposals.add(ticket, write);
+        } else {
+            pending.refuse(ticket, refusal);
+        }
+    }
+
+    private void onCompareAndSet(long ticket, SessionTable.Answer known, Write write, long usersVersion) {
+        byte[] key = bytes(write.key());
+        if (known == SessionTable.Answer.NEW && transactions.tryCompareAndSet(ticket, key, write)) {
+            return;
+        }
+        TransactionRequest.Builder transaction = Transactions.compareAndSet(
+                UnsafeByteOperations.unsafeWrap(key),
+                write.revision(),
+                UnsafeByteOperations.unsafeWrap(bytes(write.value())));
+        transaction
+                .setSession(write.session())
+                .setBirthIndex(write.birthIndex())
+                .setNumber(write.number());
+        evaluate(ticket, known, transaction.build(), usersVersion);
+    }
+
+    @Override
+    public void onTransaction(long ticket, TransactionRequest transaction, long usersVersion) {
+        SessionTable.Answer known = lookUp(
+                ticket, transaction.getSession(), transaction.getBirthIndex(), transaction.getNumber(), usersVersion);
+        evaluate(ticket, known, transaction, usersVersion);
+    }
+
+    private void evaluate(long ticket, SessionTable.Answer known, TransactionRequest transaction, long usersVersion) {
+        if (known == SessionTable.Answer.NEW) {
+            postponed =
+                    transactions.onNew(ticket, transaction) ? null : new Postponed(ticket, transaction, usersVersion);
+        } else if (known == SessionTable.Answer.FOUND) {
+            transactions.onRetry(ticket, transaction, sessions.foundReceipt());
+        }
+    }
+
+    /** Looks up a request ID. A retry then waits for its earlier entry. Any result but NEW and FOUND, including null, has been refused. */
+    private SessionTable.Answer lookUp(long ticket, long session, long birthIndex, long number, long usersVersion) {
+        // A restored cluster reuses the old cluster's session IDs, so this could match another client's write.
+        if (birthIndex < sessions.restoredAt()) {
+            pending.refuse(ticket, Outcome.SESSION_EXPIRED);
+            return null;
+        }
+        // A session from a later term shows that this leader is deposed. Its entries would never commit, and its
+        // session table could mistake the retries of that session for new requests.
+        if (raft.role() != Role.LEADER || SessionIds.termOf(session) > raft.currentTerm()) {
+            pending.refuse(ticket, Outcome.NOT_LEADER);
+            return null;
+        }
+        if (!userLines.isCurrent(usersVersion)) {
+            pending.refuse(ticket, Outcome.BUSY);
+            return null;
+        }
+        proposals.proposeIfContains(session, number);
+        SessionTable.Answer known = sessions.lookup(session, birthIndex, number);
+        switch (known) {
+            case FOUND -> step.accept(new Input.Await(ticket, sessions.foundIndex()));
+            case SESSION_EXPIRED -> pending.refuse(ticket, Outcome.SESSION_EXPIRED);
+            case NUMBER_TOO_OLD -> pending.refuse(ticket, Outcome.NUMBER_TOO_OLD);
+            case NEW -> {}
+        }
+        return known;
+    }
+
+    @Override
+    public void onRead(long ticket, ReadMode mode, long leastIndex, Query query) {
+        budget.spend(TurnBudget.ITEM_BYTES + query.bytes());
+        if (!pending.acceptsQueries()) {
+            pending.refuse(ticket, Outcome.BUSY);
+            return;
+        }
+        pending.add(ticket, query);
+        boolean isLeaseCurrent = raft.lease() != null && raft.log().term(raft.commitIndex()) == raft.currentTerm();
+        if (isLeaseCurrent && mode != ReadMode.QUORUM && mode != ReadMode.SESSION) {
+            // The lease confirms this read. It needs the applier only for a consistent view between two batches.
+            step.accept(new Input.Confirm(ticket, 0));
+            return;
+        }
+        long keyHash = query instanceof Query.Keys asked && asked.keys().size() == 1
+                ? KeyHash.of(asked.keys().get(0))
+                : KeyHash.NONE;
+        step.accept(
+                switch (mode) {
+                    case LEASE -> new Input.Read(ticket, keyHash);
+                    case SESSION -> new Input.ReadHere(ticket, leastIndex, keyHash);
+                    // The local data was not known to be fresh enough, so ask the leader for its commit index.
+                    case FOLLOWER, BOUNDED -> new Input.ReadHere(ticket, Input.ReadHere.NEWEST, keyHash);
+                    case QUORUM, UNRECOGNIZED -> new Input.Read(ticket, KeyHash.NONE);
+                });
+    }
+
+    /** The commit index becomes the session's birth index. It is confirmed like a read, because an old one could make the session seem expired. */
+    @Override
+    public void onOpenSession(long ticket, int owner) {
+        pending.add(ticket, new PendingRequest.NewSession(owner));
+        step.accept(new Input.Read(ticket, KeyHash.NONE));
+    }
+
+    private static byte[] bytes(DirectBuffer buffer) {
+        byte[] bytes = new byte[buffer.capacity()];
+        buffer.getBytes(0, bytes);
+        return bytes;
+    }
+}

@@ -1,0 +1,228 @@
+package io.tenure.replica.write;
+
+import com.google.protobuf.ByteString;
+import io.tenure.gateway.Write;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.kv.txn.PendingState;
+import io.tenure.kv.txn.RetryResult;
+import io.tenure.kv.txn.TooLargeException;
+import io.tenure.kv.txn.TransactionEvaluator;
+import io.tenure.model.PendingRequest;
+import io.tenure.model.Receipt;
+import io.tenure.model.TxnResult;
+import io.tenure.protocol.Transactions;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.raft.Input;
+import io.tenure.raft.Outcome;
+import io.tenure.raft.Raft;
+import io.tenure.raft.Role;
+import io.tenure.replica.members.FormatUpgrade;
+import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.Format;
+import io.tenure.storage.entry.KeyHash;
+import io.tenure.storage.entry.SessionTag;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Evaluates transactions against the end of the log. It passes their effects to {@link Proposals}, and their results to
+ * {@link PendingRequests}. Confined to the Raft agent's thread.
+ */
+final class ClientTransactions {
+    private static final int KEYS_PER_STEP = TurnBudget.STEP_BYTES / TurnBudget.ITEM_BYTES;
+
+    private final Raft raft;
+    private final StateMachine store;
+    private final FormatUpgrade upgrade;
+    private final int valueBytesMax;
+    private final Proposals proposals;
+    private final Expiry expiry;
+    private final TurnBudget budget;
+    private final Consumer<Input> step;
+    private final PendingRequests pending;
+
+    /** The store overlaid with the unapplied entries. It is null until this leader first needs it. */
+    private PendingState pendingState;
+
+    private long pendingStateTerm;
+
+    /** A partly evaluated transaction, or null. {@link #onNew} continues it before any other request is handled. */
+    private TransactionEvaluator unfinished;
+
+    /** The keys of an unfinished transaction that {@link #prepareKeys} has yet to handle, or null. */
+    private List<ByteString> unprepared;
+
+    ClientTransactions(
+            ReplicaState state,
+            int valueBytesMax,
+            PendingRequests pending,
+            Proposals proposals,
+            Expiry expiry,
+            TurnBudget budget,
+            Consumer<Input> step) {
+        this.raft = state.raft();
+        this.store = state.store();
+        this.upgrade = state.upgrade();
+        this.valueBytesMax = valueBytesMax;
+        this.proposals = proposals;
+        this.expiry = expiry;
+        this.budget = budget;
+        this.step = step;
+        this.pending = pending;
+    }
+
+    /** Discards the pending state when the leadership ends, because another leader may truncate the entries behind it. */
+    void beginTurn() {
+        if (raft.role() != Role.LEADER || raft.currentTerm() != pendingStateTerm) {
+            pendingState = null;
+            dropUnfinished();
+        } else if (pendingState != null) {
+            pendingState.forgetApplied();
+        }
+    }
+
+    /** Deletes expired keys, but not while a transaction is partly evaluated. */
+    void sweep() {
+        if (unfinished == null) {
+            expiry.sweep(this::pendingState);
+        }
+    }
+
+    private PendingState pendingState() {
+        if (pendingState == null) {
+            pendingState = new PendingState(raft.log(), store, budget);
+            pendingStateTerm = raft.currentTerm();
+        }
+        return pendingState;
+    }
+
+    /** Forgets a partly evaluated transaction that will not be continued. */
+    void dropUnfinished() {
+        unprepared = null;
+        unfinished = null;
+    }
+
+    /** Rebuilds the result of a transaction that is already in the log. */
+    void onRetry(long ticket, TransactionRequest request, Receipt receipt) {
+        pending.add(ticket, RetryResult.verdict(request, receipt));
+    }
+
+    /** The fast path for a compare-and-set that succeeds on a key without a TTL. If it returns false, call {@link #onNew}. */
+    boolean tryCompareAndSet(long ticket, byte[] key, Write write) {
+        long keyHash = KeyHash.of(key);
+        proposals.proposeIfChanging(keyHash);
+        boolean succeeds = pending.acceptsResults()
+                && store.switchIndex() > 0
+                && pendingState().isPrepared()
+                && pendingState.catchUp()
+                && pendingState.hasRevisionWithoutDeadline(key, write.revision());
+        if (!succeeds
+                || !proposals.reserve(store.addedBytes(key.length, write.value().capacity()))) {
+            return false;
+        }
+        pending.add(ticket, TxnResult.oneSet(expiry.arrivalMillis()));
+        proposals.addCompareAndSet(ticket, write, keyHash);
+        return true;
+    }
+
+    /** Evaluates a transaction that is not in the log yet. Returns false if the budget ran out, and must then be called again next turn. */
+    boolean onNew(long ticket, TransactionRequest request) {
+        if (unfinished != null) {
+            return evaluate(ticket, request, unfinished);
+        }
+        if (!prepareKeys(request)) {
+            return false;
+        }
+        if (!pending.acceptsResults() || !pendingState().catchUp()) {
+            pending.refuse(ticket, Outcome.BUSY);
+        } else if (store.switchIndex() == 0) {
+            awaitSecondFormat(ticket, request);
+        } else {
+            return evaluate(
+                    ticket,
+                    request,
+                    new TransactionEvaluator(request, pendingState, valueBytesMax, expiry.arrivalMillis()));
+        }
+        return true;
+    }
+
+    /** Brings the pending state of its keys up to date, and deletes those that have expired. Returns false if the budget ran out first. */
+    private boolean prepareKeys(TransactionRequest request) {
+        if (unprepared == null) {
+            unprepared = Transactions.keys(request);
+        }
+        do {
+            List<ByteString> keys = unprepared.subList(0, Math.min(unprepared.size(), KEYS_PER_STEP));
+            budget.spend((long) TurnBudget.ITEM_BYTES * keys.size());
+            for (ByteString key : keys) {
+                proposals.proposeIfChanging(KeyHash.of(key.toByteArray()));
+            }
+            if (!pendingState().prepare(keys)) {
+                return false;
+            }
+            expiry.deleteExpired(keys, pendingState);
+            unprepared = keys.size() == unprepared.size() ? null : unprepared.subList(keys.size(), unprepared.size());
+        } while (unprepared != null && !budget.isSpent());
+        return unprepared == null;
+    }
+
+    private boolean evaluate(long ticket, TransactionRequest request, TransactionEvaluator evaluator) {
+        unfinished = null;
+        try {
+            if (evaluator.proceed(budget)) {
+                proposeEffects(ticket, request, evaluator);
+            } else {
+                unfinished = evaluator;
+            }
+        } catch (TooLargeException e) {
+            pending.refuseAsInvalid(ticket, e.getMessage());
+        }
+        return unfinished == null;
+    }
+
+    /** A cluster's first transaction triggers the upgrade to format 2. That waits for a lease, which shows that a majority is connected. */
+    private void awaitSecondFormat(long ticket, TransactionRequest request) {
+        String refusal = pendingState.hasSwitch() ? null : upgrade.refusalOfSecond();
+        if (refusal != null) {
+            pending.refuseAsInvalid(ticket, refusal);
+        } else if (pendingState.hasSwitch() || raft.lease() == null) {
+            pending.refuse(ticket, Outcome.BUSY);
+        } else {
+            pending.add(ticket, new PendingRequest.RetryAfterUpgrade());
+            upgrade.beginSecond(step, ticket, request);
+        }
+    }
+
+    private void proposeEffects(long ticket, TransactionRequest request, TransactionEvaluator evaluator) {
+        if (!evaluator.needsLine()) {
+            pending.add(ticket, evaluator.verdict());
+            step.accept(new Input.Confirm(ticket, evaluator.restsOnIndex()));
+            return;
+        }
+        if (evaluator.changes().size() > Format.SECOND_CHANGES_MAX && upgrade.needsThird()) {
+            // Nothing of the transaction is logged. After BUSY, the client retries it until the upgrade is applied.
+            String refusal =
+                    upgrade.beginThirdForWrite(step, evaluator.changes().size());
+            if (refusal == null) {
+                pending.refuse(ticket, Outcome.BUSY);
+            } else {
+                pending.refuseAsInvalid(ticket, refusal);
+            }
+            return;
+        }
+        long addedBytes = evaluator.addedBytes(store);
+        Outcome refusal =
+                proposals.reserve(addedBytes) ? null : proposals.reserveNearLimit(addedBytes, evaluator.grows(store));
+        if (refusal != null) {
+            pending.refuse(ticket, refusal);
+            return;
+        }
+        pending.add(ticket, evaluator.verdict());
+        proposals.add(
+                ticket,
+                evaluator.changes(),
+                SessionTag.ofTransaction(
+                        request.getSession(), evaluator.verdict().held()),
+                request.getNumber());
+    }
+}

@@ -1,0 +1,126 @@
+package io.tenure.replica.write;
+
+import io.tenure.model.ApplyBatch;
+import io.tenure.model.PendingRequest;
+import io.tenure.model.Query;
+import io.tenure.model.Reply;
+import io.tenure.model.Response;
+import io.tenure.model.TxnResult;
+import io.tenure.raft.Outcome;
+import io.tenure.raft.Output;
+import io.tenure.raft.Raft;
+import java.util.List;
+import java.util.function.Consumer;
+import org.agrona.collections.Long2ObjectHashMap;
+
+/**
+ * The requests that wait for the Raft core, by ticket, until it reports them as ready or refuses them. Plain SETs are not listed,
+ * because their response needs only the log index. Confined to the Raft agent's thread.
+ */
+public final class PendingRequests {
+    /** The memory limit for the waiting queries, and again for the waiting results. Beyond it, clients get BUSY. */
+    private static final long BYTES_MAX = 8 << 20;
+
+    private static final long RESULT_STEP_BYTES = 64;
+
+    private final Raft raft;
+    private final Consumer<Response> responses;
+    private final Long2ObjectHashMap<PendingRequest> byTicket = new Long2ObjectHashMap<>();
+    private final SessionIssuer issuer = new SessionIssuer();
+    private long queryBytes;
+    private long resultBytes;
+    private int newSessions;
+
+    /** {@code responses} receives the responses that need not wait for the applier. */
+    public PendingRequests(Raft raft, Consumer<Response> responses) {
+        this.raft = raft;
+        this.responses = responses;
+    }
+
+    boolean acceptsQueries() {
+        return queryBytes <= BYTES_MAX;
+    }
+
+    boolean acceptsResults() {
+        return resultBytes <= BYTES_MAX;
+    }
+
+    boolean isOutOfSessionIds() {
+        return issuer.isExhausted(raft.currentTerm());
+    }
+
+    void add(long ticket, PendingRequest request) {
+        byTicket.put(ticket, request);
+        count(request, 1);
+    }
+
+    /**
+     * Responds to the ready requests for a session, and removes them from the list. They must not wait for the applier, because
+     * an ID contains the current term, and the leader of a later term could issue the same one.
+     */
+    public void openSessions(List<Output.Ready> ready) {
+        if (newSessions > 0) {
+            ready.removeIf(this::openSession);
+        }
+    }
+
+    private boolean openSession(Output.Ready ready) {
+        if (!(byTicket.get(ready.ticket()) instanceof PendingRequest.NewSession request)) {
+            return false;
+        }
+        remove(ready.ticket());
+        long session = issuer.next(request.owner(), raft.currentTerm());
+        Outcome outcome = session == SessionIssuer.NONE ? Outcome.BUSY : Outcome.DONE;
+        responses.accept(
+                new Reply(ready.ticket(), outcome, raft.currentTerm(), raft.leader(), ready.index(), session, null));
+        return true;
+    }
+
+    /** Moves a ready request into the applier's next batch. The applier responds once it has applied that batch. */
+    public void moveTo(ApplyBatch batch, Output.Ready ready) {
+        long ticket = ready.ticket();
+        PendingRequest request = remove(ticket);
+        if (request instanceof Query query) {
+            batch.reads().add(new ApplyBatch.Read(ticket, query, ready.index()));
+        } else if (request instanceof TxnResult result) {
+            batch.verdicts()
+                    .add(new Response.Evaluated(ticket, raft.currentTerm(), raft.leader(), ready.index(), result));
+        } else if (request instanceof PendingRequest.RetryAfterUpgrade) {
+            batch.verdicts().add(refusal(ticket, Outcome.BUSY));
+        } else {
+            batch.writes().add(ready);
+        }
+    }
+
+    /** Ends any request with a refusal, whether or not it is listed here. */
+    void refuse(long ticket, Outcome outcome) {
+        remove(ticket);
+        responses.accept(refusal(ticket, outcome));
+    }
+
+    void refuseAsInvalid(long ticket, String reason) {
+        remove(ticket);
+        responses.accept(new Response.Invalid(ticket, reason));
+    }
+
+    private Reply refusal(long ticket, Outcome outcome) {
+        return new Reply(ticket, outcome, raft.currentTerm(), raft.leader(), 0, 0, null);
+    }
+
+    private PendingRequest remove(long ticket) {
+        PendingRequest request = byTicket.isEmpty() ? null : byTicket.remove(ticket);
+        count(request, -1);
+        return request;
+    }
+
+    private void count(PendingRequest request, int sign) {
+        if (request instanceof Query query) {
+            queryBytes += sign * query.bytes();
+        } else if (request instanceof TxnResult result) {
+            resultBytes += sign
+                    * (result.valueBytes() + RESULT_STEP_BYTES * result.steps().size());
+        } else if (request instanceof PendingRequest.NewSession) {
+            newSessions += sign;
+        }
+    }
+}

@@ -1,0 +1,11 @@
+package io.tenure.replica.write;
+
+import io.tenure.kv.store.SessionTable;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.raft.Raft;
+import io.tenure.replica.members.FormatUpgrade;
+import io.tenure.replica.users.UserLines;
+
+/** The Raft core and the state derived from its log, which together decide whether a write is accepted. */
+public record ReplicaState(
+        Raft raft, StateMachine store, SessionTable sessions, UserLines userLines, FormatUpgrade upgrade) {}

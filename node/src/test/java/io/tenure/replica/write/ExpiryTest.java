@@ -1,0 +1,31 @@
+package io.tenure.replica.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.config.Settings;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.raft.HardState;
+import io.tenure.raft.Raft;
+import io.tenure.raft.RaftLog;
+import io.tenure.raft.Recovered;
+import io.tenure.storage.entry.LineEncoder;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+final class ExpiryTest {
+    /** The request may have arrived during the pause, and cluster time will count the pause. */
+    @Test
+    void aTtlStartsAfterAPauseWithinTheTurn() {
+        Settings settings = Settings.parse(
+                "node.yaml", "{nodeId: 0, clusterId: c, members: [{id: 0, peer: 'h:1', client: 'h:2'}]}");
+        Recovered empty = new Recovered(HardState.INITIAL, 0, new RaftLog());
+        Raft raft = new Raft(settings.toParameters(), empty, LineEncoder.FOR_CORE, new SplittableRandom(1), 0);
+        AtomicLong clock = new AtomicLong();
+        Expiry expiry = new Expiry(raft, new StateMachine().deadlines(), clock::get, null, input -> {});
+        expiry.beginTurn(clock.get());
+        clock.addAndGet(500_000_000);
+
+        assertThat(expiry.arrivalMillis()).isGreaterThan(raft.timeMillis() + 500);
+    }
+}
