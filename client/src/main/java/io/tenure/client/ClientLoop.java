@@ -291,7 +291,7 @@ final class ClientLoop implements RequestDriver.Owner {
     @Override
     public void onInput() {
         while (driver.carryOutActions()) {
-            // A callback may have caused more.
+            logic.reportFailures(); // This, or a callback, may cause more actions.
         }
         driver.flush(Long.MAX_VALUE);
         if (known != null && knownVersion != logic.addressesVersion()) {

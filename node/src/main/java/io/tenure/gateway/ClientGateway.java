@@ -544,6 +544,7 @@ public final class ClientGateway implements Stage {
     }
 
     private void onStatus(Client client, long id, StatusRequest request) {
+        reports.onFailed(Integer.toUnsignedLong(request.getFailedRequests()));
         if (request.getRoundTripsCount() > 0) {
             origins.add(clock.nanoTime(), request.getRoundTripsList(), client.reads, client.writes);
             replica.published().placement.clients().set(origins.groups());

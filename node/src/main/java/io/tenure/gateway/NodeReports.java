@@ -21,6 +21,7 @@ public final class NodeReports {
     private final GatewayMeter meter;
     private final Clock clock;
     private final TrafficHistory traffic = new TrafficHistory();
+    private long failed;
 
     NodeReports(Published published, GatewayMeter meter, Clock clock) {
         this.published = published;
@@ -32,15 +33,18 @@ public final class NodeReports {
         traffic.onWrite(nanos);
     }
 
+    /** Counts requests that a client or this node's forwarder has given up. A refused attempt is no failure, because it is retried. */
+    public void onFailed(long requests) {
+        failed += requests;
+    }
+
     /** Records the traffic since the last call, and returns the nanoseconds until the next call is due. */
     public long sampleTraffic() {
         long reads = 0;
-        long failed = meter.failedWrites();
         for (ReadMode mode : ReadMode.values()) {
             if (mode != ReadMode.UNRECOGNIZED) {
                 reads += meter.reads(mode, GatewayMeter.ReadEnd.AT_ONCE)
                         + meter.reads(mode, GatewayMeter.ReadEnd.CONFIRMED);
-                failed += meter.reads(mode, GatewayMeter.ReadEnd.REFUSED);
             }
         }
         long uptimeNanos = clock.nanoTime() - published.leadership.get().startNanos();

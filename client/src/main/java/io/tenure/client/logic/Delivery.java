@@ -3,11 +3,14 @@ package io.tenure.client.logic;
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Operation.State;
 import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.StatusRequest;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +49,7 @@ final class Delivery {
     private long lastOperation;
     private long lastRequest;
     private int lastConnection;
+    private int failureCount;
     /** The request for a session that is under way, or null. */
     private Operation opening;
 
@@ -207,7 +211,33 @@ final class Delivery {
 
     /** Tells the result of an operation that was never let in. */
     void complete(Operation operation, Result result) {
+        if (result instanceof Result.Failed failed
+                && failed.failure() != Result.Failure.INVALID
+                && operation.isReadOrWrite()) {
+            failureCount++;
+        }
         actions.add(new Action.Complete(operation.id, result));
+    }
+
+    int takeFailureCount() {
+        int taken = failureCount;
+        failureCount = 0;
+        return taken;
+    }
+
+    /** The report is sent once, and its response is ignored: a late or repeated one would falsify the chart. */
+    void reportFailures() {
+        if (failureCount == 0) {
+            return;
+        }
+        ClientRequest report = ClientRequest.newBuilder()
+                .setId(++lastRequest)
+                .setStatus(StatusRequest.newBuilder().setFailedRequests(takeFailureCount()))
+                .build();
+        search.nodes().stream()
+                .filter(node -> node.state == Node.State.CONNECTED && !node.isRetired && choice.conflict() == null)
+                .max(Comparator.comparingLong(node -> node.lastHeardNanos))
+                .ifPresent(node -> actions.add(new Action.Send(node.connection, report)));
     }
 
     void endAll(long now, String because) {

@@ -179,6 +179,11 @@ final class Operation {
         return kind == OperationCase.GET || kind == OperationCase.GET_MANY || ofSpan != null;
     }
 
+    /** A watch is neither: it goes on after a poll has failed. */
+    boolean isReadOrWrite() {
+        return isWrite || script != null || (isRead() && kind != OperationCase.WATCH);
+    }
+
     /** How long a node may rightly keep it unanswered. */
     long waitNanos() {
         return kind == OperationCase.WATCH ? ofSpan.getWatch().getWaitMillis() * 1_000_000L : 0;

@@ -417,6 +417,16 @@ public final class RequestLogic {
         return delivery.takeActions();
     }
 
+    /** Returns how many reads and writes have ended as not done or unknown since the last call. */
+    public int takeFailureCount() {
+        return delivery.takeFailureCount();
+    }
+
+    /** Sends that count to the node that responded last, if any is connected, for the cluster's traffic chart. */
+    public void reportFailures() {
+        delivery.reportFailures();
+    }
+
     private void wantTurn(long now) {
         turnNanos = now;
         isTurnDue = true;

@@ -228,6 +228,7 @@ public final class Forwarder implements Stage {
             Pending request = new Pending(new CompletableFuture<>(), REQUEST_BYTES + bytes);
             long deadline = now() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
             if (!admission.offer(request.bytes(), () -> start(request, forwarded, start, deadline))) {
+                gateway.reports().onFailed(1);
                 return refused(
                         Result.Failure.NOT_DONE,
                         Outcome.BUSY,
@@ -287,6 +288,7 @@ public final class Forwarder implements Stage {
         followMembers();
         logic.tick(now());
         driver.carryOutActions();
+        gateway.reports().onFailed(logic.takeFailureCount());
         driver.flush(UNSENT_BYTES_MAX);
         return 0;
     }
