@@ -2,6 +2,7 @@ package io.tenure.gateway;
 
 import io.tenure.model.ByteStrings;
 import io.tenure.model.Query;
+import io.tenure.protocol.Folders;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
@@ -282,7 +283,8 @@ public final class ClientRing {
                             RequestValidator.spanOf(scan.getSpan()),
                             scan.getLimit(),
                             scan.getReverse(),
-                            scan.getKeysOnly()));
+                            scan.getKeysOnly(),
+                            scan.hasGrouping() ? new Folders(scan.getGrouping())::folderOf : null));
         } else {
             GetManyRequest get = next.request.getGetMany();
             handler.onRead(

@@ -3,6 +3,7 @@ package io.tenure.gateway;
 import com.google.protobuf.ByteString;
 import io.tenure.model.ByteStrings;
 import io.tenure.model.KeyInterval;
+import io.tenure.protocol.Folders;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.Transactions;
@@ -142,6 +143,11 @@ final class RequestValidator {
         if (Integer.compareUnsigned(scan.getLimit(), Limits.KEYS_A_REQUEST_MAX) > 0) {
             return "a page of " + Integer.toUnsignedString(scan.getLimit()) + " keys; at most "
                     + Limits.KEYS_A_REQUEST_MAX + " are allowed";
+        }
+        if (scan.getGrouping().getDelimiters().size() > Folders.DELIMITERS_MAX
+                || scan.getGrouping().getPrefixLength() < 0) {
+            return "a grouping may have up to " + Folders.DELIMITERS_MAX + " delimiters, and a prefix_length of up to "
+                    + Integer.MAX_VALUE;
         }
         String wrong = wrongWith(scan.getSpan());
         return wrong == null

@@ -72,11 +72,16 @@ public final class TxnResultCodec {
 
     static ScanReply page(Response.Page page) {
         ScanReply.Builder reply = ScanReply.newBuilder().setCount(page.count());
-        for (byte[] keyValue : page.found()) {
+        for (int i = 0; i < page.found().size(); i++) {
+            byte[] keyValue = page.found().get(i);
             reply.addKeys(KeyState.newBuilder()
                     .setKey(UnsafeByteOperations.unsafeWrap(
                             keyValue, KeyValue.keyStart(), KeyValue.keyLength(keyValue)))
-                    .setVersion(version(keyValue)));
+                    .setVersion(version(keyValue))
+                    .setFolderCount(
+                            page.folderCounts().isEmpty()
+                                    ? 0
+                                    : page.folderCounts().get(i)));
         }
         return reply.build();
     }

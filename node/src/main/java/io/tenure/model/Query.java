@@ -1,6 +1,7 @@
 package io.tenure.model;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** A read that the applier runs between two batches, so that it sees one consistent state. */
 public sealed interface Query {
@@ -22,8 +23,13 @@ public sealed interface Query {
         }
     }
 
-    /** As {@code ScanRequest} in {@code client.proto}. */
-    record Scan(KeyInterval span, int limit, boolean reverse, boolean keysOnly) implements Query {
+    /** As {@code ScanRequest} in {@code client.proto}. {@code folderOf} returns a key's folder or null, and is null without a grouping. */
+    record Scan(KeyInterval span, int limit, boolean reverse, boolean keysOnly, UnaryOperator<byte[]> folderOf)
+            implements Query {
+        public Scan(KeyInterval span, int limit, boolean reverse, boolean keysOnly) {
+            this(span, limit, reverse, keysOnly, null);
+        }
+
         @Override
         public long bytes() {
             return span.bytes() + 2L * BESIDE_KEY_BYTES;

@@ -23,8 +23,11 @@ public sealed interface Response
      *
      * @param found each key as {@link StoreReader#find} returns it
      * @param count the number of keys in the whole range
+     * @param folderCounts for each found key, the number of keys in its folder, or 0; empty if the keys are not grouped
      */
-    record Page(long ticket, long term, int leader, long index, List<byte[]> found, int count) implements Response {}
+    record Page(
+            long ticket, long term, int leader, long index, List<byte[]> found, int count, List<Integer> folderCounts)
+            implements Response {}
 
     /** The response to a {@link BackupRead}. {@code BackupReply} in {@code client.proto} explains the components. */
     @SuppressWarnings("ArrayRecordComponent") // Nobody changes the array, or compares the records.

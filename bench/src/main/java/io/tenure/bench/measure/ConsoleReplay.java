@@ -23,8 +23,8 @@ final class ConsoleReplay implements AutoCloseable {
     private static final List<Poll> KEYS = List.of(
             new Poll("/whoami", 10_000),
             new Poll("/cluster", 2_000),
-            new Poll("/keys?limit=50&keysOnly", 2_000),
-            new Poll("/keys?limit=50", 2_000),
+            new Poll("/keys?limit=50&delimiters=/:&keysOnly", 2_000),
+            new Poll("/keys?limit=50&delimiters=/:", 2_000),
             new Poll("/ttl?key=open", 2_000));
 
     private final ScheduledExecutorService threads;

@@ -2,34 +2,23 @@ package io.tenure.api.http;
 
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.tenure.client.logic.PositionToken;
 import io.tenure.client.logic.Result;
-import io.tenure.protocol.Limits;
-import io.tenure.protocol.Spans;
-import io.tenure.protocol.proto.ClientReply;
-import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyCondition;
-import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.KeyVersion;
-import io.tenure.protocol.proto.ReadMode;
-import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Serves {@code /keys}: reads, writes, deletes and scans. All are linearizable, on any node. */
+/** Serves {@code /keys/KEY}: reads, writes and deletes. All are linearizable, on any node. */
 final class Keys {
     /** Long enough for a change of leader between regions. */
     static final int TIMEOUT_MILLIS = 5_000;
-
-    private static final long LIMIT_DEFAULT = 250;
 
     /** A hundred years. */
     static final long TTL_MILLIS_MAX = TimeUnit.DAYS.toMillis(36_525);
@@ -164,52 +153,5 @@ final class Keys {
 
     private static Response tagged(Response response, long revision) {
         return revision > 0 ? response.with("etag", "\"" + revision + "\"") : response;
-    }
-
-    static CompletableFuture<Response> scan(ReplicaBridge node, Request request, NodeCalls calls) {
-        request.allow("prefix", "start", "end", "limit", "reverse", "keysOnly");
-        ScanRequest scan = ScanRequest.newBuilder()
-                .setSpan(request.span())
-                .setLimit(request.number("limit", 0, Limits.KEYS_A_REQUEST_MAX)
-                        .orElse(LIMIT_DEFAULT)
-                        .intValue())
-                .setReverse(request.flag("reverse"))
-                .setKeysOnly(request.flag("keysOnly"))
-                .setMode(ReadMode.FOLLOWER)
-                .build();
-        ClientRequest read = ClientRequest.newBuilder().setScan(scan).build();
-        return calls.read(node, forwarder -> forwarder.readSpan(read, TIMEOUT_MILLIS))
-                .thenApply(result -> HttpException.expect(Result.Spanned.class, result))
-                .thenApply(spanned -> page(request, scan, spanned.reply()));
-    }
-
-    private static Response page(Request request, ScanRequest asked, ClientReply reply) {
-        List<KeyState> keys = reply.getScan().getKeysList();
-        return Response.json(HttpResponseStatus.OK, json -> {
-            json.writeArrayFieldStart("keys");
-            for (KeyState each : keys) {
-                json.writeStartObject();
-                Json.writeKey(json, each.getKey(), each.getVersion(), !asked.getKeysOnly());
-                json.writeEndObject();
-            }
-            json.writeEndArray();
-            json.writeNumberField("count", reply.getScan().getCount());
-            json.writeStringField("position", PositionToken.of(reply.getIndex()));
-            if (!keys.isEmpty() && reply.getScan().getCount() > keys.size()) {
-                json.writeStringField(
-                        "next",
-                        next(
-                                request,
-                                asked.getReverse(),
-                                keys.get(keys.size() - 1).getKey()));
-            }
-        });
-    }
-
-    /** The address of the next page. */
-    private static String next(Request request, boolean isReverse, ByteString last) {
-        return request.targetWith(
-                isReverse ? "end" : "start",
-                (isReverse ? last : Spans.behind(last)).toString(StandardCharsets.ISO_8859_1));
     }
 }

@@ -99,7 +99,7 @@ final class Routes {
             case READY -> health.ready(request);
             case LEADER -> health.leader(request);
             case STATUS -> status();
-            case LIST -> Keys.scan(servingKeys(request, calls), request, calls);
+            case LIST -> KeyListing.serve(servingKeys(request, calls), request, calls);
             case KEY -> key(request, Route.keyOf(request), calls);
             case WATCH -> {
                 checkHost(request, calls);

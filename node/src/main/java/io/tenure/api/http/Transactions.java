@@ -70,16 +70,17 @@ final class Transactions {
     }
 
     private static KeyCondition.Builder condition(JsonObject json) {
-        json.allow("key", "keyBase64", "exists", "revision", "value", "valueBase64");
+        json.allow("key", "keyBase64", "exists", "revision", "expiryTime", "value", "valueBase64");
         KeyCondition.Builder condition = KeyCondition.newBuilder().setKey(bytes(json, "key"));
         long tests = Stream.of(
                         json.flag("exists").map(condition::setPresent),
                         json.number("revision", 0, Long.MAX_VALUE).map(condition::setRevision),
+                        json.number("expiryTime", 0, Long.MAX_VALUE).map(condition::setDeadlineMillis),
                         json.bytes("value").map(condition::setValue))
                 .filter(Optional::isPresent)
                 .count();
         if (tests != 1) {
-            throw json.wrong("needs exactly one of exists, revision and value");
+            throw json.wrong("needs exactly one of exists, revision, expiryTime and value");
         }
         return condition;
     }

@@ -82,6 +82,9 @@ final class Ttls {
         return Response.json(HttpResponseStatus.OK, json -> {
             Json.writeBytes(json, "key", key);
             json.writeNumberField("revision", state.getRevision());
+            if (state.getDeadlineMillis() >= 0) {
+                json.writeNumberField("expiryTime", state.getDeadlineMillis());
+            }
             writeTtl(json, state, reply.getTimeMillis());
             if (isRead) {
                 json.writeNumberField("valueBytes", state.getNumber());

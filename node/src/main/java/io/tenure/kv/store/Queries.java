@@ -1,10 +1,13 @@
 package io.tenure.kv.store;
 
+import com.google.protobuf.ByteString;
 import io.tenure.model.ApplyBatch;
 import io.tenure.model.Query;
 import io.tenure.model.Reply;
 import io.tenure.model.Response;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.Spans;
+import io.tenure.protocol.proto.KeySpan;
 import io.tenure.raft.Outcome;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.TurnBudget;
@@ -80,6 +83,9 @@ final class Queries {
         int to = scan.span().end() == null
                 ? tree.size()
                 : Math.max(from, tree.rank(scan.span().end()));
+        if (scan.folderOf() != null) {
+            return scanFolders(batch, ticket, scan, from, to);
+        }
         int count = Math.min(scan.limit(), to - from);
         List<byte[]> keys = scan.reverse() ? tree.keys(to - count, to) : tree.keys(from, from + count);
         if (scan.reverse()) {
@@ -96,7 +102,42 @@ final class Queries {
             found.add(keyValue);
         }
         count(pageBytes + count * KEY_BYTES);
-        return new Response.Page(ticket, batch.term(), batch.leaderId(), store.appliedIndex(), found, to - from);
+        return new Response.Page(
+                ticket, batch.term(), batch.leaderId(), store.appliedIndex(), found, to - from, List.of());
+    }
+
+    /** Skips each folder with one search of the tree, so the cost does not depend on how many keys it contains. */
+    private Response scanFolders(ApplyBatch batch, long ticket, Query.Scan scan, int from, int to) {
+        List<byte[]> found = new ArrayList<>();
+        List<Integer> folderCounts = new ArrayList<>();
+        long pageBytes = 0;
+        for (int left = to - from; left > 0 && found.size() < scan.limit(); ) {
+            int rank = scan.reverse() ? from + left - 1 : to - left;
+            byte[] key = store.keys().keys(rank, rank + 1).get(0);
+            byte[] folder = scan.folderOf().apply(key);
+            byte[] keyValue = scan.keysOnly() || folder != null ? store.findStamped(key) : store.find(key);
+            pageBytes += key.length + KeyValue.valueLength(keyValue);
+            if (pageBytes > Limits.PAGE_BYTES_MAX && !found.isEmpty()) {
+                break;
+            }
+            int folderCount = folder == null ? 0 : Math.min(left, restOfFolder(folder, rank, scan.reverse()));
+            found.add(keyValue);
+            folderCounts.add(folderCount);
+            left -= Math.max(1, folderCount);
+        }
+        count(pageBytes + found.size() * KEY_BYTES);
+        return new Response.Page(
+                ticket, batch.term(), batch.leaderId(), store.appliedIndex(), found, to - from, folderCounts);
+    }
+
+    /** Counts the key at this rank and those that follow it in its folder, in the order of the scan. */
+    private int restOfFolder(byte[] folder, int rank, boolean isReverse) {
+        KeyTree tree = store.keys();
+        if (isReverse) {
+            return rank + 1 - tree.rank(folder);
+        }
+        KeySpan range = Spans.ofPrefix(ByteString.copyFrom(folder));
+        return (range.hasEnd() ? tree.rank(range.getEnd().toByteArray()) : tree.size()) - rank;
     }
 
     private Response find(ApplyBatch batch, long ticket, List<byte[]> keys) {

@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http.HttpMethod;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.server.ClusterWithPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -133,6 +138,9 @@ final class HttpApiTest {
         }
         for (String line : List.of(
                 "GET /ttl",
+                "GET /keys?delimiters=",
+                "GET /keys?delimiters=%C3%A9",
+                "GET /keys?delimiters=123456789",
                 "PUT /ttl?key=a",
                 "GET /history?key=a&limit=0",
                 "GET /cluster?x",
@@ -163,6 +171,68 @@ final class HttpApiTest {
         assertThat(ask(200, "GET /ttl?key=ttl").toString()).endsWith("null,\"valueBytes\":3}");
         ask(404, "GET /ttl?key=absent");
         ask(404, "PUT /ttl?key=absent&ttlMillis=5");
+    }
+
+    @Test
+    void aConditionDetectsAChangeOfOnlyTheTtl() throws IOException {
+        String body =
+                "{'conditions':[{'key':'expiry','expiryTime':%s}],'steps':[{'op':'expire','key':'expiry','ttlMillis':99000}]}";
+        ask(200, "PUT /keys/expiry");
+        String ifNoTtl = body.formatted(ask(200, "GET /ttl?key=expiry").get("expiryTime"));
+        transact(200, ifNoTtl);
+        transact(409, ifNoTtl);
+        String ifUnchanged = body.formatted(ask(200, "GET /ttl?key=expiry").get("expiryTime"));
+        JsonNode changed = ask(200, "PUT /ttl?key=expiry&ttlMillis=999000");
+        transact(409, ifUnchanged);
+        transact(200, body.formatted(changed.get("expiryTime")));
+    }
+
+    @Test
+    void aFolderIsOneEntryOfAPage() throws IOException {
+        for (String key : List.of("", "a", "a/", "a/1", "a/2:x", "a0", "a:1", "b/1", "b/2", "%FF/1")) {
+            ask(200, "PUT /keys/f/" + key, "", "v");
+        }
+        String list = "/keys?prefix=f/&delimiters=/:";
+        assertThat(pagesOf(list + "&limit=3"))
+                .containsExactly("f/=v f/a=v f/a/(3)", "f/a0=v f/a:(1) f/b/(2)", "Zi//Lw==(1)");
+        assertThat(pagesOf(list + "&limit=2&reverse&keysOnly"))
+                .containsExactly("Zi//Lw==(1) f/b/(2)", "f/a0= f/a:(1)", "f/a= f/a/(3)", "f/=");
+        assertThat(pagesOf(list + "&start=f/a/1&end=f/b/2")).containsExactly("f/a0=v f/a/(2) f/a:(1) f/b/(1)");
+        assertThat(pagesOf(list + "&start=f/a/1&end=f/b/2&reverse")).containsExactly("f/a0=v f/b/(1) f/a:(1) f/a/(2)");
+        assertThat(ask(200, "GET " + list + "&limit=0").get("count").asInt()).isEqualTo(10);
+    }
+
+    private static List<String> pagesOf(String first) throws IOException {
+        List<String> pages = new ArrayList<>();
+        for (String target = first; !target.isEmpty(); ) {
+            JsonNode page = ask(200, "GET " + target);
+            List<String> entries = new ArrayList<>();
+            page.get("keys")
+                    .forEach(key -> entries.add(
+                            key.get("key").asText() + "=" + key.path("value").asText()));
+            page.get("prefixes")
+                    .forEach(each -> entries.add(each.elements().next().asText() + "(" + each.get("count") + ")"));
+            pages.add(String.join(" ", entries));
+            target = page.path("next").asText();
+        }
+        return pages;
+    }
+
+    @Test
+    void theKeysOfANodeThatCannotSkipFoldersAreGroupedToo() {
+        Request request =
+                new Request(HttpMethod.GET, "localhost", "/keys", Map.of(), Map.of(), false, true, ByteString.EMPTY);
+        ScanRequest.Builder scan = ScanRequest.newBuilder();
+        scan.getGroupingBuilder().setDelimiters(Request.bytes("/"));
+        ClientReply.Builder reply = ClientReply.newBuilder();
+        for (String key : List.of("a/1", "a/2")) {
+            reply.getScanBuilder().setCount(400).addKeysBuilder().setKey(Request.bytes(key));
+        }
+        assertThat(KeyListing.page(request, scan.build(), reply.build()).body().toStringUtf8())
+                .contains("\"keys\":[],\"prefixes\":[{\"prefix\":\"a/\"}]", "/keys?start=a0");
+        scan.getSpanBuilder().setEnd(Request.bytes("a/9"));
+        assertThat(KeyListing.page(request, scan.build(), reply.build()).body().toStringUtf8())
+                .doesNotContain("next");
     }
 
     @Test
