@@ -400,6 +400,7 @@ public final class ClientGateway implements Stage {
     }
 
     private void onStatus(GatewayClient client, long id, StatusRequest request) {
+        reports.onFailed(Integer.toUnsignedLong(request.getFailedRequests()));
         if (request.getRoundTripsCount() > 0) {
             origins.add(clock.nanoTime(), request.getRoundTripsList(), client.reads, client.writes);
             replica.published().placement.clients().set(origins.groups());

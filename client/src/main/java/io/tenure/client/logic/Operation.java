@@ -175,6 +175,11 @@ final class Operation {
         return kind == OperationCase.GET || kind == OperationCase.GET_MANY || ofSpan != null;
     }
 
+    /** A watch is neither: it goes on after a poll has failed. */
+    boolean isReadOrWrite() {
+        return isWrite || script != null || (isRead() && kind != OperationCase.WATCH);
+    }
+
     /** Returns how long a node may hold the request as a long poll. */
     long waitNanos() {
         return kind == OperationCase.WATCH ? ofSpan.getWatch().getWaitMillis() * 1_000_000L : 0;
