@@ -8,6 +8,6 @@ package io.tenure.cluster;
  * @param bootId the random ID of that boot, or 0; two IDs with the same count reveal a restored directory
  */
 public record KnownPeer(int id, long incarnation, long bootCount, long bootId) {
-    /** More than any folder reaches: every later start out of it is one too late. */
+    /** Higher than any real boot count, so that every later boot from this directory is refused as outdated. */
     public static final long SHUT_OUT = Long.MAX_VALUE;
 }

@@ -150,8 +150,8 @@ public final class KnownPeers {
      */
     public String admit(KnownPeer peer, boolean isRejoining, int revisionBefore) {
         if (peer.incarnation() == 0) {
-            return null; // It has lost its metadata, and only asks what others have: what is known of its folder may
-            // come back.
+            // The peer has lost its metadata and only asks for repair data. It may yet recover its identity.
+            return null;
         }
         Objection objection = objectionTo(peer, isRejoining, revisionBefore);
         if (objection != null) {
@@ -230,8 +230,8 @@ public final class KnownPeers {
     }
 
     /**
-     * Whether the peer rejoins, and this node might have forgotten its new folder after a crash. It must not answer it before: it
-     * would refuse it once it has rejoined, and no longer says so.
+     * Whether the peer is rejoining and this node has not yet persisted its new incarnation. This node must not reply before then: after a
+     * crash, it would refuse the peer, which by then no longer says that it is rejoining.
      */
     public boolean isWaiting(KnownPeer peer) {
         return peer.incarnation() != 0
@@ -240,7 +240,7 @@ public final class KnownPeers {
                         .noneMatch(each -> each.id() == peer.id() && each.incarnation() == peer.incarnation());
     }
 
-    /** Of one folder and one count there is one start. Who repairs its files has not counted its start yet. */
+    /** An incarnation and a boot count identify one boot. A node that is repairing its files has not counted its boot yet. */
     private static boolean isOlder(KnownPeer peer, KnownPeer before) {
         int order = Long.compareUnsigned(peer.bootCount(), before.bootCount());
         return order < 0 || (order == 0 && peer.bootId() != 0 && peer.bootId() != before.bootId());

@@ -217,7 +217,7 @@ public record Settings(
         return listeners() > 1;
     }
 
-    /** The folder of this node, made at the first start. */
+    /** Returns this node's data directory, which is created at the first start. */
     public String nodeFolder() {
         return dataDir + "/logs_node_" + nodeId;
     }

@@ -219,7 +219,7 @@ final class SettingsSection {
         };
     }
 
-    /** One of the constants of an enum, in letters of any size. */
+    /** Parses an enum constant, ignoring case. */
     <E extends Enum<E>> E choice(String key, E fallback) {
         if (!has(key)) {
             return fallback;

@@ -28,7 +28,7 @@ public record DiskSpace(String folder, long lookedNanos, long usableBytes, long 
         return Math.max(0, usableBytes - reserveBytes / 4);
     }
 
-    /** Whether it is not full, but what is left is kept for the way out. */
+    /** Whether the disk is not full, but its free space is reserved for deletions and a snapshot. */
     public boolean isScarce() {
         return !isFull() && usableBytes - reserveBytes < wayOutBytes;
     }

@@ -16,7 +16,9 @@ import org.slf4j.LoggerFactory;
 final class FileDescriptors {
     private static final Logger LOGGER = LoggerFactory.getLogger(FileDescriptors.class);
 
-    /** Files that a running node opens for a while: to roll the log, to write a snapshot, to read for peers, to look for rot, to give back room. */
+    /**
+     * Files that a running node opens for a while: to roll the log, to write a snapshot, to read for peers, to scrub, to free disk space.
+     */
     private static final int FILES_MAX = 24 + BackupStage.DOWNLOADS_MAX;
 
     private FileDescriptors() {}

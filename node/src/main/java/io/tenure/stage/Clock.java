@@ -3,6 +3,6 @@ package io.tenure.stage;
 /** A node's monotonic clock. Only differences between readings are meaningful. Any thread may read it. */
 @FunctionalInterface
 public interface Clock {
-    /** Now, in nanoseconds. Read anew at every call: never a cached tick, which a pause would make a lie. */
+    /** Returns the current time in nanoseconds. It is never cached, because a cached time would be wrong after a pause. */
     long nanoTime();
 }

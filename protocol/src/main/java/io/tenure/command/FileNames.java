@@ -8,7 +8,7 @@ import java.util.Locale;
 
 /** Files by names in UTF-8, in whatever locale the process runs. */
 public final class FileNames {
-    /** Leads to where the process runs, even if the JVM can't read that folder's name. */
+    /** A path to the working directory that works even if the JVM cannot decode that directory's name. */
     private static final String HERE = "/proc/self/cwd";
 
     private FileNames() {}
@@ -29,7 +29,7 @@ public final class FileNames {
         return Path.of(URI.create("file://" + escaped(folder + name)));
     }
 
-    /** A name that says to everybody where the file lies, whatever folder they stand in; the same name if that can't be told. */
+    /** Returns the absolute path, or the unchanged name if the working directory is unknown. */
     public static String inFull(String name) {
         String here = System.getProperty("user.dir", "");
         boolean isKnown = here.startsWith("/") && !isHereLost(here);
@@ -37,8 +37,8 @@ public final class FileNames {
     }
 
     /**
-     * Has the JDK work in a folder whose name it can't read: some of its classes, loggers of libraries among them, fail there. To be called
-     * before they are loaded.
+     * Lets the JDK run in a directory whose name it cannot decode, where some classes, such as loggers, would fail. Call it before they are
+     * loaded.
      */
     static void standHere() {
         if (isHereLost(System.getProperty("user.dir", "")) && new File(HERE).exists()) {

@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 
 /**
- * A host, by name or address, and a port. Not resolved: a name is looked up anew for each connection.
+ * A host, by name or address, and a port. Not resolved: a name is looked up again for each connection.
  *
  * @param port 0 only where a free port is to be chosen
  */

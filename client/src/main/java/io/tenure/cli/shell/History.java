@@ -17,7 +17,7 @@ public final class History {
 
     private History() {}
 
-    /** The file in this folder, which is made if need be; null if there is no such folder. */
+    /** Returns the history file in this directory, and creates the file if necessary. Returns null if the directory does not exist. */
     public static Path in(String folder) throws IOException {
         Path file = FileNames.path(folder + "/" + NAME);
         if (!Files.isDirectory(FileNames.path(folder))) {

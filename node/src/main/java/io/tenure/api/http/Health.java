@@ -72,7 +72,7 @@ final class Health {
         return run(request, checks);
     }
 
-    /** With its lease: one that was deposed while it stood still has none. */
+    /** Requires a valid lease, which a leader that was deposed during a pause does not have. */
     CompletableFuture<Response> leader(Request request) {
         if (request.parameters().containsKey("exclude")) {
             throw HttpException.badRequest("/leader has only one check, so the parameter exclude is not allowed");

@@ -126,7 +126,7 @@ final class Main implements Callable<Integer> {
                 args,
                 (out, err, typed) ->
                         commandLine(TenureNode::start).setOut(out).setErr(err).execute(typed));
-        // Once the shutdown hook runs, the process is on its way out, and a second exit would wait for the first for
+        // Once the shutdown hook runs, the process is already exiting, and a second exit would wait for the first for
         // ever.
         if (code != CommandLine.ExitCode.OK) {
             System.exit(code);

@@ -119,7 +119,7 @@ public final class RejoinCommand implements Callable<Integer> {
         }
     }
 
-    /** Does it; returns where the old folder is now, null if there was none. */
+    /** Prepares the rejoin. Returns the new path of the old data directory, or null if there was none. */
     public static String begin(Disk disk, Settings settings, RandomGenerator random, long leaseMillisMax) {
         return Rejoin.begin(
                 disk,

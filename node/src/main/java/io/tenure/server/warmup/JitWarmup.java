@@ -46,7 +46,7 @@ public final class JitWarmup {
         return warmup;
     }
 
-    /** The node has read its folder. The others wait for that, or a long start would see them all over before anything is served. */
+    /** Signals that the node has loaded its data. Later warm-up rounds wait for this, or they could all end during a slow start. */
     public void onStarted() {
         started.complete(null);
     }

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 public final class MemoryDisk implements Disk {
     private static final long USABLE_BYTES = 1L << 40;
 
-    /** A folder has no content. */
+    /** A directory has no content. */
     private final SortedMap<String, Content> entries = new TreeMap<>();
 
     /** The bytes of a file; it stays when it is closed. */

@@ -49,7 +49,7 @@ record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Hand
         static final Keys ALL = new Keys(1, -1, 1);
         static final Keys PAIRS = new Keys(1, -1, 2);
 
-        /** Behind the script and their number. */
+        /** The keys follow the script and {@code numkeys}. */
         static final Keys OF_SCRIPT = new Keys(3, -1, 1);
 
         /** Adds the prefix of the connection's database to the keys. */
