@@ -27,7 +27,7 @@ public interface EntryBatch {
     /** How many keys an entry of {@link Entry#MANY_KEYS} changes. It reads the whole line, but does not check it. */
     int changeCount(int slot);
 
-    /** {@link Entry#configuration}, of an entry of {@link Entry#MANY_KEYS}. */
+    /** Returns the members that an entry of {@link Entry#MANY_KEYS} sets, or null if it is not a membership change. */
     Configuration configuration(int slot);
 
     /** Whether an entry of {@link Entry#MANY_KEYS} changes the format, the members or the users, rather than keys. */

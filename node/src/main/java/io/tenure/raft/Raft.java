@@ -137,7 +137,7 @@ public final class Raft {
         return node.takeOutput();
     }
 
-    /** Cluster time as of the last step, rounded down; a follower's lags. */
+    /** Returns the cluster time as of the last step, rounded down. On a follower it lags behind the leader's. */
     public long timeMillis() {
         return node.time.reading().millis();
     }
@@ -302,7 +302,6 @@ public final class Raft {
         return node.hardState().leasePromisedMillisMax();
     }
 
-    /** Heartbeat, lease and election timeout as they are now. */
     public Timing timing() {
         return node.timing();
     }

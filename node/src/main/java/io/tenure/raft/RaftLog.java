@@ -53,7 +53,6 @@ public final class RaftLog {
         return firstInWindow;
     }
 
-    /** Bytes that the entries in memory take. */
     public long windowBytes() {
         return windowBytes;
     }

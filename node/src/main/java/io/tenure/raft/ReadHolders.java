@@ -20,7 +20,7 @@ final class ReadHolders {
         grants = new ReadGrants(node.parameters.clockDrift(), node.now, presumed, this::matchIndexOf);
     }
 
-    /** A holder leaves the configuration through a joint one, which ends its grant first. */
+    /** A removed holder needs no index, because the joint configuration before its removal has ended its read lease. */
     private long matchIndexOf(int holder) {
         Progress follower = followers.of(holder);
         return follower == null ? 0 : follower.matchIndex();

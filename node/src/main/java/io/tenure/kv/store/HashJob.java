@@ -141,7 +141,7 @@ public final class HashJob {
 
     private void end(State last) {
         image.close();
-        image = null; // Even a closed image refers to the slabs, which a snapshot may replace.
+        image = null; // A closed image would still keep replaced slabs in memory.
         state = last;
     }
 }

@@ -11,7 +11,6 @@ final class LongList {
     private final int partLength;
     private final long[][] parts;
 
-    /** Makes one for {@code size} longs in arrays of {@code partBytes} each. */
     LongList(int size, int partBytes) {
         this.size = size;
         this.partLength = (partBytes - ARRAY_HEADER_BYTES) / Long.BYTES;

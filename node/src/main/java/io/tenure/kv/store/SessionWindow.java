@@ -130,7 +130,6 @@ final class SessionWindow {
         return receipts == null ? indexBySlot.length : indexBySlot.length * 5 / 2;
     }
 
-    /** Largest log index of the session. */
     long lastIndex() {
         return lastIndex;
     }
@@ -184,7 +183,7 @@ final class SessionWindow {
         highest = number;
     }
 
-    /** Smallest number with an index, or the next one if there is none. */
+    /** Returns the lowest request number in the window, or the next number if the window is empty. */
     private long oldestHeld() {
         for (long below = Math.min(indexBySlot.length, highest) - 1; below >= 0; below--) {
             if (indexBySlot[slot(highest - below)] != 0) {

@@ -63,7 +63,7 @@ public final class OptimisticTransaction extends KeySource {
     /** A tree, because a client can choose keys whose hash codes collide. */
     private final Map<ByteString, Copy> copies = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
 
-    /** Its clock never advances, so it only counts bytes. */
+    /** This budget's clock never advances, so it limits only bytes. */
     private final TurnBudget budget = new TurnBudget(() -> 0);
 
     /** For each open savepoint, the innermost last: the copies as they were before their first change, or null for none. */

@@ -45,7 +45,7 @@ public final class Watches {
     private final Clock clock;
     private final BooleanSupplier isCurrent;
 
-    /** Limits parsing, which takes ten times longer for some bytes than for others. */
+    /** Limits parsing by time, because some bytes take ten times longer than others. */
     private final TurnBudget parsing;
 
     private final ChangeWindow recent = new ChangeWindow();

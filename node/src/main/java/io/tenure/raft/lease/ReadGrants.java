@@ -13,7 +13,7 @@ import java.util.function.IntToLongFunction;
  * a lease of that follower may be valid, whether this leader or an earlier one has granted it.
  */
 public final class ReadGrants {
-    /** No holder keeps an entry from being committed. */
+    /** Returned by {@link #awaited()} if no read lease is delaying a commit. */
     public static final int NOBODY = -1;
 
     /** A holder that makes an entry wait this long gets no grant for {@link #SUSPENSION_NANOS}. */
