@@ -155,7 +155,7 @@ export class Cluster {
 
   /** Creates a user, and returns its token. */
   async addUser(name, ...rights) {
-    await this.kv("user", "add", name, ...rights, "--token-out", `${name}.token`);
+    await this.kv("--timeout", `${PATIENCE_MILLIS}ms`, "user", "add", name, ...rights, "--token-out", `${name}.token`);
     return readFileSync(join(this.directory, `${name}.token`), "utf8").trim();
   }
 

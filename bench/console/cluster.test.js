@@ -25,6 +25,10 @@ async function confirm(page, action) {
   await dialog(page).waitFor({ state: "detached" });
 }
 
+const isDisabled = (page, name) => dialog(page).getByRole("button", { name, exact: true }).isDisabled();
+const acceptConflict = (page) => dialog(page).getByRole("checkbox").check();
+const lists = (page, names) => until(`the rows ${names}`, async () => `${await keyLinks(page).allTextContents()}` === `${names}`);
+
 describe("an open cluster", () => {
   before(async () => {
     await Promise.all([cluster.start(), launchBrowser().then((launched) => (browser = launched))]);
@@ -89,6 +93,7 @@ describe("an open cluster", () => {
       await page.keyboard.press("Escape");
       await sees(dialog(page), "Choose Cancel to discard them");
       assert.equal(await valueOf("edit/a"), "theirs");
+      await acceptConflict(page);
       await confirm(page, "Overwrite");
       assert.equal(await valueOf("edit/a"), "mine");
       assert.ok((await cluster.get("edit/a")).ttlMillis > 3_000_000);
@@ -105,7 +110,7 @@ describe("an open cluster", () => {
       await click(page, "New key");
       await dialog(page).getByLabel("Key").fill("new/taken");
       await editor(page).fill("fresh");
-      await dialog(page).getByLabel("TTL").fill("600");
+      await dialog(page).getByLabel("TTL").fill("600s");
       await click(dialog(page), "Create");
       await sees(dialog(page), "this key already exists");
       await dialog(page).getByLabel("Key").fill("new/free");
@@ -123,16 +128,151 @@ describe("an open cluster", () => {
       await click(dialog(page), "Delete");
       await sees(dialog(page), "Conflict");
       assert.equal(await valueOf("new/free"), "changed");
+      await acceptConflict(page);
       await confirm(page, "Delete anyway");
       await sees(details(page), "This key does not exist");
       await keyLinks(page).filter({ hasText: "new/free" }).waitFor({ state: "detached" });
     }, CONFLICT);
   });
 
+  test("a TTL is typed with its unit, and does not replace another client's TTL unseen", async () => {
+    await cluster.set("ttl/a", "v", { ttlMillis: 600_000 });
+    await atKeys({ key: "ttl/a" }, async (page) => {
+      const field = dialog(page).getByRole("textbox", { name: "TTL" });
+      await click(page, "Change TTL");
+      await cluster.transact({ op: "persist", key: "ttl/a" });
+      assert.ok(await isDisabled(page, "Save"), "an untouched TTL");
+      await field.fill("1");
+      await sees(dialog(page), "and a unit");
+      assert.ok(await isDisabled(page, "Save"), "a TTL without a unit");
+      await field.press("h");
+      await page.keyboard.press("Escape");
+      await sees(dialog(page), "expire 1 h after");
+      await click(dialog(page), "Save");
+      await sees(dialog(page).getByRole("alert"), "now has no TTL");
+      assert.equal((await cluster.get("ttl/a")).ttlMillis, null);
+      await acceptConflict(page);
+      await confirm(page, "Change anyway");
+      assert.ok((await cluster.get("ttl/a")).ttlMillis > 3_500_000);
+    }, CONFLICT);
+  });
+
+  test("an untouched value is not written, in any notation", async () => {
+    await cluster.set("lock/a", "owner");
+    const stored = await cluster.get("lock/a");
+    await atKeys({ key: "lock/a" }, async (page) => {
+      await click(page, "Edit");
+      await dialog(page).getByLabel("Notation").selectOption("Base64");
+      assert.ok(await isDisabled(page, "Save"));
+      await editor(page).press("Control+Enter");
+      await confirm(page, "Cancel");
+      assert.deepEqual(await cluster.get("lock/a"), stored);
+    });
+  });
+
+  test("each conflict must be accepted, so a repeated key press overwrites nothing", async () => {
+    await cluster.set("twice/a", "first");
+    await atKeys({ key: "twice/a" }, async (page) => {
+      await click(page, "Edit");
+      await editor(page).fill("mine");
+      for (const theirs of ["second", "third"]) {
+        await cluster.set("twice/a", theirs);
+        await page.keyboard.press("Control+Enter");
+        await sees(dialog(page).getByRole("alert"), theirs);
+        assert.ok(await isDisabled(page, "Overwrite"));
+        await page.keyboard.press("Control+Enter");
+        await acceptConflict(page);
+        assert.equal(await valueOf("twice/a"), theirs);
+      }
+      await cluster.transact({ op: "delete", key: "twice/a" });
+      await click(dialog(page), "Overwrite");
+      await sees(dialog(page), "no longer exists");
+      assert.ok(await isDisabled(page, "Create"));
+    }, CONFLICT);
+  });
+
+  test("a draft survives Escape, the back button, a reload, a loaded file and a failed save", async () => {
+    await atNode(0, "members", async (page) => {
+      await openView(page, "Keys");
+      await click(page, "New key");
+      await dialog(page).getByLabel("Key").fill("draft/a");
+      for (let presses = 0; presses < 3; presses++) await page.keyboard.press("Escape");
+      assert.ok(await dialog(page).isVisible());
+      await editor(page).fill("long work");
+      await page.evaluate(() => new Promise((resolve) => (addEventListener("hashchange", () => resolve()), history.back())));
+      assert.equal(await page.evaluate(() => location.hash), "#/keys");
+      await Promise.all([page.waitForEvent("dialog"), page.evaluate(() => location.reload())]);
+      assert.match(page.problems.pop(), /opened a dialog/);
+      await dialog(page).getByLabel("Load a file").setInputFiles({ name: "wrong", mimeType: "text/plain", buffer: Buffer.from("wrong") });
+      await click(dialog(page), "Undo loading");
+
+      let held;
+      await page.route("**/txn", (route) => void (held = route));
+      await click(dialog(page), "Create");
+      await until("the request", () => held);
+      assert.ok(await editor(page).isDisabled(), "what is typed during a save would be lost");
+      await held.abort();
+      await sees(dialog(page), "The outcome is unknown");
+      await page.unrouteAll();
+      await confirm(page, "Create");
+      await sees(details(page), "long work");
+    }, /ERR_FAILED/);
+  });
+
+  test("similar keys look different", async () => {
+    const long = `alike/${"x".repeat(200)}`;
+    for (const key of ["alike/a", "alike/a ", `${long}1`, `${long}2`]) await cluster.set(key, "v");
+    await atKeys({ prefix: "alike/" }, async (page) => {
+      await sees(page, "4 keys");
+      assert.deepEqual(await keyLinks(page).allTextContents(), ["alike/a", "alike/a\\x20", `${long}1`, `${long}2`]);
+      assert.ok(await page.locator("tbody th").last().evaluate((cell) => cell.scrollWidth <= cell.clientWidth), "the end of a long key is visible");
+      await click(page, "New key");
+      await dialog(page).getByLabel("Key").fill("pasted ");
+      await sees(dialog(page), "pasted\\x20");
+    });
+  });
+
+  test("keys are grouped in folders, which come in pages", async () => {
+    const carts = Array.from({ length: 200 }, (_, index) => `shop/carts/${100 + index}:`);
+    const keys = [...carts.flatMap((cart) => [`${cart}items`, `${cart}owner`]), "shop/config", "shop/config/", "shop/config/tax"];
+    await cluster.transact(...keys.map((key) => ({ op: "set", key, value: "stored" })));
+    await atKeys({ prefix: "shop/" }, async (page) => {
+      await sees(page, "403 keys");
+      assert.deepEqual(await keyLinks(page).allTextContents(), ["shop/carts/", "shop/config", "shop/config/"]);
+      assert.deepEqual(await page.locator("tbody th + td").allTextContents(), ["400 keys", "stored", "2 keys"]);
+      await keyLinks(page).first().click();
+      await lists(page, carts.slice(0, 50));
+      for (const [button, first] of [["Next", 50], ["Next", 100], ["Previous", 50], ["Previous", 0]]) {
+        await click(page, button);
+        await lists(page, carts.slice(first, first + 50));
+      }
+      await page.getByRole("list", { name: "Path" }).getByRole("link", { name: "shop/" }).click();
+      await page.getByRole("link", { name: "shop/config/" }).click();
+      await lists(page, ["shop/config/", "shop/config/tax"]);
+      await page.goBack();
+      await sees(page, "403 keys");
+      await click(page, "Flat");
+      await lists(page, keys.slice(0, 50));
+    });
+  });
+
+  test("JSON is shown indented, and edited as it is stored", async () => {
+    const json = '{"id":12345678901234567890,"price":1.10}';
+    await cluster.set("json/a", json);
+    await atKeys({ key: "json/a" }, async (page) => {
+      assert.equal(await details(page).locator("pre").textContent(), '{\n  "id": 12345678901234567890,\n  "price": 1.10\n}');
+      await click(page, "Edit");
+      assert.equal(await editor(page).inputValue(), json);
+      await confirm(page, "Cancel");
+      await click(page, "Raw");
+      assert.equal(await details(page).locator("pre").textContent(), json);
+    });
+  });
+
   test("markup in a key and a value stays text", async () => {
     const markup = `<img src=x onerror="alert(1)"><script>alert(2)</script></textarea></pre><b>&amp;\${1}`;
     await cluster.set(`markup/${markup}`, markup);
-    await atKeys({ prefix: "markup/" }, async (page) => {
+    await atKeys({ prefix: "markup/", layout: "flat" }, async (page) => {
       await keyLinks(page).click();
       assert.equal(await details(page).locator("pre").textContent(), markup);
       assert.equal(await details(page).getByRole("heading").textContent(), `markup/${markup}`);
@@ -150,7 +290,7 @@ describe("an open cluster", () => {
       [Buffer.from([0x21, 255, 10]), "!\\xff\\x0a", "\ufeff é\\x41 "],
     ];
     for (const [key, , value] of cases) await cluster.set(key, value);
-    await atKeys({}, async (page) => {
+    await atKeys({ layout: "flat" }, async (page) => {
       for (const [key, shown, value] of cases) {
         await page.getByRole("link", { name: shown, exact: true }).click();
         await sees(details(page).getByRole("heading"), shown);
@@ -189,6 +329,8 @@ describe("an open cluster", () => {
         await startsAt(index);
         assert.equal(await keyLinks(page).count(), 50);
       }
+      await page.getByRole("link", { name: "All keys" }).click();
+      await sees(page.getByRole("row", { name: "many/" }), `${KEY_COUNT.toLocaleString("en")} keys`);
       await page.keyboard.press("/");
       await page.keyboard.type(name(KEY_COUNT - 1));
       await startsAt(KEY_COUNT - 1);
@@ -237,6 +379,11 @@ describe("an open cluster", () => {
       await confirm(page, "Transfer leadership");
       await sees(page, `Node ${target} now leads`);
       assert.equal(await cluster.leader(), target);
+
+      await click(page.getByRole("row", { name: `Node ${leader}` }), "Make leader");
+      await cluster.call(0, "POST", "/cluster/transfer", { to: leader });
+      await sees(dialog(page), "has become the leader");
+      assert.ok(await isDisabled(page, "Transfer leadership"));
     });
   });
 
@@ -261,6 +408,10 @@ describe("an open cluster", () => {
       await cluster.kill(other);
       await sees(page.getByRole("banner"), "Unavailable");
       await sees(page.getByRole("region", { name: "Health" }), /majority/);
+      const failures = async () => (await cluster.call(own, "GET", "/cluster/traffic?seconds=600")).failed.reduce((sum, each) => sum + each, 0);
+      const earlier = await failures();
+      await assert.rejects(cluster.kv("--timeout", "2s", "set", "refused", "v"));
+      await until("the write of kv to count as one failure", async () => (await failures()) === earlier + 1);
       await cluster.kill(own);
       await sees(page.getByRole("alert"), /does not respond.*What you see is old/);
       await sees(page, "Last known state");

@@ -34,10 +34,11 @@ async function delayedLink(from, to, port) {
 }
 
 async function storeKeys() {
-  await cluster.set("config/checkout.json", JSON.stringify({ currency: "EUR", retries: 3, providers: ["card", "invoice"] }, null, 2));
-  await cluster.set("config/checkout.json", JSON.stringify({ currency: "EUR", retries: 5, providers: ["card", "invoice"] }, null, 2));
+  await cluster.set("config/checkout.json", JSON.stringify({ currency: "EUR", retries: 3, providers: ["card", "invoice"] }));
+  await cluster.set("config/checkout.json", JSON.stringify({ currency: "EUR", retries: 5, providers: ["card", "invoice"] }));
   await cluster.set("config/logo.png", Buffer.from("89504e470d0a1a0a0000000d4948445200000010000000100806000000", "hex"));
   await cluster.set("config/banner", "<b>Sale</b> ends on Sunday");
+  for (const name of ["flags/new-cart", "flags/search", "flags/wallet", "tax:de", "tax:fr"]) await cluster.set(`config/${name}`, "on");
   await cluster.set("locks/billing", "worker-7", { ttlMillis: 900_000 });
   await cluster.transact(...Array.from({ length: 900 }, (_, index) => ({ op: "set", key: `services/web-${index}`, value: `10.0.${index % 250}.8:8080` })));
 }
@@ -79,21 +80,44 @@ async function shootViews(state, looks) {
 async function shootKeys() {
   await open("keys?key=config/logo.png");
   await shoot("keys-binary", ["dark"]);
-  await open("keys?key=config/checkout.json");
+  await open("keys?prefix=config/&key=config/checkout.json");
   await sees(page.locator("pre"), "retries");
   await shoot("keys-selected");
+  await page.setViewportSize({ width: 1360, height: 640 });
+  await page.screenshot({ path: join(process.argv[2], "console-keys.png") });
   await click(page, "History");
   await shoot("keys-history", ["light"]);
   await click(page, "Value");
   await click(page, "Edit");
+  await shoot("keys-edit", ["light"]);
+  await page.getByRole("textbox", { name: "Value" }).fill('{"currency":"GBP"}');
   await cluster.set("config/checkout.json", '{"currency": "USD"}');
   await click(page, "Save");
   await sees(page, "Conflict");
   await shoot("keys-conflict");
   await click(page, "Cancel");
+  await shootTtl();
   await open("keys?prefix=nothing/");
   await sees(page, "No key has this prefix");
   await shoot("keys-empty", ["light"]);
+}
+
+async function shootTtl() {
+  await click(page, "New key");
+  await page.getByRole("textbox", { name: "Key" }).fill("config/pasted ");
+  await page.getByRole("textbox", { name: "TTL" }).fill("60");
+  await shoot("keys-new", ["light"]);
+  await click(page, "Cancel");
+  await open("keys?layout=flat&key=locks/billing");
+  await sees(page.locator("pre"), "worker-7");
+  await shoot("keys-flat", ["light"]);
+  await click(page, "Change TTL");
+  await page.getByRole("textbox", { name: "TTL" }).fill("1h");
+  await cluster.transact({ op: "expire", key: "locks/billing", ttlMillis: 1_800_000 });
+  await click(page, "Save");
+  await sees(page, "Conflict");
+  await shoot("keys-ttl", ["light"]);
+  await click(page, "Cancel");
 }
 
 async function shootHealthy() {

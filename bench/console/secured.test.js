@@ -16,7 +16,7 @@ describe("a secured cluster", () => {
   before(async () => {
     await Promise.all([cluster.start({ size: 1, isSecured: true }), launchBrowser().then((launched) => (browser = launched))]);
     await cluster.transact({ op: "set", key: "app/name", value: "Sam" }, { op: "set", key: "vault/plan", value: "secret" });
-    const users = { nobody: [], reader: ["--read", "app/"], ops: ["--admin"] };
+    const users = { nobody: [], reader: ["--read", "app/"], writer: ["--write", "app/"], ops: ["--admin"] };
     await Promise.all(Object.entries(users).map(async ([name, rights]) => (tokens[name] = await cluster.addUser(name, ...rights))));
   });
   after(() => Promise.all([cluster.stop(), browser?.close()]));
@@ -46,6 +46,19 @@ describe("a secured cluster", () => {
       await cluster.kv("user", "remove", "reader");
       await sees(page, "Your token is no longer valid");
     }, /status of 401|status of 403 .*\/ttl|ERR_CONNECTION|ERR_EMPTY_RESPONSE/);
+  });
+
+  test("a draft can still be copied after its user is removed", async () => {
+    await at("", async (page) => {
+      await signIn(page, tokens.writer);
+      await click(page, "New key");
+      await page.getByRole("textbox", { name: "Value" }).fill("long work");
+      await cluster.kv("user", "remove", "writer");
+      await sees(page, /Your changes are not saved|Your token is no longer valid/);
+      assert.deepEqual(await page.locator("textarea").evaluateAll((fields) => fields.map(({ value }) => value)), ["long work"]);
+      await click(page, "Cancel");
+      await sees(page, "Your token is no longer valid");
+    }, /status of 40[13]|ERR_CONNECTION|ERR_EMPTY_RESPONSE/);
   });
 
   test("an administrator sees the users, and the token stays in the tab until signing out", async () => {

@@ -1,7 +1,8 @@
 // The entry point. It finds out who the user is, and then shows the sign-in form or the console.
 import { forgetToken, get, hasStatus, hasToken, sessionEvents } from "./api.js";
-import { html, render, useLayoutEffect, useState } from "./libraries.js";
+import { html, render, useLayoutEffect, useRef, useState } from "./libraries.js";
 import { Loaded } from "./parts/loaded.js";
+import { mayLeave } from "./parts/unsaved.js";
 import { usePoll } from "./poll.js";
 import { Shell } from "./shell.js";
 import { SignIn } from "./views/sign-in.js";
@@ -13,7 +14,10 @@ const IDENTITY_PAUSE_MILLIS = 10_000;
 function Session({ onSignOut }) {
   /** @type {import("./poll.js").Polled<Api.Identity>} */
   const identity = usePoll((signal) => get("/whoami", signal), IDENTITY_PAUSE_MILLIS);
-  if (identity.data) return html`<${Shell} identity=${identity} onSignOut=${hasToken() ? onSignOut : undefined} />`;
+  // The loss of a right can remove the view, so it waits until the view's dialog is closed.
+  const shown = useRef(identity.data);
+  if (!document.querySelector("dialog[open]")) shown.current = identity.data;
+  if (shown.current) return html`<${Shell} identity=${{ ...identity, data: shown.current }} onSignOut=${hasToken() ? onSignOut : undefined} />`;
   return html`<main class="gate"><${Loaded} polled=${hasStatus(identity.error, 401) ? {} : identity} /></main>`;
 }
 
@@ -26,7 +30,7 @@ function App() {
   }
   // A layout effect runs before the first request can fail.
   useLayoutEffect(() => {
-    const onUnauthorized = () => signOut(hasToken() ? "Your token is no longer valid. Sign in with another one." : undefined);
+    const onUnauthorized = () => mayLeave() && signOut(hasToken() ? "Your token is no longer valid. Sign in with another one." : undefined);
     sessionEvents.addEventListener("unauthorized", onUnauthorized);
     return () => sessionEvents.removeEventListener("unauthorized", onUnauthorized);
   }, []);

@@ -37,7 +37,7 @@ export function duration(millis) {
   const hours = Math.floor(minutes / 60);
   if (minutes < 1) return `${seconds} s`;
   if (hours < 1) return `${minutes} min${seconds % 60 ? ` ${seconds % 60} s` : ""}`;
-  return hours < 48 ? `${hours} h${minutes % 60 ? ` ${minutes % 60} min` : ""}` : `${count(Math.floor(hours / 24))} days`;
+  return hours < 48 ? `${hours} h${minutes % 60 ? ` ${minutes % 60} min` : ""}` : `${count(Math.floor(hours / 24))} days${hours % 24 ? ` ${hours % 24} h` : ""}`;
 }
 
 /** The local time of day, with the date unless it is today. @param {number} epochMillis */

@@ -1,5 +1,6 @@
 // The part of the address after # holds the view and its state, so that links, reloads and the back button work.
 import { useEffect, useState } from "./libraries.js";
+import { mayLeave } from "./parts/unsaved.js";
 
 /** @typedef {{view: string, parameters: URLSearchParams}} Place */
 
@@ -12,7 +13,12 @@ function currentPlace() {
 export function usePlace() {
   const [place, setPlace] = useState(currentPlace);
   useEffect(() => {
-    const update = () => setPlace(currentPlace());
+    let shownUrl = location.href;
+    function update() {
+      if (!mayLeave()) return history.pushState(null, "", shownUrl);
+      shownUrl = location.href;
+      setPlace(currentPlace());
+    }
     addEventListener("hashchange", update);
     update();
     return () => removeEventListener("hashchange", update);

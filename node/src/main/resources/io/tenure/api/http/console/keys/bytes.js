@@ -10,7 +10,7 @@ const NOT_PLAIN =
   /[\xc2-\xdf][\x80-\xbf]|(?:\xe0[\xa0-\xbf]|[\xe1-\xec\xee\xef][\x80-\xbf]|\xed[\x80-\x9f])[\x80-\xbf]|(?:\xf0[\x90-\xbf]|[\xf1-\xf3][\x80-\xbf]|\xf4[\x80-\x8f])[\x80-\xbf]{2}|\\(?=x[0-9a-fA-F]{2})|[^ -~]/g;
 
 /** Characters that are invisible, or that reorder the text around them. */
-const INVISIBLE = /[\p{Cc}\p{Cf}\p{Z}]/u;
+const INVISIBLE = /[\p{Cc}\p{Cf}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/u;
 
 /** @param {Uint8Array} array @returns {Bytes} */
 export function fromArray(array) {
@@ -43,6 +43,9 @@ export function toText(bytes) {
 /** @param {string} byte */
 export const hex = (byte) => byte.charCodeAt(0).toString(16).padStart(2, "0");
 
+/** @param {Bytes} bytes */
+const escapeAll = (bytes) => [...bytes].map((byte) => `\\x${hex(byte)}`).join("");
+
 /**
  * Writes \xHH for each byte that is invisible or not UTF-8. `fromEscaped` reverses it.
  * @param {Bytes} bytes
@@ -52,9 +55,19 @@ export function toEscaped(bytes, kept = "") {
   return bytes.replace(NOT_PLAIN, (found) => {
     if (kept.includes(found)) return found;
     const character = found.length > 1 ? toText(found) : undefined;
-    return character && !INVISIBLE.test(character) ? character : [...found].map((byte) => `\\x${hex(byte)}`).join("");
+    return character && !INVISIBLE.test(character) ? character : escapeAll(found);
   });
 }
+
+/**
+ * As `toEscaped`, for a key or prefix. It also escapes what would make two keys look alike: spaces at an end or in a row,
+ * and letters that Unicode normally writes with other bytes.
+ * @param {Bytes} bytes
+ */
+export const toName = (bytes) =>
+  toEscaped(bytes)
+    .replace(/ {2,}|^ | $/g, escapeAll)
+    .replace(/([ -~]?)([^ -~]+)/g, (run, ascii, rest) => (run.normalize() === run ? run : ascii + escapeAll(fromText(rest))));
 
 /** @param {string} text @returns {Bytes} */
 export const fromEscaped = (text) =>

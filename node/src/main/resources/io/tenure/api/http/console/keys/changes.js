@@ -1,113 +1,134 @@
 // What all changes of a key share, and the dialogs that delete a key and change its TTL.
-import { count } from "../format.js";
-import { html, useState } from "../libraries.js";
+import { count, duration } from "../format.js";
+import { html, useLayoutEffect, useRef, useState } from "../libraries.js";
 import { Notice } from "../parts/basics.js";
 import { Dialog } from "../parts/dialog.js";
 import { changeKey } from "./store.js";
+import { formatTtl, parseTtl } from "./ttl.js";
 import { KeyName, Value } from "./value.js";
 
 /** @typedef {import("./bytes.js").Bytes} Bytes */
-/** @typedef {import("./store.js").Version} Version */
-
-/** A hundred years, which is the node's limit. */
-const TTL_SECONDS_MAX = 36_525 * 86_400;
+/** @typedef {import("./store.js").KeyState} KeyState */
 
 /**
  * @typedef {object} ChangeProps
  * @property {Bytes} name
- * @property {Version} [version] what the user saw; nothing for a new key
- * @property {number | null} [ttlMillis]
+ * @property {Partial<KeyState>} seen what the user saw; empty for a new key
  * @property {(key: Bytes) => void} onSaved
  * @property {() => void} onClose
  */
 
 /**
- * Changes a key only if it is as the user saw it. After a conflict, the next attempt expects the version that the conflict has shown.
+ * Changes a key only if it is as the user saw it. After a conflict, the next attempt expects the state that the conflict has shown.
+ * The user must accept each conflict first, so that a second click or key press cannot pass it unseen.
+ * @param {Bytes} key
  * @param {ChangeProps} props
  */
-export function useCheckedChange({ version, onSaved }) {
-  const [conflict, setConflict] = useState(/** @type {{key: Bytes, current?: Version} | undefined} */ (undefined));
+export function useCheckedChange(key, { seen, onSaved }) {
+  const [latest, setLatest] = useState(/** @type {KeyState & {key: Bytes} | undefined} */ (undefined));
+  const [isAccepted, setAccepted] = useState(false);
+  const conflict = latest?.key === key ? latest : undefined;
   return {
-    /** @param {Bytes} key */
-    conflictOf: (key) => (conflict?.key === key ? conflict : undefined),
-    /** @param {Bytes} key @param {Api.Step} step */
-    async submit(key, step) {
-      const found = await changeKey(key, conflict?.key === key ? conflict.current : version, step);
-      if (found) setConflict({ key, ...found });
-      else onSaved(key);
-      return !found;
+    conflict,
+    isNew: !seen.version,
+    isBlocked: Boolean(conflict) && !isAccepted,
+    setAccepted,
+    /** @param {Api.Step} step */
+    async submit(step) {
+      const found = await changeKey(key, conflict ?? seen, step);
+      if (!found) {
+        onSaved(key);
+        return true;
+      }
+      setLatest({ key, ...found });
+      setAccepted(false);
+      return false;
     },
   };
 }
 
 /**
  * The other change may be the user's own, from an earlier attempt whose outcome was unknown. So the text blames nobody.
- * @param {{current?: Version, isNew?: boolean}} props
+ * @param {{change: ReturnType<typeof useCheckedChange>, consent?: string}} props `consent` labels the box that accepts the conflict
  */
-export function Conflict({ current, isNew }) {
-  if (!current) return html`<${Notice} tone="warn" title="Conflict: the key no longer exists.">It was deleted or has expired. This attempt changed nothing.<//>`;
+export function Conflict({ change: { conflict, isNew, isBlocked, setAccepted }, consent }) {
+  const element = useRef(/** @type {HTMLElement | null} */ (null));
+  useLayoutEffect(() => void element.current?.scrollIntoView(), [conflict]);
+  if (!conflict) return null;
+  const { version, ttlMillis } = conflict;
   return html`
-    <${Notice} tone="warn" title=${isNew ? "Conflict: this key already exists." : "Conflict: this key has changed meanwhile."}>
-      This attempt changed nothing. The key now has this value, at revision ${count(current.revision)}:
-      <${Value} value=${current.value} />
-    <//>
+    <div class="stack" ref=${element}>
+      ${version
+        ? html`<${Notice} tone="warn" title=${isNew ? "Conflict: this key already exists." : "Conflict: this key has changed meanwhile."}>
+            This attempt changed nothing. The key now has ${ttlMillis == null ? "no TTL" : `a TTL of ${duration(ttlMillis)}`} and this value, at revision ${count(version.revision)}:
+            <${Value} value=${version.value} />
+          <//>`
+        : html`<${Notice} tone="warn" title="Conflict: the key no longer exists.">It was deleted or has expired. This attempt changed nothing.<//>`}
+      ${consent && html`<label class="consent"><input type="checkbox" checked=${!isBlocked} onChange=${() => setAccepted(isBlocked)} />${consent}</label>`}
+    </div>
   `;
 }
 
 /** @param {ChangeProps} props */
 export function DeleteDialog(props) {
-  const { submit, conflictOf } = useCheckedChange(props);
-  const conflict = conflictOf(props.name);
+  const change = useCheckedChange(props.name, props);
   return html`
     <${Dialog}
       title="Delete this key?"
-      action=${conflict ? "Delete anyway" : "Delete"}
+      action=${change.conflict ? "Delete anyway" : "Delete"}
       isDangerous
-      isBlocked=${conflict && !conflict.current}
-      onSubmit=${() => submit(props.name, { op: "delete" })}
+      isBlocked=${change.isBlocked}
+      onSubmit=${() => change.submit({ op: "delete" })}
       onClose=${props.onClose}
     >
       <p><${KeyName} name=${props.name} /></p>
-      ${conflict && html`<${Conflict} current=${conflict.current} />`}
+      <${Conflict} change=${change} consent=${change.conflict?.version && "Delete the value shown above"} />
     <//>
   `;
 }
 
 /** @param {ChangeProps} props */
 export function TtlDialog(props) {
-  const { submit, conflictOf } = useCheckedChange(props);
-  const [seconds, setSeconds] = useState(props.ttlMillis ? `${Math.ceil(props.ttlMillis / 1000)}` : "");
-  const conflict = conflictOf(props.name);
+  const change = useCheckedChange(props.name, props);
+  const initial = formatTtl(props.seen.ttlMillis);
+  const [text, setText] = useState(initial);
+  const { millis, problem } = parseTtl(text);
+  const isUntouched = text.trim() === initial && !problem && !change.conflict;
   return html`
     <${Dialog}
       title="Change the TTL"
-      action=${conflict ? "Change anyway" : "Save"}
-      isBlocked=${conflict && !conflict.current}
-      onSubmit=${() => submit(props.name, seconds ? { op: "expire", ttlMillis: millisOf(seconds) } : { op: "persist" })}
+      action=${change.conflict ? "Change anyway" : "Save"}
+      isBlocked=${change.isBlocked || isUntouched || Boolean(problem)}
+      hasUnsavedInput=${!isUntouched}
+      onSubmit=${() => change.submit(millis ? { op: "expire", ttlMillis: millis } : { op: "persist" })}
       onClose=${props.onClose}
     >
       <p><${KeyName} name=${props.name} /></p>
-      <${TtlField} seconds=${seconds} onChange=${setSeconds} />
-      ${conflict && html`<${Conflict} current=${conflict.current} />`}
+      <${TtlField} text=${text} onChange=${setText} hint=${isUntouched && initial && "Type a new TTL, such as 1h, or clear the field to remove the TTL."} />
+      <${Conflict} change=${change} consent=${change.conflict?.version && "Replace the TTL shown above"} />
     <//>
   `;
 }
 
-/** @param {string} seconds */
-export const millisOf = (seconds) => Math.round(Number(seconds) * 1000);
-
-/** @param {{seconds: string, onChange: (seconds: string) => void}} props */
-export const TtlField = ({ seconds, onChange }) => html`
-  <label class="field">
-    TTL in seconds
-    <input
-      type="number"
-      min="0.001"
-      max=${TTL_SECONDS_MAX}
-      step="0.001"
-      placeholder="None: the key does not expire"
-      value=${seconds}
-      onInput=${(/** @type {{target: HTMLInputElement}} */ event) => onChange(event.target.value)}
-    />
-  </label>
-`;
+/** Says what the typed TTL means, unless there is another hint. @param {{text: string, hint?: string, onChange: (text: string) => void}} props */
+export function TtlField({ text, hint, onChange }) {
+  const { millis, problem } = parseTtl(text);
+  const meaning = millis ? `The key will expire ${duration(millis)} after you save.` : "The key will not expire.";
+  return html`
+    <div class="field">
+      <label for="ttl">TTL</label>
+      <input
+        id="ttl"
+        aria-describedby="ttl-hint"
+        aria-invalid=${Boolean(problem)}
+        autocapitalize="off"
+        autocomplete="off"
+        spellcheck=${false}
+        placeholder="For example 30s, 15m, 12h or 7d"
+        value=${text}
+        onInput=${(/** @type {{target: HTMLInputElement}} */ event) => onChange(event.target.value)}
+      />
+      <p id="ttl-hint" class=${problem ? "hint invalid" : "hint"}>${problem ?? (hint || meaning)}</p>
+    </div>
+  `;
+}

@@ -49,7 +49,7 @@ export function KeyDetails({ name, mayWrite, closeLink }) {
                 html`<${Current} name=${name} state=${seen} onOpen=${mayWrite && ((/** @type {Function} */ Form) => setDialog({ Form, seen }))} />`}
             <//>`}
       </div>
-      ${dialog && html`<${dialog.Form} name=${name} ...${dialog.seen} onSaved=${onSaved} onClose=${() => setDialog(undefined)} />`}
+      ${dialog && html`<${dialog.Form} name=${name} seen=${dialog.seen} onSaved=${onSaved} onClose=${() => setDialog(undefined)} />`}
     </section>
   `;
 }

@@ -2,9 +2,10 @@ import { size } from "../format.js";
 import { html, useMemo, useState } from "../libraries.js";
 import { Notice } from "../parts/basics.js";
 import { Dialog } from "../parts/dialog.js";
-import { fromArray, fromEscaped, toEscaped } from "./bytes.js";
-import { Conflict, TtlField, millisOf, useCheckedChange } from "./changes.js";
+import { fromArray, fromEscaped, toName } from "./bytes.js";
+import { Conflict, TtlField, useCheckedChange } from "./changes.js";
 import { NOTATIONS, draftOf } from "./notations.js";
+import { parseTtl } from "./ttl.js";
 import { KeyName } from "./value.js";
 
 /** @typedef {import("./notations.js").Draft} Draft */
@@ -14,54 +15,68 @@ const FILE_BYTES_MAX = 8 << 20;
 
 /** Edits a key's value, or creates a key if there is no version. @param {import("./changes.js").ChangeProps} props */
 export function Editor(props) {
-  const { version, ttlMillis } = props;
-  const { submit, conflictOf } = useCheckedChange(props);
-  const [typedKey, setTypedKey] = useState(toEscaped(props.name));
+  const { version } = props.seen;
+  const [typedKey, setTypedKey] = useState(toName(props.name));
   const [draft, setDraft] = useState(() => draftOf(version?.value ?? ""));
-  const [seconds, setSeconds] = useState("");
+  const [typedTtl, setTypedTtl] = useState("");
   const value = useMemo(() => draft.notation.parse(draft.text), [draft]);
   const key = version ? props.name : fromEscaped(typedKey);
-  const conflict = conflictOf(key);
+  const change = useCheckedChange(key, props);
+  const stored = change.conflict ?? props.seen;
   // A key that has expired meanwhile has no TTL left to keep, so the user must decide again.
-  const keepsTtl = version && (!conflict || conflict.current);
-  const ttl = keepsTtl ? { keepTtl: true } : seconds ? { ttlMillis: millisOf(seconds) } : {};
+  const keepsTtl = Boolean(version && stored.version);
+  const ttl = parseTtl(keepsTtl ? "" : typedTtl);
+  // Writing the same value would still change the revision, on which a lock's guard depends.
+  const isSame = keepsTtl && value === stored.version?.value;
+  const consent = keepsTtl ? "Replace the value shown above" : stored.version ? "Replace the value and the TTL shown above" : "Create it again";
 
   return html`
     <${Dialog}
       title=${version ? "Edit the value" : "New key"}
-      action=${conflict?.current ? "Overwrite" : keepsTtl ? "Save" : "Create"}
-      isDangerous=${conflict?.current}
-      isBlocked=${value === undefined}
-      hasUnsavedInput=${value !== (version?.value ?? "")}
-      onSubmit=${() => submit(key, { op: "set", valueBase64: btoa(value ?? ""), ...ttl })}
+      action=${change.conflict?.version ? "Overwrite" : keepsTtl ? "Save" : "Create"}
+      isDangerous=${change.conflict?.version}
+      isBlocked=${change.isBlocked || isSame || value === undefined || Boolean(ttl.problem)}
+      hasUnsavedInput=${version ? !isSame : value !== "" || key !== props.name || typedTtl !== ""}
+      onSubmit=${() => change.submit({ op: "set", valueBase64: btoa(value ?? ""), keepTtl: keepsTtl, ttlMillis: ttl.millis })}
       onClose=${props.onClose}
     >
-      ${version
-        ? html`<p><${KeyName} name=${key} /></p>`
-        : html`<label class="field">
-            Key
-            <input
-              class="code"
-              required
-              autocapitalize="off"
-              autocomplete="off"
-              spellcheck=${false}
-              value=${typedKey}
-              onInput=${(/** @type {{target: HTMLInputElement}} */ event) => setTypedKey(event.target.value)}
-            />
-          </label>`}
+      ${version ? html`<p><${KeyName} name=${key} /></p>` : html`<${KeyField} text=${typedKey} onChange=${setTypedKey} />`}
       <${ValueField} draft=${draft} value=${value} onChange=${setDraft} />
-      ${keepsTtl ? ttlMillis != null && html`<p class="hint">The key keeps its TTL.</p>` : html`<${TtlField} seconds=${seconds} onChange=${setSeconds} />`}
-      ${conflict && html`<${Conflict} current=${conflict.current} isNew=${!version} />`}
+      ${keepsTtl
+        ? html`<p class="hint">${isSame ? "The value is unchanged, so there is nothing to save." : "Saving changes the revision, and keeps any TTL."}</p>`
+        : html`<${TtlField} text=${typedTtl} onChange=${setTypedTtl} />`}
+      <${Conflict} change=${change} consent=${!isSame && consent} />
     <//>
+  `;
+}
+
+/** Points out what the field does not show, such as a pasted space at the end. @param {{text: string, onChange: (text: string) => void}} props */
+function KeyField({ text, onChange }) {
+  const key = fromEscaped(text);
+  return html`
+    <label class="field">
+      Key
+      <input
+        class="code"
+        required
+        autocapitalize="off"
+        autocomplete="off"
+        spellcheck=${false}
+        value=${text}
+        onInput=${(/** @type {{target: HTMLInputElement}} */ event) => onChange(event.target.value)}
+      />
+    </label>
+    ${toName(key) !== text && html`<p class="hint">The exact key is <${KeyName} name=${key} /></p>`}
   `;
 }
 
 /** @param {{draft: Draft, value?: import("./bytes.js").Bytes, onChange: (draft: Draft) => void}} props */
 function ValueField({ draft, value, onChange }) {
   const [problem, setProblem] = useState("");
-  /** @param {Draft} changed */
-  function change(changed) {
+  const [beforeFile, setBeforeFile] = useState(/** @type {Draft | undefined} */ (undefined));
+  /** @param {Draft} changed @param {Draft} [replaced] what a file has replaced, which the browser's own undo cannot restore */
+  function change(changed, replaced) {
+    setBeforeFile(replaced);
     setProblem("");
     onChange(changed);
   }
@@ -79,7 +94,7 @@ function ValueField({ draft, value, onChange }) {
     if (!file) return;
     if (file.size > FILE_BYTES_MAX) return setProblem(`The file has ${size(file.size)}. The editor takes up to ${size(FILE_BYTES_MAX)}.`);
     await file.arrayBuffer().then(
-      (buffer) => change(draftOf(fromArray(new Uint8Array(buffer)))),
+      (buffer) => change(draftOf(fromArray(new Uint8Array(buffer))), beforeFile ?? draft),
       (error) => setProblem(`The file cannot be read: ${error.message}`),
     );
     target.value = "";
@@ -100,6 +115,7 @@ function ValueField({ draft, value, onChange }) {
         ${NOTATIONS.map(({ name }) => html`<option value=${name}>${name}</option>`)}
       </select>
       <label class="button">Load a file<input type="file" class="unseen" onChange=${loadFile} /></label>
+      ${beforeFile?.text && html`<button type="button" onClick=${() => change(beforeFile)}>Undo loading</button>`}
       <span class="hint">${value === undefined ? html`<strong>This is not valid ${draft.notation.name}.</strong>` : `${size(value.length)}. ${draft.notation.hint}`}</span>
     </div>
     ${problem && html`<${Notice} tone="warn">${problem}<//>`}

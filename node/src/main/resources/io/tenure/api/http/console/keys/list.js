@@ -1,35 +1,45 @@
 import { count, plural, sentence } from "../format.js";
 import { html, useMemo, useRef, useState } from "../libraries.js";
-import { Empty, Notice, Panel } from "../parts/basics.js";
+import { Choice, Empty, Notice, Panel } from "../parts/basics.js";
+import { Icon } from "../parts/icons.js";
 import { Loaded } from "../parts/loaded.js";
 import { usePoll } from "../poll.js";
-import { toEscaped } from "./bytes.js";
+import { toName } from "./bytes.js";
 import { NO_REVISION, RELOAD_MILLIS, pageLoader, previousStart } from "./store.js";
 import { KeyName, previewOf } from "./value.js";
 
 /** @typedef {import("./bytes.js").Bytes} Bytes */
 /** @typedef {(changes: Partial<import("../views/keys.js").Selection>) => string} LinkWith */
 
-/** One page of keys, which follows changes until the user pauses it. @param {{prefix: Bytes, start?: Bytes, selected?: Bytes, linkWith: LinkWith}} props */
-export function KeyList({ prefix, start, selected, linkWith }) {
+const LAYOUTS = [
+  [undefined, "Tree"],
+  ["flat", "Flat"],
+];
+
+/** One page of keys, which follows changes until the user pauses it. @param {{prefix: Bytes, start?: Bytes, layout?: string, selected?: Bytes, linkWith: LinkWith}} props */
+export function KeyList({ prefix, start, layout, selected, linkWith }) {
+  const listing = { prefix, start, isFlat: layout === "flat" };
   const [isLive, setLive] = useState(true);
   const [pagingError, setPagingError] = useState(/** @type {Error | undefined} */ (undefined));
-  const load = useMemo(() => pageLoader(prefix, start), [prefix, start]);
+  const load = useMemo(() => pageLoader(listing), [prefix, start, layout]);
   const page = usePoll(load, isLive ? RELOAD_MILLIS : Infinity, load);
-  const { rows = [], remaining = 0 } = page.data ?? {};
+  const { rows = [], remaining = 0, nextStart } = page.data ?? {};
 
   /** @param {Bytes | undefined} newStart */
   function goTo(newStart) {
     setPagingError(undefined);
     location.assign(linkWith({ start: newStart }));
   }
+  /** @param {string | undefined} chosen */
+  const chooseLayout = (chosen) => location.assign(linkWith({ layout: chosen, start: undefined }));
   const actions = html`
     <div class="actions">
+      <${Choice} label="Layout" choices=${LAYOUTS} value=${layout} onChange=${chooseLayout} />
       <button class="small live" aria-pressed=${isLive && !page.error} onClick=${() => setLive(!isLive)}>${isLive ? "Live" : "Paused"}</button>
-      <button class="small" aria-disabled=${start === undefined} onClick=${() => start !== undefined && previousStart(prefix, start).then(goTo, setPagingError)}>
+      <button class="small" aria-disabled=${start === undefined} onClick=${() => start !== undefined && previousStart(listing).then(goTo, setPagingError)}>
         Previous
       </button>
-      <button class="small" aria-disabled=${remaining <= rows.length} onClick=${() => remaining > rows.length && goTo(`${rows.at(-1)?.key}\0`)}>Next</button>
+      <button class="small" aria-disabled=${!nextStart} onClick=${() => nextStart && goTo(nextStart)}>Next</button>
     </div>
   `;
   const title = !page.data ? "Keys" : plural(remaining, start === undefined ? "key" : "more key");
@@ -39,35 +49,43 @@ export function KeyList({ prefix, start, selected, linkWith }) {
       <${Loaded} polled=${page}>
         ${() =>
           rows.length > 0
-            ? html`<${Rows} rows=${rows} selected=${selected} linkWith=${linkWith} />`
+            ? html`<${Rows} rows=${rows} prefix=${prefix} selected=${selected} linkWith=${linkWith} />`
             : html`<${Empty} icon="keys" title=${start !== undefined ? "There are no more keys" : prefix ? "No key has this prefix" : "There are no keys yet"}>
-                ${prefix ? html`Keys that start with <code>${toEscaped(prefix)}</code> appear` : "Keys appear"} here as soon as they are written.
+                ${prefix ? html`Keys that start with <code>${toName(prefix)}</code> appear` : "Keys appear"} here as soon as they are written.
               <//>`}
       <//>
     <//>
   `;
 }
 
-/** @param {{rows: import("./store.js").Row[], selected?: Bytes, linkWith: LinkWith}} props */
-function Rows({ rows, selected, linkWith }) {
-  const newestAtFirst = useRef(Math.max(...rows.map(({ revision }) => revision)));
+/** @param {{rows: import("./store.js").Page["rows"], prefix: Bytes, selected?: Bytes, linkWith: LinkWith}} props */
+function Rows({ rows, prefix, selected, linkWith }) {
+  const newestAtFirst = useRef(Math.max(...rows.map((row) => ("revision" in row ? row.revision : 0))));
+  /** @param {import("./store.js").FolderRow} row */
+  const folderRow = ({ key, keyCount }) => html`
+    <tr key=${key} class="folder">
+      <th scope="row"><a href=${linkWith({ prefix: key, start: undefined })}><${Icon} name="folder" /><${KeyName} name=${key} prefix=${prefix} /></a></th>
+      <td class="hint">${keyCount === undefined ? "Folder" : plural(keyCount, "key")}</td>
+      <td></td>
+    </tr>
+  `;
+  /** @param {import("./store.js").KeyRow} row */
+  const keyRow = ({ key, revision, preview }) => html`
+    <tr key=${key} class=${key === selected ? "selected" : ""}>
+      <th scope="row"><a href=${linkWith({ key })} aria-current=${key === selected}><${Icon} name="keys" /><${KeyName} name=${key} prefix=${prefix} /></a></th>
+      <td class=${preview && preview.revision >= revision ? "preview" : "preview old"}>${preview ? previewOf(preview.value) : "…"}</td>
+      <td class="number">
+        <span key=${revision} class=${revision > newestAtFirst.current ? "changed" : ""}>${count(revision === NO_REVISION ? null : revision)}</span>
+      </td>
+    </tr>
+  `;
   return html`
     <table class="keys" aria-label="Keys" onKeyDown=${moveFocus}>
       <thead>
         <tr><th>Key</th><th>Value</th><th class="number">Revision</th></tr>
       </thead>
       <tbody>
-        ${rows.map(
-          ({ key, revision, preview }) => html`
-            <tr key=${key} class=${key === selected ? "selected" : ""}>
-              <th scope="row"><a href=${linkWith({ key })} aria-current=${key === selected}><${KeyName} name=${key} /></a></th>
-              <td class=${preview && preview.revision >= revision ? "preview" : "preview old"}>${preview ? previewOf(preview.value) : "…"}</td>
-              <td class="number">
-                <span key=${revision} class=${revision > newestAtFirst.current ? "changed" : ""}>${count(revision === NO_REVISION ? null : revision)}</span>
-              </td>
-            </tr>
-          `,
-        )}
+        ${rows.map((row) => ("revision" in row ? keyRow(row) : folderRow(row)))}
       </tbody>
     </table>
   `;

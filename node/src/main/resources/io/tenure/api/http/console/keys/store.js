@@ -4,14 +4,19 @@ import { fromJson, toUrl } from "./bytes.js";
 
 /** @typedef {import("./bytes.js").Bytes} Bytes */
 /** @typedef {{value: Bytes, revision: number}} Version */
-/** @typedef {{key: Bytes, revision: number, preview?: Version}} Row The preview has the start of the value, and may be older than the row. */
-/** @typedef {{rows: Row[], remaining: number}} Page `remaining` counts the keys of this page and all later pages. */
-/** @typedef {{version?: Version, revision: number, ttlMillis?: number | null}} KeyState An absent key has no version. */
+/** @typedef {{prefix: Bytes, start?: Bytes, isFlat: boolean}} Listing A flat listing has no folders. */
+/** @typedef {{key: Bytes, revision: number, preview?: Version}} KeyRow The preview has the start of the value, and may be older than the row. */
+/** @typedef {{key: Bytes, keyCount?: number}} FolderRow Its `key` is the prefix of its keys. */
+/** @typedef {{rows: (KeyRow | FolderRow)[], remaining: number, nextStart?: Bytes}} Page `remaining` counts the keys of this page and all later pages. */
+/** @typedef {{version?: Version, revision: number, ttlMillis?: number | null, expiryTime?: number}} KeyState An absent key has no version. */
+
+/** Each of these characters ends the name of a folder. */
+export const DELIMITERS = "/:";
 
 /** The pause between two loads of a page or a key. Each load reads through the leader, which slows its writes a little. */
 export const RELOAD_MILLIS = 2000;
 
-const PAGE_KEYS = 50;
+const PAGE_ROWS = 50;
 const PREVIEW_BYTES = 200;
 
 /** Values are loaded again only when they have changed, and no faster than this. */
@@ -33,42 +38,52 @@ async function scan(parameters, signal) {
     value: fromJson(each.value, each.valueBase64),
     revision: each.revision,
   }));
-  return { entries, count: page.count };
+  const folders = (page.prefixes ?? []).map((each) => ({ key: fromJson(each.prefix, each.prefixBase64), keyCount: each.count }));
+  return { entries, folders, count: page.count, hasMore: page.next !== undefined };
 }
+
+/** @param {Listing} listing */
+const pageParameters = ({ prefix, isFlat }) => ({ prefix, limit: `${PAGE_ROWS}`, delimiters: isFlat ? undefined : DELIMITERS });
+
+/** @param {{key: Bytes}} one @param {{key: Bytes}} other */
+const byKey = (one, other) => (one.key < other.key ? -1 : 1);
+
+/** The least key after a key, or after all keys of a folder. @param {KeyRow | FolderRow} row */
+const keyAfter = (row) => ("revision" in row ? `${row.key}\0` : row.key.slice(0, -1) + String.fromCharCode(row.key.charCodeAt(row.key.length - 1) + 1));
 
 /** Uses a range, because a browser would rewrite a path such as /keys/a/../b. @param {Bytes} key @param {AbortSignal} [signal] */
 const readVersion = async (key, signal) => (await scan({ start: key, end: `${key}\0` }, signal)).entries[0];
 
 /**
  * Returns a function that loads the current state of one page.
- * @param {Bytes} prefix
- * @param {Bytes | undefined} start
+ * @param {Listing} listing
  * @returns {(signal: AbortSignal) => Promise<Page>}
  */
-export function pageLoader(prefix, start) {
+export function pageLoader(listing) {
   /** @type {Map<Bytes, Version | undefined>} */
   let previews = new Map();
   let nextValuesAt = 0;
   return async (signal) => {
-    const { entries, count } = await scan({ prefix, start, limit: `${PAGE_KEYS}`, keysOnly: "true" }, signal);
+    const { entries, folders, count, hasMore } = await scan({ ...pageParameters(listing), start: listing.start, keysOnly: "true" }, signal);
     previews = new Map(entries.map(({ key }) => [key, previews.get(key)]));
-    const first = entries.findIndex(({ key, revision }) => isOutdated(previews.get(key), revision));
-    if (first >= 0 && performance.now() >= nextValuesAt) {
-      const loaded = (await scan({ prefix, start: entries[first]?.key, limit: `${entries.length - first}` }, signal)).entries;
+    const first = entries.find(({ key, revision }) => isOutdated(previews.get(key), revision));
+    if (first && performance.now() >= nextValuesAt) {
+      const loaded = (await scan({ ...pageParameters(listing), start: first.key, end: entries.map(keyAfter).at(-1) }, signal)).entries;
       for (const { key, value, revision } of loaded) previews.set(key, { value: value.slice(0, PREVIEW_BYTES), revision });
       nextValuesAt = performance.now() + loaded.reduce((bytes, { value }) => bytes + value.length, 0) / VALUE_BYTES_PER_MILLI;
     }
-    return { rows: entries.map(({ key, revision }) => ({ key, revision, preview: previews.get(key) })), remaining: count };
+    const rows = [...folders, ...entries.map(({ key, revision }) => ({ key, revision, preview: previews.get(key) }))].sort(byKey);
+    return { rows, remaining: count, nextStart: hasMore ? rows.map(keyAfter).at(-1) : undefined };
   };
 }
 
-/** Returns the start of the page before the one at `start`, or nothing if that is the first page. @param {Bytes} prefix @param {Bytes} start */
-export async function previousStart(prefix, start) {
-  const { entries, count } = await scan({ prefix, end: start, limit: `${PAGE_KEYS}`, keysOnly: "true", reverse: "true" });
-  return count > entries.length ? entries.at(-1)?.key : undefined;
+/** Returns the start of the page before this one, or nothing if that is the first page. @param {Listing} listing */
+export async function previousStart(listing) {
+  const { entries, folders, hasMore } = await scan({ ...pageParameters(listing), end: listing.start, keysOnly: "true", reverse: "true" });
+  return hasMore ? [...entries, ...folders].sort(byKey)[0]?.key : undefined;
 }
 
-/** Returns a function that loads the current state of one key. @param {Bytes} key @returns {(signal: AbortSignal) => Promise<KeyState>} */
+/** Returns a function that loads the current state of one key. @param {Bytes} key @returns {(signal?: AbortSignal) => Promise<KeyState>} */
 export function keyLoader(key) {
   /** @type {Version | undefined} */
   let version;
@@ -82,7 +97,7 @@ export function keyLoader(key) {
       version = await readVersion(key, signal);
       nextValueAt = performance.now() + (version?.value.length ?? 0) / VALUE_BYTES_PER_MILLI;
     }
-    return { version, revision: state?.revision ?? 0, ttlMillis: state?.ttlMillis };
+    return { version, revision: state?.revision ?? 0, ttlMillis: state?.ttlMillis, expiryTime: state?.expiryTime };
   };
 }
 
@@ -92,21 +107,22 @@ export const readHistory = (key, before, signal) => get(`/history?key=${toUrl(ke
 /**
  * Runs one step if the key is still as the user saw it.
  * @param {Bytes} key
- * @param {Version | undefined} seen nothing if the key must be absent
+ * @param {Partial<KeyState>} seen without a version, the key must be absent
  * @param {Api.Step} step without its key
- * @returns {Promise<{current?: Version} | undefined>} the conflict, or nothing if the step has run
+ * @returns {Promise<KeyState | undefined>} the key's state after a conflict, or nothing if the step has run
  */
-export async function changeKey(key, seen, step) {
+export async function changeKey(key, { version, expiryTime }, step) {
   const keyBase64 = btoa(key);
-  const condition = !seen ? { exists: false } : seen.revision === NO_REVISION ? { valueBase64: btoa(seen.value) } : { revision: seen.revision };
+  /** @type {Api.Condition[]} */
+  const conditions = [!version ? { exists: false } : version.revision === NO_REVISION ? { valueBase64: btoa(version.value) } : { revision: version.revision }];
+  // A change of the TTL keeps the revision, so a step that replaces the TTL needs a second condition.
+  if (expiryTime !== undefined && step.op !== "delete" && !step.keepTtl) conditions.push({ expiryTime });
   try {
-    await post("/txn", { conditions: [{ keyBase64, ...condition }], steps: [{ keyBase64, ...step }] });
+    await post("/txn", { conditions: conditions.map((each) => ({ keyBase64, ...each })), steps: [{ keyBase64, ...step }] });
     return undefined;
   } catch (error) {
     if (!hasStatus(error, 409)) throw error;
-    const { revision, value, valueBase64 } = /** @type {Api.TransactionConflict} */ (error.body);
-    if (revision === undefined) return { current: await readVersion(key) };
-    return { current: revision === 0 ? undefined : { value: fromJson(value, valueBase64), revision } };
+    return keyLoader(key)();
   }
 }
 

@@ -1,7 +1,9 @@
 // Shows keys and values. Whatever they contain, they are only ever text.
 import { size } from "../format.js";
-import { html, useMemo } from "../libraries.js";
-import { hex, toArray, toEscaped } from "./bytes.js";
+import { html, useMemo, useState } from "../libraries.js";
+import { Choice } from "../parts/basics.js";
+import { hex, toArray, toEscaped, toName } from "./bytes.js";
+import { indentJson } from "./json.js";
 import { readable } from "./notations.js";
 
 /** @typedef {import("./bytes.js").Bytes} Bytes */
@@ -10,19 +12,35 @@ import { readable } from "./notations.js";
 const SHOWN_CHARACTERS_MAX = 64 << 10;
 const SHOWN_BINARY_BYTES_MAX = 4 << 10;
 
-/** @param {{name: Bytes}} props */
-export const KeyName = ({ name }) => (name ? html`<bdi class="key-name">${toEscaped(name)}</bdi>` : html`<em class="muted">The empty key</em>`);
+const JSON_LAYOUTS = [
+  [false, "Indented"],
+  [true, "Raw"],
+];
+
+/** Shows a whole key, with the prefix that all keys of a list share in a lighter color. @param {{name: Bytes, prefix?: Bytes}} props */
+export function KeyName({ name, prefix = "" }) {
+  if (!name) return html`<em class="muted">The empty key</em>`;
+  const text = toName(name);
+  const shared = text.startsWith(toName(prefix)) ? toName(prefix) : "";
+  return html`<bdi class="key-name"><span class="muted">${shared}</span>${text.slice(shared.length)}</bdi>`;
+}
 
 /** The start of a value, on one line. @param {Bytes} bytes */
 export const previewOf = (bytes) => (bytes ? toEscaped(bytes, "\t\r\n").replace(/\s+/g, " ") : html`<em>Empty</em>`);
 
-/** Shows a value as text, or as a hex dump if it is binary. @param {{value: Bytes}} props */
+/** Shows a value as text, as indented JSON, or as a hex dump if it is binary. @param {{value: Bytes}} props */
 export function Value({ value }) {
-  const text = useMemo(() => readable(value), [value]);
+  const [isRaw, setRaw] = useState(false);
+  const raw = useMemo(() => readable(value), [value]);
+  const indented = useMemo(() => raw && (indentJson(raw, SHOWN_CHARACTERS_MAX) ?? raw), [raw]);
+  const text = isRaw ? raw : indented;
   if (!value) return html`<pre class="value"><em class="muted">The value is empty.</em></pre>`;
   const isCut = text === undefined ? value.length > SHOWN_BINARY_BYTES_MAX : text.length > SHOWN_CHARACTERS_MAX;
   return html`
-    <pre class=${text === undefined ? "value dump" : "value"} tabindex="0">${text?.slice(0, SHOWN_CHARACTERS_MAX) ?? hexDump(value)}</pre>
+    <div class="value-box">
+      ${indented !== raw && html`<${Choice} label="JSON" choices=${JSON_LAYOUTS} value=${isRaw} onChange=${setRaw} />`}
+      <pre class=${text === undefined ? "value dump" : "value"} tabindex="0">${text?.slice(0, SHOWN_CHARACTERS_MAX) ?? hexDump(value)}</pre>
+    </div>
     ${isCut && html`<p class="hint">This is only the start of the ${size(value.length)}.</p>`}
   `;
 }

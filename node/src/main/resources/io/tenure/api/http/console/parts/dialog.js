@@ -2,6 +2,7 @@ import { isOutcomeUnknown } from "../api.js";
 import { sentence } from "../format.js";
 import { html, useLayoutEffect, useRef, useState } from "../libraries.js";
 import { Notice } from "./basics.js";
+import { useLeaveGuard } from "./unsaved.js";
 
 /**
  * A modal form that makes one change. It closes when the change has succeeded, and otherwise shows why it has not.
@@ -10,7 +11,7 @@ import { Notice } from "./basics.js";
  * @param {string} props.action the label of the button that makes the change
  * @param {boolean} [props.isDangerous]
  * @param {boolean} [props.isBlocked] disables that button
- * @param {boolean} [props.hasUnsavedInput] keeps the Escape key from closing the dialog
+ * @param {boolean} [props.hasUnsavedInput] makes Cancel the only way to close the dialog without saving
  * @param {() => Promise<boolean>} props.onSubmit returns whether the dialog is finished
  * @param {() => void} props.onClose
  * @param {import("../libraries.js").Children} props.children
@@ -19,19 +20,19 @@ export function Dialog({ title, action, isDangerous, isBlocked, hasUnsavedInput,
   const dialog = useRef(/** @type {HTMLDialogElement | null} */ (null));
   const [isBusy, setBusy] = useState(false);
   const [error, setError] = useState(/** @type {Error | undefined} */ (undefined));
-  const [hasTriedEscape, setTriedEscape] = useState(false);
+  const hasTriedToLeave = useLeaveGuard(isBusy || Boolean(hasUnsavedInput));
   useLayoutEffect(() => dialog.current?.showModal(), []);
 
   /** @param {Event} event */
   async function submit(event) {
     event.preventDefault();
     if (isBusy || isBlocked) return;
+    // The fields are disabled meanwhile, because what is typed now would not be saved. They cannot keep the focus.
+    dialog.current?.focus();
     setBusy(true);
     setError(undefined);
     try {
       if (await onSubmit()) dialog.current?.close();
-      // After a conflict, the button overwrites the other change. A second press of Enter must not do that.
-      else dialog.current?.focus();
     } catch (thrown) {
       setError(/** @type {Error} */ (thrown));
     }
@@ -40,10 +41,6 @@ export function Dialog({ title, action, isDangerous, isBlocked, hasUnsavedInput,
 
   /** @param {KeyboardEvent} event */
   function onKeyDown(event) {
-    if (event.key === "Escape" && (isBusy || hasUnsavedInput)) {
-      event.preventDefault();
-      setTriedEscape(true);
-    }
     if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) dialog.current?.querySelector("form")?.requestSubmit();
   }
 
@@ -51,8 +48,9 @@ export function Dialog({ title, action, isDangerous, isBlocked, hasUnsavedInput,
     <dialog ref=${dialog} tabindex="-1" aria-label=${title} onClose=${onClose} onKeyDown=${onKeyDown}>
       <form class="stack" onSubmit=${submit}>
         <h2>${title}</h2>
-        ${children} ${error && html`<${Failure} error=${error} />`}
-        ${hasTriedEscape && hasUnsavedInput && html`<p class="hint" role="status">Your changes are not saved. Choose Cancel to discard them.</p>`}
+        <fieldset class="stack" disabled=${isBusy}>${children}</fieldset>
+        ${error && html`<${Failure} error=${error} />`}
+        ${hasTriedToLeave && hasUnsavedInput && html`<p class="hint" role="status">Your changes are not saved. Choose Cancel to discard them.</p>`}
         <footer>
           <button type="button" disabled=${isBusy} onClick=${() => dialog.current?.close()}>Cancel</button>
           <button class=${isDangerous ? "danger" : "primary"} disabled=${isBlocked} aria-busy=${isBusy}>${action}</button>

@@ -17,6 +17,7 @@ const PATHS = {
   "sign-out": "M10 4H5v16h5M10 12h10M16 8l4 4-4 4",
   theme: `${CIRCLE}M12 3v18M12 8h8M12 12h9M12 16h8`,
   close: "M6 6l12 12M18 6 6 18",
+  folder: "M3 5h6l2 3h10v11H3z",
   plus: "M12 5v14M5 12h14",
 };
 

@@ -1,15 +1,15 @@
-import { fromEscaped, toEscaped } from "../keys/bytes.js";
+import { fromEscaped, toEscaped, toName } from "../keys/bytes.js";
 import { KeyDetails } from "../keys/details.js";
 import { Editor } from "../keys/editor.js";
 import { KeyList } from "../keys/list.js";
-import { covers, prefixesOf } from "../keys/store.js";
+import { DELIMITERS, covers, prefixesOf } from "../keys/store.js";
 import { html, useEffect, useLayoutEffect, useRef, useState } from "../libraries.js";
 import { linkTo } from "../location.js";
 import { Empty, Heading, Outage } from "../parts/basics.js";
 import { Icon } from "../parts/icons.js";
 
 /** @typedef {import("../keys/bytes.js").Bytes} Bytes */
-/** @typedef {{prefix: Bytes, start?: Bytes, key?: Bytes}} Selection */
+/** @typedef {{prefix: Bytes, start?: Bytes, key?: Bytes, layout?: string}} Selection */
 
 const TYPING_PAUSE_MILLIS = 250;
 
@@ -19,8 +19,8 @@ export function Keys({ identity, cluster, parameters }) {
   const readable = prefixesOf(identity.read);
   /** @param {string} name */
   const parameter = (name) => (parameters.has(name) ? fromEscaped(parameters.get(name) ?? "") : undefined);
-  const selection = { prefix: parameter("prefix") ?? readable[0] ?? "", start: parameter("start"), key: parameter("key") };
-  const { prefix, start, key } = selection;
+  const selection = { prefix: parameter("prefix") ?? readable[0] ?? "", start: parameter("start"), key: parameter("key"), layout: parameter("layout") };
+  const { prefix, start, key, layout } = selection;
   /** @param {Partial<Selection>} changes */
   const linkWith = (changes) =>
     linkTo("keys", Object.fromEntries(Object.entries({ ...selection, ...changes }).map(([name, bytes]) => [name, bytes && toEscaped(bytes)])));
@@ -33,19 +33,31 @@ export function Keys({ identity, cluster, parameters }) {
     <${PrefixField} prefix=${prefix} onChange=${(/** @type {Bytes} */ typed) => location.replace(linkWith({ prefix: typed, start: undefined }))} />
     ${!readable.includes("") &&
     html`<p class="hint">
-      You may read:${readable.map((each) => html`${" "}<a href=${linkWith({ prefix: each, start: undefined })}><code>${toEscaped(each)}</code></a>`)}
+      You may read:${readable.map((each) => html`${" "}<a href=${linkWith({ prefix: each, start: undefined })}><code>${toName(each)}</code></a>`)}
     </p>`}
+    <${Breadcrumbs} prefix=${prefix} granted=${identity.read} linkWith=${linkWith} />
     <div class=${key === undefined ? "browser" : "browser split"}>
       <div class="stack">
         ${covers(identity.read, prefix)
-          ? html`<${KeyList} prefix=${prefix} start=${start} selected=${key} linkWith=${linkWith} />`
+          ? html`<${KeyList} prefix=${prefix} start=${start} layout=${layout} selected=${key} linkWith=${linkWith} />`
           : html`<${Empty} icon="lock" title="You may not list these keys">Begin with one of the prefixes above.<//>`}
       </div>
       ${key !== undefined && html`<${KeyDetails} key=${key} name=${key} mayWrite=${covers(identity.write, key)} closeLink=${linkWith({ key: undefined })} />`}
     </div>
     ${isCreating &&
-    html`<${Editor} name=${prefix} onSaved=${(/** @type {Bytes} */ saved) => location.assign(linkWith({ key: saved }))} onClose=${() => setCreating(false)} />`}
+    html`<${Editor} name=${prefix} seen=${{}} onSaved=${(/** @type {Bytes} */ saved) => location.assign(linkWith({ key: saved }))} onClose=${() => setCreating(false)} />`}
   `;
+}
+
+/** Links to the folders above a prefix. @param {{prefix: Bytes, granted: Api.Prefix[], linkWith: import("../keys/list.js").LinkWith}} props */
+function Breadcrumbs({ prefix, granted, linkWith }) {
+  const names = ["", ...prefix.split(new RegExp(`(?<=[${DELIMITERS}])`)).filter(Boolean)];
+  const crumbs = names.map((name, index) => {
+    const folder = names.slice(0, index + 1).join("");
+    const label = name ? html`<bdi class="key-name">${toName(name)}</bdi>` : "All keys";
+    return html`<li>${folder !== prefix && covers(granted, folder) ? html`<a href=${linkWith({ prefix: folder, start: undefined })}>${label}</a>` : label}</li>`;
+  });
+  return html`<ul class="breadcrumbs" aria-label="Path">${crumbs}</ul>`;
 }
 
 /** The key / moves the focus here. @param {{prefix: Bytes, onChange: (prefix: Bytes) => void}} props */
@@ -56,7 +68,7 @@ function PrefixField({ prefix, onChange }) {
   report.current = onChange;
 
   useLayoutEffect(() => {
-    if (input.current && !timer.current && fromEscaped(input.current.value) !== prefix) input.current.value = toEscaped(prefix);
+    if (input.current && !timer.current && fromEscaped(input.current.value) !== prefix) input.current.value = toName(prefix);
   }, [prefix]);
   useEffect(() => {
     /** @param {KeyboardEvent} event */

@@ -1,6 +1,6 @@
 import { get, post } from "../api.js";
 import { UNKNOWN, capitalized, count } from "../format.js";
-import { fromJson, toEscaped } from "../keys/bytes.js";
+import { fromJson, toName } from "../keys/bytes.js";
 import { html, useState } from "../libraries.js";
 import { Badge, Empty, Heading, NodeName, Notice, Outage, Panel, Table } from "../parts/basics.js";
 import { Dialog } from "../parts/dialog.js";
@@ -12,6 +12,7 @@ import { usePoll } from "../poll.js";
 export function Members({ identity, cluster }) {
   const [target, setTarget] = useState(/** @type {number | undefined} */ (undefined));
   const [done, setDone] = useState(/** @type {Api.Transferred | undefined} */ (undefined));
+  const isLeading = cluster.data?.leader === target;
   async function transfer() {
     setDone(await post("/cluster/transfer", { to: target }));
     cluster.refresh();
@@ -27,8 +28,9 @@ export function Members({ identity, cluster }) {
     <${Users} identity=${identity} />
     ${target !== undefined &&
     html`
-      <${Dialog} title="Transfer leadership to node ${target}?" action="Transfer leadership" onSubmit=${transfer} onClose=${() => setTarget(undefined)}>
+      <${Dialog} title="Transfer leadership to node ${target}?" action="Transfer leadership" isBlocked=${isLeading} onSubmit=${transfer} onClose=${() => setTarget(undefined)}>
         <p>Requests wait briefly while node ${target} takes over. If a placement setting prefers another member, leadership later moves there again.</p>
+        ${isLeading && html`<${Notice} tone="good">Node ${target} has become the leader.<//>`}
       <//>
     `}
   `;
@@ -97,7 +99,7 @@ function UserTable({ users }) {
   if (users.length === 0) return html`<${Empty} icon="members" title="There are no users">Create one with <code>kv user add</code>.<//>`;
   /** @param {Api.Prefix[]} granted */
   function prefixes(granted) {
-    const names = granted.map(({ prefix, prefixBase64 }) => toEscaped(fromJson(prefix, prefixBase64)));
+    const names = granted.map(({ prefix, prefixBase64 }) => toName(fromJson(prefix, prefixBase64)));
     return names.includes("") ? "All keys" : names.length === 0 ? UNKNOWN : names.map((name) => html`<code>${name}</code>${" "}`);
   }
   return html`
