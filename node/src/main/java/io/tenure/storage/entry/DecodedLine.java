@@ -30,7 +30,7 @@ final class DecodedLine {
         beginField();
     }
 
-    @SuppressWarnings("ReferenceEquality") // Entries have no other identity.
+    @SuppressWarnings("ReferenceEquality") // Entries are compared by reference.
     boolean isOf(Entry other) {
         return entry == other;
     }

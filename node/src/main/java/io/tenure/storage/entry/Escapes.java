@@ -8,7 +8,7 @@ import java.util.HexFormat;
  * branch on the kind of a byte unpredictable, so {@link FieldEncoder} and {@link FieldDecoder} look it up here instead.
  */
 final class Escapes {
-    /** The longest form of one byte or character. */
+    /** The maximum length of one escaped byte or character. */
     static final int TEXT_BYTES_MAX = 6;
 
     /** The flag of a byte that may begin a multi-byte character. */
@@ -43,7 +43,7 @@ final class Escapes {
 
     private Escapes() {}
 
-    /** The form of the lowest byte of {@code unit}: its text in little-endian order, then its flags and the length of the text. */
+    /** Returns the table entry for the lowest byte of {@code unit}: its escaped text in little-endian order, its flags, and the text's length. */
     static long form(int unit) {
         return FORMS[unit & 0xff];
     }

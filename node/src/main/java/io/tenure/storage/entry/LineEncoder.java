@@ -137,7 +137,7 @@ public final class LineEncoder {
         return new OpenLine(changes, sessionTag, number, term);
     }
 
-    /** A line of which a part has been appended. */
+    /** A log entry that is being encoded in steps. */
     public final class OpenLine {
         private final List<Change> changes;
         private final long sessionTag;

@@ -216,7 +216,7 @@ public final class LineFormat {
         }
         int number = 0;
         for (int at = from; at < from + digits; at += 2) {
-            // A wrong digit sets the sign, which no later shift removes.
+            // An invalid digit is -1, which makes the result negative even after later shifts.
             number = number << 8 | DIGITS[bytes[at] & 0xff] << 4 | DIGITS[bytes[at + 1] & 0xff];
         }
         return Math.max(number, INVALID);

@@ -86,7 +86,7 @@ public final class UnescapedLength {
         savedBytes += saved;
     }
 
-    /** Passes the next eight bytes one escape at a time. */
+    /** The slow path: counts the escapes in the next eight bytes one at a time. */
     private void skipWordSlowly() {
         for (int stop = Math.min(end, at + Long.BYTES); at < stop; at++) {
             if (line[at] == '\\' && ++at < end) {

@@ -109,7 +109,7 @@ final class ChecksummedFile {
         }
     }
 
-    /** Deletes the file durably, if it is there. */
+    /** Deletes the file durably, if it exists. */
     void delete() throws IOException {
         expected = null;
         if (disk.exists(path())) {

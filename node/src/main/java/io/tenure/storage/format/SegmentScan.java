@@ -250,15 +250,8 @@ public final class SegmentScan {
         good = reportMissing(rolled ? start.firstIndex() + slots() - 1 : syncedUpTo, good, findings);
         good = rolled ? reportGap(syncedUpTo, good, findings) : good;
         readable = isEndLost || isTruncated ? readable : null;
-        return new Result(
-                good,
-                term,
-                Math.min(firstLost, good.count()),
-                provenBytes,
-                problem,
-                readable,
-                isTruncated,
-                lastCorrupt);
+        firstLost = Math.min(firstLost, good.count());
+        return new Result(good, term, firstLost, provenBytes, problem, readable, isTruncated, lastCorrupt);
     }
 
     /** Whether the current line overlaps a bad block. For a broken line, the whole rest of the file is checked. */

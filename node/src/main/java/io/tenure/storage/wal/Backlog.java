@@ -23,7 +23,7 @@ final class Backlog {
 
     private static final long EARLY_ROLL_BYTES_MIN = 16 << 10;
 
-    /** A step of a write other than appending. */
+    /** A callback to the journal, which installs a snapshot, truncates the log or records a format upgrade. */
     @FunctionalInterface
     interface Step<T> {
         void take(T argument) throws IOException;

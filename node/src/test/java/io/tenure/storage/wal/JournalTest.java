@@ -131,7 +131,7 @@ final class JournalTest {
         assertThat(recovery.commitIndex()).isEqualTo(15);
     }
 
-    /** The same index written twice: what comes back is the second, with its own tag. */
+    /** An index that is written twice returns the second entry, with its own request ID. */
     @Test
     void replacedEntriesStayReplaced() {
         Journal journal = JournalFixture.open(disk);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * commit, so no record proves that it was synced. If a crash left it on the old chain after a rewritten segment, it would look
  * like a torn write and be truncated.
  */
-final class RepairMoveTest {
+final class RepairChecksumChainTest {
     private static final int FIRST_OF_ACTIVE = 7;
     private static final int LAST = 12;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * A corrupt, uncommitted entry is truncated with all later entries. Simulator seed 424369 found that a power failure between
  * truncating the index and the text brought the corrupt line back, as one that had only lost its record.
  */
-final class RepairCutTest {
+final class RepairTruncationTest {
     private static final int CORRUPT = 6;
     private static final int LAST = 12;
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * Operator mistakes, which may hit all nodes at once. Nothing is truncated, deleted or recreated until peers have shown that they
  * have the data, so putting the original files back restores the node completely.
  */
-final class MistakeTest {
+final class OperatorMistakeTest {
     private static final int LAST = 12;
     private static final List<String> METADATA = List.of("metadata.txt", "metadata.copy.txt");
 
