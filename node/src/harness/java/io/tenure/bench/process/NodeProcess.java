@@ -14,7 +14,8 @@ public final class NodeProcess {
     private static final Duration KILL_PATIENCE = Duration.ofSeconds(20);
     private static final int LAST_LINES = 15;
 
-    private final Supplier<List<String>> command;
+    private final Supplier<ProcessBuilder> builder;
+    private final boolean keepsInputOpen;
     private final Path output;
     private Process process;
     private boolean paused;
@@ -30,20 +31,32 @@ public final class NodeProcess {
 
     /** {@code command} is asked for at each start. */
     NodeProcess(Supplier<List<String>> command, Path output) {
-        this.command = command;
+        this(() -> new ProcessBuilder(command.get()), false, output);
+    }
+
+    private NodeProcess(Supplier<ProcessBuilder> builder, boolean keepsInputOpen, Path output) {
+        this.builder = builder;
+        this.keepsInputOpen = keepsInputOpen;
         this.output = output;
     }
 
-    /** Starts it; its standard input is empty. */
+    /** Returns a process whose standard input stays open until this JVM ends, which lets the process detect that. */
+    public static NodeProcess withOpenInput(ProcessBuilder builder, Path output) {
+        return new NodeProcess(() -> builder, true, output);
+    }
+
+    /** Starts the process. Nothing is written to its standard input. */
     public void start() throws IOException {
         if (isRunning()) {
             throw new IllegalStateException("already running: " + process.pid());
         }
-        process = new ProcessBuilder(command.get())
+        process = builder.get()
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
                 .start();
-        process.getOutputStream().close();
+        if (!keepsInputOpen) {
+            process.getOutputStream().close();
+        }
         paused = false;
     }
 
