@@ -20,6 +20,7 @@
     <module>protocol</module>
     <module>client</module>
     <module>node</module>
+    <module>client/testkit</module>
     <!-- Before bench, whose tests run the release archive. -->
     <module>deploy</module>
     <module>bench</module>
@@ -631,6 +632,8 @@
             <java>
               <includes>
                 <include>src/*/java/**/*.java</include>
+                <!-- client/examples is not a module, because it must build outside the checkout. -->
+                <include>examples/src/*/java/**/*.java</include>
               </includes>
               <removeUnusedImports/>
               <palantirJavaFormat>

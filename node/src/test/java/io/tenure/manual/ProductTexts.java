@@ -35,7 +35,8 @@ record ProductTexts(List<Text> literals, List<Text> publicJavadoc) {
     /** A text, with its file relative to the root of the repository. */
     record Text(String file, long line, String content) {}
 
-    static final ProductTexts ALL = parse(Repository.files("(protocol|client|node)/src/main/java/.*\\.java"));
+    static final ProductTexts ALL =
+            parse(Repository.files("(protocol|client|client/testkit|node)/src/main/java/.*\\.java"));
 
     private static ProductTexts parse(List<String> names) {
         ProductTexts texts = new ProductTexts(new ArrayList<>(), new ArrayList<>());
