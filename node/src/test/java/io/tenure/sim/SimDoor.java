@@ -191,11 +191,20 @@ final class SimDoor {
             if (world.scenario().machines > world.scenario().nodes) {
                 from.process.linkUp(node.id);
             }
-        } else if (PASSING.stream().noneMatch(objection::contains)) {
+        } else if (PASSING.stream().noneMatch(objection::contains)
+                && !hasMissedRejoin(from, objection)
+                && !from.hasMissedRejoin(this, objection)) {
             admitted.put(from, false);
             world.forgetting().onRefused(this, from, objection);
         }
         return objection == null;
+    }
+
+    /** A rejoin does not wait for removed nodes. After a restart, the member dials them until it knows that the removal is committed. */
+    private boolean hasMissedRejoin(SimDoor member, String objection) {
+        return objection.startsWith("node " + member.nodeId() + " connected with a different data directory")
+                && !member.isUnaware()
+                && member.membership.view().current().hasRemoved(node.id);
     }
 
     private static Hello hello(Membership membership, int peer) {
