@@ -1,8 +1,8 @@
 package io.tenure.cli;
 
-import io.tenure.cli.common.Context;
 import io.tenure.cli.common.CredentialOptions;
 import io.tenure.cli.common.ExitCode;
+import io.tenure.cli.common.Invocation;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.terminal.Startup;
 import io.tenure.command.CommandOutput;
@@ -47,7 +47,7 @@ import picocli.CommandLine.ScopeType;
             "  kv get greeting",
             "%nRun 'kv help COMMAND' for the options and examples of a command."
         })
-public final class Kv extends Context implements Callable<Integer> {
+public final class Kv extends Invocation implements Callable<Integer> {
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,

@@ -1,9 +1,9 @@
 package io.tenure.cli.cluster;
 
 import io.tenure.cli.common.Answers;
-import io.tenure.cli.common.Context;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
+import io.tenure.cli.common.Invocation;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.ClusterStatus;
@@ -34,7 +34,7 @@ public final class ClusterCommands {
     }
 
     /** A secured node sends its metrics only to a monitor. */
-    private static boolean lacksMonitorRole(Context kv, ClusterStatus status) {
+    private static boolean lacksMonitorRole(Invocation kv, ClusterStatus status) {
         return kv.client().credentials().ca().isPresent()
                 && status.nodes().stream()
                         .flatMap(node -> node.report().stream())

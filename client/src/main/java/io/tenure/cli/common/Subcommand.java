@@ -11,7 +11,7 @@ public abstract class Subcommand implements Callable<Integer> {
     public static final String EXAMPLES = "%nExamples:%n";
 
     @ParentCommand
-    public Context kv;
+    public Invocation kv;
 
     @Spec
     public CommandSpec spec;

@@ -1,9 +1,9 @@
 package io.tenure.cli.members;
 
 import io.tenure.cli.common.Answers;
-import io.tenure.cli.common.Context;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
+import io.tenure.cli.common.Invocation;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.TimeConverter;
 import io.tenure.client.members.ChangeOptions;
@@ -92,7 +92,7 @@ public final class MembersCommand extends Subcommand {
 
         @Override
         public Integer call() {
-            Context kv = parent.kv;
+            Invocation kv = parent.kv;
             MemberChange change;
             ChangeOptions options;
             try {

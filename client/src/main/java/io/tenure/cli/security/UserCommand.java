@@ -2,9 +2,9 @@ package io.tenure.cli.security;
 
 import io.tenure.cli.Kv;
 import io.tenure.cli.common.Answers;
-import io.tenure.cli.common.Context;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
+import io.tenure.cli.common.Invocation;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.keys.KeyAnswers;
 import io.tenure.client.InvalidRequestException;
@@ -60,7 +60,7 @@ public final class UserCommand extends Subcommand {
         return list(kv);
     }
 
-    private static int list(Context kv) {
+    private static int list(Invocation kv) {
         List<User> users = kv.client().users().list();
         if (kv.format() == Format.TEXT) {
             Answers.printRows(kv.out(), UserTable.rows(users));
@@ -115,7 +115,7 @@ public final class UserCommand extends Subcommand {
                 description = "Allow everything, including backups and changes of users and members.")
         private boolean admin;
 
-        Rights rights(Context kv) {
+        Rights rights(Invocation kv) {
             Stream.concat(read.stream(), write.stream())
                     .filter(prefix -> prefix.endsWith("*"))
                     .forEach(prefix -> kv.err()
@@ -134,7 +134,7 @@ public final class UserCommand extends Subcommand {
         @Parameters(index = "0", paramLabel = "NAME", description = "The user's name.")
         String name;
 
-        final Context kv() {
+        final Invocation kv() {
             return (Kv) spec.root().userObject();
         }
 

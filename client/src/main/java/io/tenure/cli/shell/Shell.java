@@ -1,7 +1,7 @@
 package io.tenure.cli.shell;
 
-import io.tenure.cli.common.Context;
 import io.tenure.cli.common.ExitCode;
+import io.tenure.cli.common.Invocation;
 import io.tenure.cli.terminal.CommandHints;
 import io.tenure.command.CommandOutput;
 import io.tenure.command.TypedText;
@@ -40,7 +40,7 @@ public final class Shell {
 
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
-    private final Context kv;
+    private final Invocation kv;
     private final List<String> commands;
     private final String cluster;
     private final CommandOutput out;
@@ -48,7 +48,7 @@ public final class Shell {
     /** Of the first line that failed. */
     private int exitCode = ExitCode.DONE;
 
-    Shell(Context kv, String cluster, CommandOutput out, PrintWriter err) {
+    Shell(Invocation kv, String cluster, CommandOutput out, PrintWriter err) {
         this.kv = kv;
         commands = Stream.concat(kv.commandNames().stream(), Stream.of("del"))
                 .filter(name -> !UNAVAILABLE.contains(name))

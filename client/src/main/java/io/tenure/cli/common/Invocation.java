@@ -20,7 +20,7 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 
 /** The global options of {@code kv}, and the streams and client that its subcommands share. Not thread-safe. */
-public abstract class Context {
+public abstract class Invocation {
     private static final Duration LONG_COMMAND_TIMEOUT = Duration.ofSeconds(30);
 
     /** Null if the option is not given. */
@@ -78,7 +78,7 @@ public abstract class Context {
 
     private final Set<String> printedWarnings = new HashSet<>();
 
-    protected Context(Map<String, String> environment, InputStream in, CommandOutput out, PrintWriter err) {
+    protected Invocation(Map<String, String> environment, InputStream in, CommandOutput out, PrintWriter err) {
         this.environment = environment;
         this.in = in;
         this.out = out;
