@@ -16,11 +16,9 @@ import io.tenure.client.Transaction;
 import io.tenure.client.Watch;
 import io.tenure.client.WatchPosition;
 import io.tenure.command.CommandOutput;
-import io.tenure.config.Settings;
-import io.tenure.server.TenureNode;
+import io.tenure.server.ClusterWithPorts;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.wal.JournalCheck;
-import io.tenure.transport.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,6 +35,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,27 +48,25 @@ final class RangesTest {
     @TempDir
     private Path folder;
 
-    private final List<Integer> ports = FreePorts.find(2);
-    private final String address = "127.0.0.1:" + ports.get(1);
-    private final TenureClient client = TenureClient.connect(address);
-    private TenureNode node;
+    private ClusterWithPorts cluster;
+    private TenureClient client;
 
-    RangesTest() throws IOException {}
+    @BeforeEach
+    void connect() throws IOException {
+        cluster = new ClusterWithPorts("test", folder, 1);
+        client = TenureClient.connect(cluster.addresses());
+    }
 
     private void start(String more) throws IOException {
-        if (node != null) {
-            node.close();
-        }
-        node = TenureNode.start(Settings.parse(
-                "node0.yaml",
-                "nodeId: 0\nclusterId: test\nmembers: [{id: 0, peer: '127.0.0.1:" + ports.get(0) + "', client: '"
-                        + address + "'}]\ndataDir: '" + folder + "'\n" + more));
+        cluster.stopAll();
+        cluster.setSettings(more);
+        cluster.startAll();
     }
 
     @AfterEach
     void stop() {
         client.close();
-        node.close();
+        cluster.stopAll();
     }
 
     private void setMany(String prefix, int count, String value) {
@@ -191,7 +188,7 @@ final class RangesTest {
                         Step.set("set", "2"),
                         Step.persist("persisted")));
         Watch watch = client.watch(KeyRange.all());
-        node.close();
+        cluster.stopAll();
         Files.writeString(folder.resolve("logs_node_0/time.txt"), "time 999999 term 0\nchecksum 00000000\n");
         assertThat(JournalCheck.check(
                                 new FileDisk(), folder.resolve("logs_node_0").toString())
@@ -356,7 +353,8 @@ final class RangesTest {
                 InputStream.nullInputStream(),
                 out,
                 out,
-                Stream.concat(Stream.of("--cluster", address), Stream.of(words)).toArray(String[]::new));
+                Stream.concat(Stream.of("--cluster", cluster.addresses()), Stream.of(words))
+                        .toArray(String[]::new));
         return code + " " + printed.toString(StandardCharsets.UTF_8);
     }
 }

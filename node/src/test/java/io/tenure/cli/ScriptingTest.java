@@ -9,9 +9,7 @@ import io.tenure.client.recipes.FencedLock;
 import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.KeepAlive;
 import io.tenure.command.CommandOutput;
-import io.tenure.config.Settings;
-import io.tenure.server.TenureNode;
-import io.tenure.transport.FreePorts;
+import io.tenure.server.ClusterWithPorts;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,9 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,20 +38,14 @@ final class ScriptingTest {
     @TempDir
     private Path directory;
 
-    private final List<Integer> ports = FreePorts.find(2);
-    private final String address = "127.0.0.1:" + ports.get(1);
-    private final TenureClient client = TenureClient.connect(address);
     private final List<ProcessHandle> started = new ArrayList<>();
-    private TenureNode node;
-
-    ScriptingTest() throws IOException {}
+    private ClusterWithPorts cluster;
+    private TenureClient client;
 
     @BeforeEach
     void startNode() throws IOException {
-        node = TenureNode.start(Settings.parse(
-                "node0.yaml",
-                "nodeId: 0\nclusterId: test\nmembers: [{id: 0, peer: '127.0.0.1:" + ports.get(0) + "', client: '"
-                        + address + "'}]\ndataDir: '" + directory + "'\n"));
+        cluster = new ClusterWithPorts(directory, 1, "");
+        client = cluster.client();
     }
 
     @AfterEach
@@ -65,8 +54,7 @@ final class ScriptingTest {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
         }
-        client.close();
-        node.close();
+        cluster.close();
     }
 
     @Test
@@ -109,13 +97,13 @@ final class ScriptingTest {
             assertThat(kv("lock", "--wait", "100ms", "--", "-k", "--", "touch", marker))
                     .isEqualTo("4 kv: waiting for the lock '-k', held by 'test'\n" + refusal);
             Process waiter = script("exec $KV lock -- -k touch ran");
-            await(() -> client.count(KeyRange.prefix("__tenure/")) == 1);
+            ClusterWithPorts.await("one waiter", () -> client.count(KeyRange.prefix("__tenure/")) == 1);
             waiter.toHandle().destroy();
             assertThat(waiter.waitFor()).isEqualTo(143);
             assertThat(client.count(KeyRange.prefix("__tenure/"))).isZero();
             assertThat(held.isHeld()).isTrue();
         }
-        node.close();
+        cluster.stopAll();
         assertThat(kv("lock", "--timeout", "100ms", "k", "--", "touch", marker)).startsWith("2 kv: ");
         assertThat(Path.of(marker)).doesNotExist();
     }
@@ -127,7 +115,7 @@ final class ScriptingTest {
                 """);
         BufferedReader output = output(kv);
         assertThat(output.readLine()).isEqualTo("ready");
-        await(() -> kv.descendants().count() == 2);
+        ClusterWithPorts.await("two child processes", () -> kv.descendants().count() == 2);
         kv.toHandle().destroy();
         assertThat(output.readLine()).isEqualTo("stopping");
         assertThat(kv("lock", "--wait", "100ms", "k", "--", "true")).startsWith("4 ");
@@ -161,7 +149,7 @@ final class ScriptingTest {
         assertThat(output.readLine()).isEqualTo("ready");
         ProcessHandle command = kv.children().findAny().orElseThrow();
         started.add(command);
-        node.close();
+        cluster.stopAll();
         // A request of this kv may take 60 s, so only its own clock can end the command sooner.
         assertThat(command.onExit()).succeedsWithin(Duration.ofSeconds(30));
         assertThat(output.readLine()).startsWith("kv: the lock 'k' was lost");
@@ -201,7 +189,7 @@ final class ScriptingTest {
         builder.environment()
                 .put("PATH", Path.of(System.getProperty("java.home"), "bin") + ":" + System.getenv("PATH"));
         builder.environment().put("LC_ALL", "C");
-        builder.environment().put("TENURE_CLUSTER", address);
+        builder.environment().put("TENURE_CLUSTER", cluster.addresses());
         builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
         builder.environment()
                 .put(
@@ -222,16 +210,8 @@ final class ScriptingTest {
     private String kv(String... words) {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         CommandOutput out = new CommandOutput(printed);
-        String[] all =
-                Stream.concat(Stream.of("--cluster", address), Stream.of(words)).toArray(String[]::new);
+        String[] all = Stream.concat(Stream.of("--cluster", cluster.addresses()), Stream.of(words))
+                .toArray(String[]::new);
         return Kv.run(InputStream.nullInputStream(), out, out, all) + " " + printed.toString(StandardCharsets.UTF_8);
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
-        while (!condition.getAsBoolean()) {
-            assertThat(deadlineNanos - System.nanoTime()).as("time left").isPositive();
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-        }
     }
 }

@@ -90,13 +90,12 @@ final class AddressExchangeTest {
     }
 
     private void start(int id, List<Integer> machines) {
-        StringBuilder text =
-                new StringBuilder("nodeId: " + id + "\nclusterId: moves\ndataDir: '" + root + "'\nmembers:\n");
-        for (int each = 0; each < 3; each++) {
-            text.append("  - {id: %d, peer: '%s', client: '%s'}\n"
-                    .formatted(each, peer(machines.get(each)), client(machines.get(each))));
-        }
-        running.put(id, TenureNode.start(Settings.parse("node.yaml", text.toString())));
+        List<Integer> members = machines.stream()
+                .flatMap(machine -> ports.subList(2 * machine, 2 * machine + 2).stream())
+                .toList();
+        running.put(
+                id,
+                TenureNode.start(Settings.parse("node.yaml", ClusterWithPorts.yaml(id, "moves", root, members, ""))));
     }
 
     private String peer(int machine) {

@@ -1,70 +1,95 @@
 package io.tenure.server;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.tenure.client.ClientOptions;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.config.Settings;
+import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Whole nodes in this JVM, on a real disk and real sockets, each with its listeners for Redis clients and for HTTP. */
-public final class ClusterWithPorts implements AutoCloseable {
+/**
+ * The fixture for tests that run whole nodes in this JVM, on a real disk and with all their ports on 127.0.0.1. Unless a test names a
+ * profile, the timing is slow, so that the leader stays the same on a busy machine. {@link SecuredCluster} adds TLS. A test that needs
+ * a settings file, or chooses its own ports, uses {@link #yaml}.
+ */
+public class ClusterWithPorts implements AutoCloseable {
     private static final int PORTS_A_NODE = 5;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String DATABASES = "databases: {2: app/db2/, 3: other/db3/}";
 
-    private final Path folder;
+    private final String clusterId;
+    private final Path dataDir;
     private final int nodes;
-    private final String moreSettings;
-    private final String redisSettings;
     private final List<Integer> ports;
     private final Map<Integer, TenureNode> running = new TreeMap<>();
-    private final TenureClient client;
+    private String moreSettings = "";
+    private String redisSettings = DATABASES;
+    private TenureClient client;
 
-    /** Starts them, and waits for a leader. Its timing is slow, so that it stays the same on a busy machine. */
-    public ClusterWithPorts(Path folder, int nodes, String moreSettings) throws IOException {
-        this(folder, nodes, moreSettings, "databases: {2: app/db2/, 3: other/db3/}");
+    /** Chooses the ports, but starts no node. */
+    public ClusterWithPorts(String clusterId, Path dataDir, int nodes) throws IOException {
+        this.clusterId = clusterId;
+        this.dataDir = dataDir;
+        this.nodes = nodes;
+        ports = FreePorts.find(PORTS_A_NODE * nodes);
+    }
+
+    /** Starts the nodes with these further lines of the settings file, and waits for a leader. */
+    public ClusterWithPorts(Path dataDir, int nodes, String moreSettings) throws IOException {
+        this(dataDir, nodes, moreSettings, DATABASES);
     }
 
     /** The same, with these further settings in the group {@code redis}. */
-    public ClusterWithPorts(Path folder, int nodes, String moreSettings, String redisSettings) throws IOException {
-        this.redisSettings = redisSettings;
-        this.folder = folder;
-        this.nodes = nodes;
+    @SuppressWarnings("this-escape") // The subclass uses the constructor that starts nothing.
+    public ClusterWithPorts(Path dataDir, int nodes, String moreSettings, String redisSettings) throws IOException {
+        this("ports", dataDir, nodes);
         this.moreSettings = moreSettings;
-        ports = FreePorts.find(PORTS_A_NODE * nodes);
-        IntStream.range(0, nodes).forEach(this::start);
-        client = TenureClient.connect(ClientOptions.of(IntStream.range(0, nodes)
-                        .mapToObj(id -> "127.0.0.1:" + port(id, 1))
-                        .collect(Collectors.joining(",")))
-                .withTimeout(PATIENCE));
-        leader();
+        this.redisSettings = redisSettings;
+        startAndAwaitLeader();
     }
 
-    /** Returns once the condition holds; fails if it does not in time. */
-    public static void await(String what, Callable<Boolean> condition) throws Exception {
-        long endNanos = System.nanoTime() + PATIENCE.toNanos();
-        while (!condition.call()) {
-            assertThat(System.nanoTime() - endNanos).as("not in time: " + what).isNegative();
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-        }
+    /**
+     * Returns the text of a settings file. The members are on line 4, and {@code more} begins on line 5.
+     *
+     * @param ports the peer port and the client port of member 0, then those of member 1, and so on
+     */
+    public static String yaml(int id, String clusterId, Path dataDir, List<Integer> ports, String more) {
+        String members = IntStream.range(0, ports.size() / 2)
+                .mapToObj(each -> "{id: %d, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}"
+                        .formatted(each, ports.get(2 * each), ports.get(2 * each + 1)))
+                .collect(Collectors.joining(", "));
+        return "nodeId: %d\nclusterId: %s\ndataDir: '%s'\nmembers: [%s]\n%s\n"
+                        .formatted(id, clusterId, dataDir, members, more)
+                + (more.contains("profile:") ? "" : "profile: geo\n");
+    }
+
+    /** Returns once the condition is true, and fails after a minute. */
+    public static void await(String what, Callable<Boolean> condition) {
+        Await.until(what, PATIENCE, condition, Boolean::booleanValue);
     }
 
     private int port(int id, int kind) {
         return ports.get(PORTS_A_NODE * id + kind);
+    }
+
+    public int peerPort(int id) {
+        return port(id, 0);
+    }
+
+    public int clientPort(int id) {
+        return port(id, 1);
     }
 
     public int redisPort(int id) {
@@ -79,51 +104,92 @@ public final class ClusterWithPorts implements AutoCloseable {
         return port(id, 4);
     }
 
-    public TenureClient client() {
+    /** The client addresses of all nodes, separated by commas. */
+    public String addresses() {
+        return IntStream.range(0, nodes)
+                .mapToObj(id -> "127.0.0.1:" + clientPort(id))
+                .collect(Collectors.joining(","));
+    }
+
+    /** A plaintext client with a long timeout, which is closed with the cluster. */
+    public synchronized TenureClient client() {
+        if (client == null) {
+            client = TenureClient.connect(ClientOptions.of(addresses()).withTimeout(PATIENCE));
+        }
         return client;
     }
 
-    /** Waits for one. */
+    /** Waits for a leader, and returns its ID. */
     public int leader() {
-        return client.read("", ReadOptions.of(ReadMode.QUORUM)).node();
+        return client().read("", ReadOptions.of(ReadMode.QUORUM)).node();
     }
 
     public int follower() {
         return (leader() + 1) % nodes;
     }
 
+    /** The nodes that were started and not stopped, by ID. */
+    public Map<Integer, TenureNode> running() {
+        return Collections.unmodifiableMap(running);
+    }
+
+    /** Replaces the further lines of the settings file for the nodes that start from now on. */
+    public void setSettings(String lines) {
+        moreSettings = lines;
+    }
+
     public void start(int id) {
-        String members = IntStream.range(0, nodes)
-                .mapToObj(each -> "  - {id: %d, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}\n"
-                        .formatted(each, port(each, 0), port(each, 1)))
-                .collect(Collectors.joining());
-        String text = """
-                nodeId: %d
-                clusterId: ports
-                dataDir: '%s'
-                profile: geo
+        List<Integer> members = IntStream.range(0, nodes)
+                .flatMap(each -> IntStream.of(peerPort(each), clientPort(each)))
+                .boxed()
+                .toList();
+        String more = """
                 redis: {port: %d, clusterPort: %d, timeoutMillis: 4000, readOnlyStalenessMillis: 60000, %s}
                 http: {port: %d}
-                %s
-                members:
-                %s""".formatted(
-                        id, folder, redisPort(id), clusterPort(id), redisSettings, httpPort(id), moreSettings, members);
-        running.put(id, TenureNode.start(Settings.parse("node" + id + ".yaml", text)));
+                %s""".formatted(redisPort(id), clusterPort(id), redisSettings, httpPort(id), moreSettings);
+        String file = dataDir.resolve("node" + id + ".yaml").toString();
+        running.put(id, TenureNode.start(Settings.parse(file, yaml(id, clusterId, dataDir, members, more))));
+    }
+
+    public void startAll() {
+        IntStream.range(0, nodes).forEach(this::start);
+    }
+
+    /** Leaves nothing running if it fails, because a constructor's caller has nothing to close then. */
+    final void startAndAwaitLeader() {
+        try {
+            startAll();
+            leader();
+        } catch (RuntimeException | Error e) {
+            close();
+            throw e;
+        }
     }
 
     public void stop(int id) {
         running.remove(id).close();
     }
 
+    public void stopAll() {
+        running.values().forEach(TenureNode::close);
+        running.clear();
+    }
+
+    /** The data directory of a node. */
+    public Path directory(int id) {
+        return dataDir.resolve("logs_node_" + id);
+    }
+
     /** The lines of a node's {@code logs.txt}. */
     public List<String> log(int id) throws IOException {
-        return Files.readAllLines(folder.resolve("logs_node_" + id).resolve("logs.txt"));
+        return Files.readAllLines(directory(id).resolve("logs.txt"));
     }
 
     @Override
-    public void close() {
-        client.close();
-        running.values().forEach(TenureNode::close);
-        running.clear();
+    public synchronized void close() {
+        if (client != null) {
+            client.close();
+        }
+        stopAll();
     }
 }

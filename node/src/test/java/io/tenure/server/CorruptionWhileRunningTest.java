@@ -9,7 +9,7 @@ import io.tenure.config.Settings;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.wal.JournalCheck;
-import io.tenure.transport.FreePorts;
+import io.tenure.transport.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -17,15 +17,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,28 +40,25 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("full")
 class CorruptionWhileRunningTest {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
-    private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     /** So much log that the last of three members has written a snapshot, too. */
     private static final int WRITES = 800;
 
     @TempDir
     private Path folder;
 
-    private final TreeMap<Integer, TenureNode> running = new TreeMap<>();
-    private final StringBuilder members = new StringBuilder();
-    private final List<String> addresses = new ArrayList<>();
+    private ClusterWithPorts cluster;
     private String everyLogBytes = "8 KiB";
 
     @AfterEach
     void stop() {
-        running.values().forEach(TenureNode::close);
+        cluster.close();
     }
 
     @ParameterizedTest
     @EnumSource(Settings.Threading.class)
     void aNodeMendsItsFilesWhileItRuns(Settings.Threading threading) throws Exception {
         start(3, threading);
-        try (TenureClient client = TenureClient.connect(String.join(",", addresses))) {
+        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
             fill(client);
             for (int node = 0; node < 3; node++) {
                 awaitFile(node, "snapshot.txt");
@@ -78,8 +75,7 @@ class CorruptionWhileRunningTest {
             }
             assertThat(client.get("after", ReadMode.QUORUM)).contains("all");
         }
-        running.values().forEach(TenureNode::close);
-        running.clear();
+        cluster.stopAll();
         for (int node = 0; node < 3; node++) {
             assertThat(JournalCheck.check(new FileDisk(), pathOf(node, "").toString())
                             .problems())
@@ -99,8 +95,7 @@ class CorruptionWhileRunningTest {
         }
         assertThat(boots(0)).isOne();
 
-        running.values().forEach(TenureNode::close);
-        running.clear();
+        cluster.stopAll();
         flip(pathOf(0, "members.txt"), 0);
         assertThat(problems(0))
                 .as("what the verify command reports")
@@ -111,12 +106,13 @@ class CorruptionWhileRunningTest {
     @Test
     void anOnlyMemberStopsInsteadOfServingWhatIsDamaged() throws Exception {
         start(1, Settings.Threading.SHARED);
-        try (TenureClient client = TenureClient.connect(addresses.get(0))) {
+        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
             fill(client);
         }
         Path file = pathOf(0, "logs-1.txt");
         byte[] bad = flip(file, 40);
-        CompletableFuture<Throwable> end = CompletableFuture.supplyAsync(() -> endOf(running.get(0)));
+        CompletableFuture<Throwable> end =
+                CompletableFuture.supplyAsync(() -> endOf(cluster.running().get(0)));
         assertThat(end.get(PATIENCE_NANOS, TimeUnit.NANOSECONDS))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining(file + ", line ")
@@ -128,28 +124,28 @@ class CorruptionWhileRunningTest {
     @Test
     void aNodeThatRepairsItselfCanBeClosed() throws Exception {
         start(3, Settings.Threading.SHARED);
-        try (TenureClient client = TenureClient.connect(String.join(",", addresses))) {
+        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
             fill(client);
         }
-        running.remove(1).close();
-        running.remove(2).close();
+        cluster.stop(1);
+        cluster.stop(2);
         flip(pathOf(0, "logs-1.txt"), 40);
         awaitPort(0, false);
-        running.remove(0).close();
+        cluster.stop(0);
     }
 
     /** The same when its folder is damaged as it starts: the start has returned then, so that it can be told to stop. */
     @Test
     void aNodeThatRepairsItselfAtItsStartCanBeClosed() throws Exception {
         start(3, Settings.Threading.SHARED);
-        try (TenureClient client = TenureClient.connect(String.join(",", addresses))) {
+        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
             fill(client);
         }
-        closeAll();
+        cluster.stopAll();
         flip(pathOf(0, "logs-1.txt"), 40);
-        TenureNode node = CompletableFuture.supplyAsync(() -> TenureNode.start(settings(0, Settings.Threading.SHARED)))
-                .get(PATIENCE_NANOS, TimeUnit.NANOSECONDS);
-        assertThat(addresses.get(0)).endsWith(":" + node.clientPort());
+        CompletableFuture.runAsync(() -> cluster.start(0)).get(PATIENCE_NANOS, TimeUnit.NANOSECONDS);
+        TenureNode node = cluster.running().get(0);
+        assertThat(node.clientPort()).isEqualTo(cluster.clientPort(0));
         node.close();
         assertThat(node.awaitStop()).isNull();
     }
@@ -159,17 +155,17 @@ class CorruptionWhileRunningTest {
     void nobodyGoesOnWithAnEntryOfWhichAllCopiesAreDamaged() throws Exception {
         everyLogBytes = "1 GiB"; // A snapshot of one that happens to reach the end of another's log would help.
         start(3, Settings.Threading.SHARED);
-        try (TenureClient client = TenureClient.connect(String.join(",", addresses))) {
+        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
             fill(client);
         }
-        closeAll();
+        cluster.stopAll();
         byte[] good = Files.readAllBytes(pathOf(1, "logs-1.txt"));
         for (int id = 0; id < 3; id++) {
             flip(pathOf(id, "logs-1.txt"), 40);
         }
-        startAll(3, Settings.Threading.SHARED);
+        cluster.startAll();
         for (int id = 0; id < 3; id++) {
-            TenureNode node = running.get(id);
+            TenureNode node = cluster.running().get(id);
             Throwable end = CompletableFuture.supplyAsync(() -> endOf(node)).get(PATIENCE_NANOS, TimeUnit.NANOSECONDS);
             assertThat(end)
                     .isInstanceOf(StorageException.class)
@@ -179,10 +175,10 @@ class CorruptionWhileRunningTest {
                     .hasMessageContaining("node " + (id + 2) % 3 + ": its copy is corrupt too")
                     .hasMessageContaining("To recover: restore an intact copy");
         }
-        closeAll();
+        cluster.stopAll();
         Files.write(pathOf(1, "logs-1.txt"), good);
-        startAll(3, Settings.Threading.SHARED);
-        try (TenureClient client = TenureClient.connect(String.join(",", addresses))) {
+        cluster.startAll();
+        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
             assertThat(client.get("key0")).contains("value0");
         }
     }
@@ -191,7 +187,7 @@ class CorruptionWhileRunningTest {
     @Test
     void aLogThatIsRotatedByMistakeComesBack() throws Exception {
         start(3, Settings.Threading.SHARED);
-        try (TenureClient client = TenureClient.connect(String.join(",", addresses))) {
+        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
             fill(client);
             client.set("last", "one");
             for (int id = 0; id < 3; id++) {
@@ -227,11 +223,6 @@ class CorruptionWhileRunningTest {
         } catch (NoSuchFileException e) {
             return "";
         }
-    }
-
-    private void closeAll() {
-        running.values().forEach(TenureNode::close);
-        running.clear();
     }
 
     private static Throwable endOf(TenureNode node) {
@@ -289,7 +280,7 @@ class CorruptionWhileRunningTest {
                         .join();
             }
         }
-        for (int node : running.keySet()) {
+        for (int node : cluster.running().keySet()) {
             awaitFile(node, "logs-1.idx");
         }
     }
@@ -298,23 +289,12 @@ class CorruptionWhileRunningTest {
         await(name + " of node " + node, () -> Files.exists(pathOf(node, name)), each -> each);
     }
 
-    private interface Condition<T> {
-        boolean holds(T value);
-    }
-
-    private static <T> void await(String what, Callable<T> value, Condition<T> condition) throws Exception {
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
-        T last = value.call();
-        while (!condition.holds(last)) {
-            assertThat(System.nanoTime() - deadline).as("%s: %s", what, last).isNegative();
-            LockSupport.parkNanos(LOOK_EVERY_NANOS);
-            last = value.call();
-        }
+    private static <T> void await(String what, Callable<T> value, Predicate<T> condition) {
+        Await.until(what, Duration.ofNanos(PATIENCE_NANOS), value, condition);
     }
 
     private void awaitPort(int node, boolean open) throws Exception {
-        String address = addresses.get(node);
-        int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
+        int port = cluster.clientPort(node);
         await("port " + port + (open ? " open" : " closed"), () -> isOpen(port), each -> each == open);
     }
 
@@ -327,29 +307,13 @@ class CorruptionWhileRunningTest {
     }
 
     private void start(int nodes, Settings.Threading threading) throws IOException {
-        List<Integer> ports = FreePorts.find(2 * nodes);
-        for (int id = 0; id < nodes; id++) {
-            addresses.add("127.0.0.1:" + ports.get(2 * id));
-            members.append("  - {id: " + id + ", peer: \"127.0.0.1:" + ports.get(2 * id + 1) + "\", client: \""
-                    + addresses.get(id) + "\"}\n");
-        }
-        startAll(nodes, threading);
-    }
-
-    private void startAll(int nodes, Settings.Threading threading) {
-        for (int id = 0; id < nodes; id++) {
-            running.put(id, TenureNode.start(settings(id, threading)));
-        }
-    }
-
-    private Settings settings(int id, Settings.Threading threading) {
-        return Settings.parse(
-                "node" + id + ".yaml",
-                "nodeId: " + id + "\nclusterId: test\nmembers:\n" + members + "dataDir: \"" + folder
-                        + "\"\nthreading: "
-                        + threading.name().toLowerCase(Locale.ROOT)
-                        + "\nlimits: {segmentBytes: 4 KiB}\nsnapshots: {everyLogBytes: " + everyLogBytes + "}\n"
-                        + "scrub: {everyMillis: 500}\n");
+        cluster = new ClusterWithPorts("test", folder, nodes);
+        cluster.setSettings("""
+                threading: %s
+                limits: {segmentBytes: 4 KiB}
+                snapshots: {everyLogBytes: %s}
+                scrub: {everyMillis: 500}""".formatted(threading.name().toLowerCase(Locale.ROOT), everyLogBytes));
+        cluster.startAll();
     }
 
     private Path pathOf(int node, String name) {

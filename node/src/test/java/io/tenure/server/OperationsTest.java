@@ -14,10 +14,8 @@ import io.tenure.client.Transaction;
 import io.tenure.client.Versioned;
 import io.tenure.client.WriteResult;
 import io.tenure.client.members.MemberChange;
-import io.tenure.config.Settings;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.wal.JournalCheck;
-import io.tenure.transport.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -47,22 +45,20 @@ final class OperationsTest {
     @TempDir
     private Path folder;
 
-    private TenureNode node;
+    private ClusterWithPorts cluster;
     private TenureClient client;
 
     private void start(String more) throws IOException {
-        List<Integer> ports = FreePorts.find(2);
-        node = TenureNode.start(Settings.parse(
-                "node0.yaml",
-                "nodeId: 0\nclusterId: test\nmembers: [{id: 0, peer: '127.0.0.1:" + ports.get(0)
-                        + "', client: '127.0.0.1:" + ports.get(1) + "'}]\ndataDir: '" + folder + "'\n" + more));
-        client = TenureClient.connect("127.0.0.1:" + ports.get(1));
+        cluster = new ClusterWithPorts("test", folder, 1);
+        cluster.setSettings(more);
+        cluster.startAll();
+        client = TenureClient.connect(cluster.addresses());
     }
 
     @AfterEach
     void stop() {
         client.close();
-        node.close();
+        cluster.close();
     }
 
     private Path file(String name) {

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,14 +24,8 @@ final class OptionalPortsTest {
     private Path folder;
 
     private Settings settings(String more) throws IOException {
-        List<Integer> ports = FreePorts.find(2);
-        return Settings.parse("node0.yaml", """
-                %s
-                nodeId: 0
-                clusterId: test
-                dataDir: '%s'
-                members: [{id: 0, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}]
-                """.formatted(more, folder, ports.get(0), ports.get(1)));
+        return Settings.parse(
+                "node0.yaml", more + "\n" + ClusterWithPorts.yaml(0, "test", folder, FreePorts.find(2), ""));
     }
 
     @ParameterizedTest

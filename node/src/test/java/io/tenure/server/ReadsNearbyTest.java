@@ -9,16 +9,10 @@ import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import io.tenure.client.ReadResult;
 import io.tenure.client.TenureClient;
-import io.tenure.config.Settings;
-import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -33,30 +27,25 @@ class ReadsNearbyTest {
     @TempDir
     private Path folder;
 
-    private final TreeMap<Integer, TenureNode> running = new TreeMap<>();
-    private List<Integer> ports;
+    private ClusterWithPorts cluster;
     private TenureClient writer;
     private int follower;
     private TenureClient near;
 
     @BeforeEach
     void start() throws IOException {
-        ports = FreePorts.find(2 * NODES);
-        for (int id = 0; id < NODES; id++) {
-            running.put(id, TenureNode.start(settings(id)));
-        }
-        writer = TenureClient.connect(
-                IntStream.range(0, NODES).mapToObj(this::address).collect(Collectors.joining(",")));
+        cluster = new ClusterWithPorts(folder, NODES, "");
+        writer = cluster.client();
         writer.set("k", "first");
-        follower = (writer.status().leader().orElseThrow() + 1) % NODES;
-        near = TenureClient.connect(ClientOptions.of(address(follower)).withTimeout(Duration.ofSeconds(2)));
+        follower = cluster.follower();
+        near = TenureClient.connect(
+                ClientOptions.of("127.0.0.1:" + cluster.clientPort(follower)).withTimeout(Duration.ofSeconds(2)));
     }
 
     @AfterEach
     void stop() {
         near.close();
-        writer.close();
-        running.values().forEach(TenureNode::close);
+        cluster.close();
     }
 
     @Test
@@ -87,7 +76,7 @@ class ReadsNearbyTest {
         assertThat(near.read("k", ReadOptions.notOlderThan(bound)).value()).contains("first");
         for (int id = 0; id < NODES; id++) {
             if (id != follower) {
-                running.remove(id).close();
+                cluster.stop(id);
             }
         }
         // Who stops hands over: for a moment this node leads, and answers with what is no moment old.
@@ -113,19 +102,5 @@ class ReadsNearbyTest {
         assertThatThrownBy(() -> near.read("k", ReadOptions.of(ReadMode.FOLLOWER)))
                 .isInstanceOf(NotDoneException.class)
                 .hasMessageContaining("knows no leader");
-    }
-
-    private String address(int id) {
-        return "127.0.0.1:" + ports.get(2 * id + 1);
-    }
-
-    private Settings settings(int id) {
-        StringBuilder text = new StringBuilder("nodeId: " + id + "\nclusterId: test\nmembers:\n");
-        for (int member = 0; member < NODES; member++) {
-            text.append("  - {id: " + member + ", peer: \"127.0.0.1:" + ports.get(2 * member) + "\", client: \""
-                    + address(member) + "\"}\n");
-        }
-        text.append("dataDir: \"" + folder + "\"\n");
-        return Settings.parse("node" + id + ".yaml", text.toString());
     }
 }

@@ -3,7 +3,6 @@ package io.tenure.server;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import io.tenure.config.Settings;
 import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientRequest;
@@ -15,7 +14,6 @@ import io.tenure.protocol.tls.TlsFileException;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.protocol.tls.TlsKeys;
 import io.tenure.transport.Await;
-import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -23,31 +21,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 
-/** Whole nodes with the {@code security} setting in this JVM, with all their ports on 127.0.0.1. They share one node certificate. */
-public final class SecuredCluster implements AutoCloseable {
+/** The fixture with the {@code security} setting. All nodes share one certificate. */
+public final class SecuredCluster extends ClusterWithPorts {
     /** The cluster's ID, and so its realm. */
     public static final String REALM = "secured";
 
-    private static final int PORTS_A_NODE = 5;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    private final Path folder;
-    private final int nodes;
     private final String moreSettings;
-    private final List<Integer> ports;
     private final TestCertificates certificates;
     private final TlsFiles nodeFiles;
     private final TlsFiles root;
-    private final Map<Integer, TenureNode> running = new TreeMap<>();
-    private String moreSecurity;
     private Dialer rootDialer;
 
     /** Starts the nodes in the stage require, and waits for a leader. */
@@ -56,28 +44,20 @@ public final class SecuredCluster implements AutoCloseable {
     }
 
     /**
-     * The same with further settings. Unless they name a profile, the timing is slow, so that the leader stays on a busy machine.
+     * The same with further settings.
      *
      * @param moreSecurity further keys of {@code security}, such as {@code "stage: connect, openMetrics: true"}
      * @param moreSettings further lines of the settings file
      */
     public SecuredCluster(Path folder, int nodes, String moreSecurity, String moreSettings) throws IOException {
-        this.folder = folder;
-        this.nodes = nodes;
-        this.moreSecurity = moreSecurity;
-        this.moreSettings = moreSettings.contains("profile:") ? moreSettings : "profile: geo\n" + moreSettings;
-        ports = FreePorts.find(PORTS_A_NODE * nodes);
+        super(REALM, folder, nodes);
+        this.moreSettings = moreSettings;
+        setSecurity(moreSecurity);
         certificates = new TestCertificates(folder.resolve("certs"), REALM);
         nodeFiles = certificates.node();
         root = certificates.root();
         rootDialer = dialer(root, "");
-        try {
-            IntStream.range(0, nodes).forEach(this::start);
-            leader();
-        } catch (RuntimeException | Error e) {
-            close();
-            throw e;
-        }
+        startAndAwaitLeader();
     }
 
     /** Connects with these files; {@code token} may be empty. */
@@ -130,37 +110,6 @@ public final class SecuredCluster implements AutoCloseable {
         rootDialer = dialer(files, "");
     }
 
-    private int port(int id, int kind) {
-        return ports.get(PORTS_A_NODE * id + kind);
-    }
-
-    public int peerPort(int id) {
-        return port(id, 0);
-    }
-
-    public int clientPort(int id) {
-        return port(id, 1);
-    }
-
-    public int redisPort(int id) {
-        return port(id, 2);
-    }
-
-    public int clusterPort(int id) {
-        return port(id, 3);
-    }
-
-    public int httpPort(int id) {
-        return port(id, 4);
-    }
-
-    /** The client addresses of all nodes, separated by commas. */
-    public String addresses() {
-        return IntStream.range(0, nodes)
-                .mapToObj(id -> "127.0.0.1:" + clientPort(id))
-                .collect(Collectors.joining(","));
-    }
-
     /** Connects to the client port of a node. */
     public BlockingLink link(int id, Dialer dialer) throws IOException {
         BlockingLink link = new BlockingLink(PATIENCE, dialer);
@@ -183,18 +132,19 @@ public final class SecuredCluster implements AutoCloseable {
     }
 
     /** Waits until all running nodes follow the same running leader, and know of its first commit. */
+    @Override
     public int leader() {
         int[] leader = new int[1];
         List<BlockingLink> links = new ArrayList<>();
         try {
-            for (int id : running.keySet()) {
+            for (int id : running().keySet()) {
                 links.add(link(id, rootDialer));
             }
             Await.until("a leader", () -> {
                 List<NodeStatus> all =
                         links.stream().map(SecuredCluster::statusOn).toList();
                 leader[0] = all.get(0).getLeaderId();
-                return running.containsKey(leader[0])
+                return running().containsKey(leader[0])
                         && all.stream().allMatch(each -> each.getLeaderId() == leader[0] && each.getCommitIndex() > 0);
             });
             return leader[0];
@@ -214,49 +164,9 @@ public final class SecuredCluster implements AutoCloseable {
         }
     }
 
-    public int follower() {
-        return (leader() + 1) % nodes;
-    }
-
     /** Replaces the further keys of {@code security} for the nodes that start from now on. */
     public void setSecurity(String keys) {
-        moreSecurity = keys;
-    }
-
-    public void start(int id) {
-        String members = IntStream.range(0, nodes)
-                .mapToObj(each -> "  - {id: %d, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}\n"
-                        .formatted(each, peerPort(each), clientPort(each)))
-                .collect(Collectors.joining());
-        String text = """
-                nodeId: %d
-                clusterId: %s
-                dataDir: '%s'
-                security: {ca: certs/ca.pem, certificate: certs/node.pem, key: certs/node.key, %s}
-                redis: {port: %d, clusterPort: %d, timeoutMillis: 4000, readOnlyStalenessMillis: 60000, databases: {2: app/db2/, 3: other/db3/}}
-                http: {port: %d}
-                %s
-                members:
-                %s""".formatted(
-                id, REALM, folder, moreSecurity, redisPort(id), clusterPort(id), httpPort(id), moreSettings, members);
-        running.put(
-                id,
-                TenureNode.start(
-                        Settings.parse(folder.resolve("node" + id + ".yaml").toString(), text)));
-    }
-
-    public void stop(int id) {
-        running.remove(id).close();
-    }
-
-    /** The data directory of a node. */
-    public Path directory(int id) {
-        return folder.resolve("logs_node_" + id);
-    }
-
-    @Override
-    public void close() {
-        running.values().forEach(TenureNode::close);
-        running.clear();
+        setSettings("security: {ca: certs/ca.pem, certificate: certs/node.pem, key: certs/node.key, %s}\n%s"
+                .formatted(keys, moreSettings));
     }
 }

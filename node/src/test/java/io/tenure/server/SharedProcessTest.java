@@ -26,10 +26,10 @@ final class SharedProcessTest {
     @Test
     void twoReplicasShareAnEventLoopAndNothingElse() throws Exception {
         List<Integer> ports = FreePorts.find(4);
-        Settings first = settings("first", ports.get(0), ports.get(1));
+        Settings first = settings("first", ports.subList(0, 2));
         Set<Thread> loopsBefore = eventLoops();
         try (ProcessResources process = new ProcessResources(2, 0);
-                TenureNode second = TenureNode.start(settings("second", ports.get(2), ports.get(3)), process);
+                TenureNode second = TenureNode.start(settings("second", ports.subList(2, 4)), process);
                 TenureClient two = connect(second)) {
             try (TenureNode node = TenureNode.start(first, process);
                     TenureClient one = connect(node)) {
@@ -53,15 +53,9 @@ final class SharedProcessTest {
         }
     }
 
-    private Settings settings(String cluster, int peerPort, int clientPort) {
+    private Settings settings(String cluster, List<Integer> ports) {
         return Settings.parse(
-                cluster + ".yaml", """
-                nodeId: 0
-                clusterId: %s
-                dataDir: '%s'
-                members:
-                  - {id: 0, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}
-                """.formatted(cluster, directory.resolve(cluster), peerPort, clientPort));
+                cluster + ".yaml", ClusterWithPorts.yaml(0, cluster, directory.resolve(cluster), ports, ""));
     }
 
     private String log(String cluster) throws IOException {

@@ -126,7 +126,7 @@ class TenureNodeTest {
     void aTakenPortIsRefusedByFileLineAndAddress() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             ports = List.of(FreePorts.find(1).get(0), other.getLocalPort());
-            assertThatThrownBy(() -> TenureNode.start(settings(0, 1, Settings.Threading.SHARED)))
+            assertThatThrownBy(() -> TenureNode.start(settings(0, Settings.Threading.SHARED)))
                     .isInstanceOf(SettingsException.class)
                     .hasMessage("node0.yaml:4: members[0].client: 127.0.0.1:" + other.getLocalPort()
                             + " is not allowed: can't listen on 127.0.0.1:" + other.getLocalPort()
@@ -143,7 +143,7 @@ class TenureNodeTest {
         start(1, Settings.Threading.SHARED);
         List<Integer> portsInUse = ports;
         ports = FreePorts.find(2);
-        assertThatThrownBy(() -> TenureNode.start(settings(0, 1, Settings.Threading.SHARED)))
+        assertThatThrownBy(() -> TenureNode.start(settings(0, Settings.Threading.SHARED)))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("logs_node_0");
         ports = portsInUse;
@@ -198,18 +198,13 @@ class TenureNodeTest {
     }
 
     private void startOne(int id, Settings.Threading threading) {
-        running.put(id, TenureNode.start(settings(id, ports.size() / 2, threading)));
+        running.put(id, TenureNode.start(settings(id, threading)));
     }
 
-    private Settings settings(int id, int nodes, Settings.Threading threading) {
-        StringBuilder text = new StringBuilder("nodeId: " + id + "\nclusterId: test\nmembers:\n");
-        for (int member = 0; member < nodes; member++) {
-            text.append("  - {id: " + member + ", peer: \"127.0.0.1:" + ports.get(2 * member)
-                    + "\", client: \"127.0.0.1:" + ports.get(2 * member + 1) + "\"}\n");
-        }
-        text.append("dataDir: \"" + folder + "\"\nthreading: "
-                + threading.name().toLowerCase(Locale.ROOT) + "\nlimits: " + limits + "\n");
-        return Settings.parse("node" + id + ".yaml", text.toString());
+    /** The timing is fast, because these tests wait for elections, or show that none happens within seconds. */
+    private Settings settings(int id, Settings.Threading threading) {
+        String more = "profile: lan\nthreading: " + threading.name().toLowerCase(Locale.ROOT) + "\nlimits: " + limits;
+        return Settings.parse("node" + id + ".yaml", ClusterWithPorts.yaml(id, "test", folder, ports, more));
     }
 
     private String addresses() {

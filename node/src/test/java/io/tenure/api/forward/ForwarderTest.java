@@ -93,12 +93,8 @@ final class ForwarderTest {
     @Test
     void writesThroughALeaderOnAnotherNode(@TempDir Path directory) throws Exception {
         local.follow(0, -1);
-        String settings = """
-                nodeId: 0
-                clusterId: test
-                dataDir: '%s'
-                members: [{id: 0, peer: '%s', client: '%s'}]
-                """.formatted(directory, address(2), address(0));
+        String settings = ClusterWithPorts.yaml(
+                0, "test", directory, List.of(address(2).port(), address(0).port()), "");
         try (TenureNode leader = TenureNode.start(Settings.parse("node0.yaml", settings));
                 TenureClient client = TenureClient.connect(ClientOptions.of("127.0.0.1:" + leader.clientPort())
                         .withTimeout(Duration.ofMillis(PATIENCE_MILLIS)))) {

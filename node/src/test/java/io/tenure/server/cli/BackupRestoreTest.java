@@ -351,16 +351,8 @@ final class BackupRestoreTest {
     }
 
     private String settings(String clusterId) throws IOException {
-        List<Integer> ports = FreePorts.find(2);
-        return Files.writeString(directory.resolve(clusterId + ".yaml"), """
-                nodeId: 0
-                clusterId: %s
-                dataDir: '%s'
-                members:
-                  - {id: 0, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}
-                """.formatted(
-                                clusterId, directory.resolve(clusterId), ports.get(0), ports.get(1)))
-                .toString();
+        String text = ClusterWithPorts.yaml(0, clusterId, directory.resolve(clusterId), FreePorts.find(2), "");
+        return Files.writeString(directory.resolve(clusterId + ".yaml"), text).toString();
     }
 
     private void assertRefused(String reason, String... words) {

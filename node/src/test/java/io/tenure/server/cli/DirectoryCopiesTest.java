@@ -9,6 +9,7 @@ import io.tenure.client.ClientOptions;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.TenureClient;
 import io.tenure.config.Settings;
+import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
 import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
@@ -145,8 +146,7 @@ final class DirectoryCopiesTest {
         stop("data", 0);
         Path conf = Files.writeString(
                 root.resolve("recovered.yaml"),
-                "nodeId: 0\nclusterId: recovered\ndataDir: '" + root.resolve("recovered") + "'\nmembers:\n"
-                        + member(0, 3));
+                ClusterWithPorts.yaml(0, "recovered", root.resolve("recovered"), ports.subList(6, 8), ""));
 
         Ran ran = tenure(
                 "recover",
@@ -276,17 +276,12 @@ final class DirectoryCopiesTest {
 
     /** A clone listens on ports of its own. */
     private String settings(String dataDir, int id) throws IOException {
-        String members = IntStream.range(0, size)
-                .mapToObj(each -> member(each, each == id && dataDir.equals("clone") ? 3 + id : each))
-                .collect(Collectors.joining());
-        String text =
-                "nodeId: " + id + "\nclusterId: copies\ndataDir: '" + root.resolve(dataDir) + "'\nmembers:\n" + members;
+        List<Integer> members = IntStream.range(0, size)
+                .mapToObj(each -> each == id && dataDir.equals("clone") ? 3 + id : each)
+                .flatMap(machine -> ports.subList(2 * machine, 2 * machine + 2).stream())
+                .toList();
+        String text = ClusterWithPorts.yaml(id, "copies", root.resolve(dataDir), members, "");
         return Files.writeString(root.resolve(dataDir + id + ".yaml"), text).toString();
-    }
-
-    private String member(int id, int machine) {
-        return "  - {id: %d, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}\n"
-                .formatted(id, ports.get(2 * machine), ports.get(2 * machine + 1));
     }
 
     private String addresses() {

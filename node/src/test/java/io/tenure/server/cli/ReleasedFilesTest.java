@@ -8,6 +8,7 @@ import io.tenure.client.KeyRange;
 import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
 import io.tenure.config.Settings;
+import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
@@ -99,12 +100,7 @@ final class ReleasedFilesTest {
         client = TenureClient.connect(
                 ClientOptions.of("127.0.0.1:" + ports.get(1)).withTimeout(Duration.ofMinutes(1)));
         return Files.writeString(
-                directory.resolve("node0.yaml"), """
-                nodeId: 0
-                clusterId: %s
-                dataDir: '%s'
-                members: [{id: 0, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}]
-                """.formatted(clusterId, directory, ports.get(0), ports.get(1)));
+                directory.resolve("node0.yaml"), ClusterWithPorts.yaml(0, clusterId, directory, ports, ""));
     }
 
     private void start(Path settings) throws IOException {

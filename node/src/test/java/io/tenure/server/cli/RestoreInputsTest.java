@@ -171,15 +171,8 @@ final class RestoreInputsTest {
     }
 
     private Path settings(String more) throws IOException {
-        List<Integer> ports = FreePorts.find(2);
-        return Files.writeString(directory.resolve("new.yaml"), """
-                nodeId: 0
-                clusterId: new
-                dataDir: '%s'
-                members: [{id: 0, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}]
-                %s
-                """.formatted(
-                        directory.resolve("new"), ports.get(0), ports.get(1), more));
+        String text = ClusterWithPorts.yaml(0, "new", directory.resolve("new"), FreePorts.find(2), more);
+        return Files.writeString(directory.resolve("new.yaml"), text);
     }
 
     private int tenure(String... words) {

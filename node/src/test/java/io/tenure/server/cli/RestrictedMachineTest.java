@@ -3,6 +3,7 @@ package io.tenure.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.protocol.Transport;
+import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
 import io.tenure.transport.FreePorts;
 import java.lang.management.ManagementFactory;
@@ -44,14 +45,9 @@ final class RestrictedMachineTest {
 
     private String start(String... options) throws Exception {
         List<Integer> ports = FreePorts.find(3);
-        Path settings = Files.writeString(directory.resolve("node.yaml"), """
-                nodeId: 0
-                clusterId: test
-                dataDir: '%s'
-                members: [{id: 0, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}]
-                redis: {port: %d}
-                """.formatted(
-                        directory.resolve("data"), ports.get(0), ports.get(1), ports.get(2)));
+        String text = ClusterWithPorts.yaml(
+                0, "test", directory.resolve("data"), ports.subList(0, 2), "redis: {port: " + ports.get(2) + "}");
+        Path settings = Files.writeString(directory.resolve("node.yaml"), text);
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(

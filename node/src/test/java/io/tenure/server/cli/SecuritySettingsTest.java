@@ -256,15 +256,8 @@ final class SecuritySettingsTest {
     }
 
     private String settings(String clusterId, String more) throws IOException {
-        return Files.writeString(folder.resolve(clusterId + ".yaml"), """
-                nodeId: 0
-                clusterId: %s
-                dataDir: '%s'
-                members: [{id: 0, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}]
-                %s
-                """.formatted(
-                                clusterId, folder.resolve(clusterId), ports.get(0), ports.get(1), more))
-                .toString();
+        String text = ClusterWithPorts.yaml(0, clusterId, folder.resolve(clusterId), ports, more);
+        return Files.writeString(folder.resolve(clusterId + ".yaml"), text).toString();
     }
 
     private int tenure(String... words) {

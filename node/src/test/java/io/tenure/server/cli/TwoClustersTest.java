@@ -12,6 +12,7 @@ import io.tenure.client.Watch;
 import io.tenure.config.NewNodeSettings;
 import io.tenure.config.Settings;
 import io.tenure.protocol.HostPort;
+import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
 import io.tenure.server.join.Joiner;
 import io.tenure.storage.disk.FileDisk;
@@ -146,8 +147,7 @@ final class TwoClustersTest {
 
     private String settings(int host, String clusterId) throws IOException {
         Path data = directory.resolve("data" + directories++);
-        String text = "{nodeId: 0, clusterId: %s, dataDir: '%s', members: [{id: 0, peer: '%s', client: '%s'}]}"
-                .formatted(clusterId, data, address(3 + host), address(host));
+        String text = ClusterWithPorts.yaml(0, clusterId, data, List.of(ports.get(3 + host), ports.get(host)), "");
         return Files.writeString(Path.of(data + ".yaml"), text).toString();
     }
 

@@ -6,10 +6,7 @@ import io.tenure.client.KeyRange;
 import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
 import io.tenure.client.recipes.KeepAlive;
-import io.tenure.config.Settings;
 import io.tenure.server.ClusterWithPorts;
-import io.tenure.server.TenureNode;
-import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -44,12 +41,11 @@ abstract class SingleNode {
 
     private final Deque<Runnable> toClose = new ArrayDeque<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private List<Integer> ports;
-    private TenureNode node;
+    private ClusterWithPorts cluster;
 
     @BeforeEach
     void startNodeAndClient() throws IOException {
-        ports = FreePorts.find(3);
+        cluster = new ClusterWithPorts("recipes", directory, 1);
         startNode();
         client = connect(options());
         client.delete("upgrades the format");
@@ -60,26 +56,19 @@ abstract class SingleNode {
         Thread.interrupted();
         threads.shutdownNow();
         toClose.forEach(Runnable::run);
-        node.close();
+        cluster.close();
     }
 
     void startNode() {
-        node = TenureNode.start(
-                Settings.parse("node0.yaml", """
-                nodeId: 0
-                clusterId: recipes
-                dataDir: '%s'
-                http: {port: %d}
-                members: [{id: 0, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}]
-                """.formatted(directory, ports.get(2), ports.get(0), ports.get(1))));
+        cluster.startAll();
     }
 
     void stopNode() {
-        node.close();
+        cluster.stopAll();
     }
 
     ClientOptions options() {
-        return ClientOptions.of("127.0.0.1:" + ports.get(1)).withTimeout(Duration.ofMinutes(1));
+        return ClientOptions.of(cluster.addresses()).withTimeout(Duration.ofMinutes(1));
     }
 
     TenureClient connect(ClientOptions options) {
@@ -112,7 +101,7 @@ abstract class SingleNode {
 
     /** How many requests the node has served. */
     long requests() throws IOException {
-        try (InputStream metrics = URI.create("http://127.0.0.1:" + ports.get(2) + "/metrics")
+        try (InputStream metrics = URI.create("http://127.0.0.1:" + cluster.httpPort(0) + "/metrics")
                 .toURL()
                 .openStream()) {
             return new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
