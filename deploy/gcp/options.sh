@@ -28,68 +28,11 @@ next_machine_id=0
 subnet_regions=""
 yes=no
 
+add_without() { without+=(--without "$1"); }
+
 read_options() { # ARGUMENT...
-  while [ $# -gt 0 ]; do
-    case "$1" in
-      --name | --project | --regions | --zones | --machine-type | --disk-type | --disk-size | --state | --user | --base-port \
-        | --profile | --settings | --jvm | --wait | --without)
-        [ $# -ge 2 ] || fail "$1 needs a value"
-        case "$1" in
-          --name) name="$2" ;;
-          --project) project="$2" ;;
-          --regions) regions="$2" ;;
-          --zones) zones="$2" ;;
-          --machine-type) machine_type="$2" ;;
-          --disk-type) disk_type="$2" ;;
-          --disk-size) disk_size="$2" ;;
-          --state) state="$2" ;;
-          --user) user="$2" ;;
-          --base-port) base_port="$2" ;;
-          --profile) profile="$2" ;;
-          --settings) settings="$2" ;;
-          --jvm) jvm="$2" ;;
-          --wait) wait_seconds="$2" ;;
-          --without) without+=(--without "$2") ;;
-        esac
-        given="$given $1"
-        shift 2
-        ;;
-      --redis | --http | --no-redis | --no-http)
-        case "$1" in
-          --no-*) printf -v "${1#--no-}" no ;;
-          *) printf -v "${1#--}" yes ;;
-        esac
-        given="$given --${1##*-}"
-        shift
-        ;;
-      --secure | --yes)
-        printf -v "${1#--}" yes
-        given="$given $1"
-        shift
-        ;;
-      --)
-        [ "$command" = kv ] || fail "only the command kv takes arguments after --"
-        kv_arguments=("${@:2}")
-        break
-        ;;
-      --dry-run)
-        dry_run=yes
-        shift
-        ;;
-      -h | --help)
-        usage
-        exit 0
-        ;;
-      *)
-        if [[ "$command" != *-node || "$1" = -* ]]; then
-          usage >&2
-          fail "unknown argument: $1"
-        fi
-        change+=("$1")
-        shift
-        ;;
-    esac
-  done
+  read_arguments "--name --project --regions --zones --machine-type --disk-type --disk-size --state --user --base-port --profile
+    --settings --jvm --wait=wait_seconds --without" "--redis --http --no-redis --no-http --secure --yes --dry-run --" "$@"
   [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 }
 

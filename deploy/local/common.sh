@@ -32,6 +32,47 @@ was_given() { # OPTION
   return 1
 }
 
+# Reads the arguments that follow $command. VALUED and FLAGS list the options with and without a value. The option --a-b sets the
+# variable a_b, unless it is listed as --a-b=VARIABLE. A flag sets yes, and --no-a sets a to no. The caller provides the function
+# usage, and add_without if it accepts --without.
+read_arguments() { # VALUED FLAGS ARGUMENT...
+  local valued="$1" flags="$2" listed kind variable
+  shift 2
+  while [ $# -gt 0 ]; do
+    kind=other variable="${1#--}"
+    for listed in $flags; do [ "$1" != "$listed" ] || kind=flag; done
+    for listed in $valued; do [ "$1" != "${listed%=*}" ] || kind=valued variable="${listed#*=}"; done
+    variable="${variable#--}"
+    given="$given ${1/#--no-/--}"
+    case "$kind:$1" in
+      valued:*)
+        [ $# -ge 2 ] || fail "$1 needs a value"
+        if [ "$1" = --without ]; then add_without "$2"; else eval "${variable//-/_}=\$2"; fi
+        shift
+        ;;
+      flag:--)
+        [ "$command" = kv ] || fail "only the command kv takes arguments after --"
+        kv_arguments=("${@:2}")
+        break
+        ;;
+      flag:--no-*) printf -v "${variable#no-}" no ;;
+      flag:*) printf -v "${variable//-/_}" yes ;;
+      other:-h | other:--help)
+        usage
+        exit 0
+        ;;
+      *)
+        if [[ "$command" != *-node || "$1" = -* ]]; then
+          usage >&2
+          fail "unknown argument: $1"
+        fi
+        change+=("$1")
+        ;;
+    esac
+    shift
+  done
+}
+
 # Prints the command line of a process, or nothing if the process does not exist.
 command_of() { # PID
   if [ -r "/proc/$1/cmdline" ]; then

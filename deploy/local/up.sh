@@ -60,38 +60,7 @@ case "${1:-}" in
     ;;
 esac
 
-while [ $# -gt 0 ]; do
-  given="$given $1"
-  case "$1" in
-    --nodes | --data | --base-port | --profile | --wait)
-      [ $# -ge 2 ] || fail "$1 needs a value"
-      case "$1" in
-        --nodes) nodes="$2" ;;
-        --data) data="$2" ;;
-        --base-port) base="$2" ;;
-        --profile) profile="$2" ;;
-        --wait) wait_seconds="$2" ;;
-      esac
-      shift 2
-      ;;
-    --secure | --detach | --yes)
-      printf -v "${1#--}" yes
-      shift
-      ;;
-    -h | --help)
-      usage
-      exit 0
-      ;;
-    *)
-      if [[ "$command" != *-node || "$1" = -* ]]; then
-        usage >&2
-        fail "unknown argument: $1"
-      fi
-      change+=("$1")
-      shift
-      ;;
-  esac
-done
+read_arguments "--nodes --data --base-port=base --profile --wait=wait_seconds" "--secure --detach --yes" "$@"
 [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 for option in nodes base wait_seconds; do # leading zeros are allowed
   if [[ "${!option}" =~ ^0+([0-9]+)$ ]]; then printf -v "$option" %s "${BASH_REMATCH[1]}"; fi

@@ -91,59 +91,12 @@ wait_seconds=90
 without=""
 yes=no
 
-while [ $# -gt 0 ]; do
-  given="$given $1"
-  case "$1" in
-    --inventory | --ssh-config | --base-port | --cluster-id | --profile | --bind | --settings | --jvm | --runner | --dir \
-      | --certs | --wait | --without)
-      [ $# -ge 2 ] || fail "$1 needs a value"
-      case "$1" in
-        --inventory) inventory="$2" ;;
-        --ssh-config) ssh_config="$2" ;;
-        --base-port) base_port="$2" ;;
-        --cluster-id) cluster_id="$2" ;;
-        --profile) profile="$2" ;;
-        --bind) bind="$2" ;;
-        --settings) settings="$2" ;;
-        --jvm) jvm="$2" ;;
-        --runner) runner="$2" ;;
-        --dir) dir="$2" ;;
-        --certs) certs="$2" ;;
-        --wait) wait_seconds="$2" ;;
-        --without)
-          number --without "$2" 0 9999
-          without="$without${without:+ }$2"
-          ;;
-      esac
-      shift 2
-      ;;
-    --yes | --secure | --redis | --http)
-      printf -v "${1#--}" yes
-      shift
-      ;;
-    --)
-      [ "$command" = kv ] || fail "only the command kv takes arguments after --"
-      kv_arguments=("${@:2}")
-      break
-      ;;
-    --dry-run)
-      dry_run=yes
-      shift
-      ;;
-    -h | --help)
-      usage
-      exit 0
-      ;;
-    *)
-      if [[ "$command" != *-node || "$1" = -* ]]; then
-        usage >&2
-        fail "unknown argument: $1"
-      fi
-      change+=("$1")
-      shift
-      ;;
-  esac
-done
+add_without() { # ID
+  number --without "$1" 0 9999
+  without="$without${without:+ }$1"
+}
+read_arguments "--inventory --ssh-config --base-port --cluster-id --profile --bind --settings --jvm --runner --dir --certs
+  --wait=wait_seconds --without" "--yes --secure --redis --http --dry-run --" "$@"
 [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 [ "$command" != kv ] || [ "${#kv_arguments[@]}" -gt 0 ] || fail "kv needs its arguments after --, as in: kv -- user list"
 
