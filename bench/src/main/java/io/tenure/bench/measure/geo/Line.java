@@ -36,8 +36,7 @@ record Line(String name, Workload workload, ReadOptions reads, double opsPerSeco
     static final Line BOUNDED_GET =
             get("GET bounded 2 s", ReadOptions.notOlderThan(Duration.ofSeconds(2)), Floor.TO_NEAREST);
 
-    private static final Line QUORUM_GET =
-            get("GET quorum", ReadOptions.of(ReadMode.QUORUM), Floor.TO_LEADER_AND_MAJORITY);
+    static final Line QUORUM_GET = get("GET quorum", ReadOptions.of(ReadMode.QUORUM), Floor.TO_LEADER_AND_MAJORITY);
 
     /** All of Tenure's; a new mode of reads is a line here. */
     static final List<Line> TENURE = List.of(

@@ -1,0 +1,46 @@
+package io.tenure.bench.measure.geo;
+
+import io.tenure.bench.load.Target;
+import io.tenure.bench.measure.geo.network.Matrix;
+import io.tenure.bench.measure.geo.network.Wan;
+import io.tenure.bench.process.ClassArchive;
+import io.tenure.transport.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class TenureSystemIT {
+    /** From b, a quorum read takes 80 ms. At the leader's advertised address, which has the route from c, it takes 240 ms. */
+    @Test
+    void clientsReachTheLeaderByTheRouteOfTheirOwnRegion(@TempDir Path directory) throws Exception {
+        Path matrix = Files.writeString(
+                directory.resolve("m.matrix"),
+                "a a rtt=1\nb b rtt=1\nc c rtt=1\na b rtt=40\na c rtt=200\nb c rtt=40\n");
+        try (Wan wan = new Wan(Matrix.of(matrix.toString()), 1);
+                TenureSystem system =
+                        new TenureSystem(wan, ClassArchive.plan(3, directory.resolve("nodes"), "geo"), List.of("c"))) {
+            system.switchOnHolders();
+            system.lead("a");
+            // A client that began its search for the leader at a random address would take the detour in one of three
+            // cases.
+            for (int i = 0; i < 12; i++) {
+                try (Target client = system.connect("b", Line.QUORUM_GET)) {
+                    Await.until(
+                            "a read on the direct route",
+                            Duration.ofSeconds(20),
+                            () -> readMillis(client),
+                            millis -> millis < 240);
+                }
+            }
+        }
+    }
+
+    private static long readMillis(Target client) {
+        long startNanos = System.nanoTime();
+        client.get("key").join();
+        return Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
+    }
+}
