@@ -1,13 +1,11 @@
 package io.tenure.bench.fault.security;
 
+import io.tenure.api.redis.RespClient;
 import io.tenure.bench.fault.members.LoadedCluster;
 import io.tenure.bench.process.ClusterCertificates;
 import io.tenure.client.security.Credentials;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -22,8 +20,8 @@ final class RedisWriter implements AutoCloseable {
     private static final long PAUSE_MILLIS = 10;
 
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
-    private Socket socket;
-    private BufferedReader in;
+    private RespClient client;
+    private int port;
     private long writes;
     private String failure;
 
@@ -35,43 +33,36 @@ final class RedisWriter implements AutoCloseable {
     /** Moves to a port of this machine between two commands, and writes there once before it returns. */
     synchronized void connect(int port, Credentials credentials) throws IOException {
         disconnect();
-        socket = ClusterCertificates.sockets(credentials).createSocket("127.0.0.1", port);
+        this.port = port;
+        Socket socket = ClusterCertificates.sockets(credentials).createSocket("127.0.0.1", port);
+        client = new RespClient(socket);
         socket.setSoTimeout((int) LoadedCluster.PATIENCE.toMillis());
-        socket.setTcpNoDelay(true);
-        in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
         if (credentials.tokenFile().isPresent()) {
-            call(
-                    "AUTH",
-                    ClusterCertificates.USER + " "
-                            + Files.readString(credentials.tokenFile().get()),
-                    "+OK");
+            String token = Files.readString(credentials.tokenFile().get()).strip();
+            expect("+OK", "AUTH", ClusterCertificates.USER, token);
         }
         writeAndRead();
     }
 
     private synchronized void writeAndRead() {
-        if (socket != null) {
+        if (client != null) {
             String value = Long.toString(++writes);
-            call("SET", KEY + " " + value, "+OK");
-            call("GET", KEY, "$" + value.length(), value);
+            expect("+OK", "SET", KEY, value);
+            expect('"' + value + '"', "GET", KEY);
         }
     }
 
-    private void call(String command, String arguments, String... expectedLines) {
+    private void expect(String expected, String... command) {
         if (failure != null) {
             return;
         }
         try {
-            socket.getOutputStream().write((command + " " + arguments + "\r\n").getBytes(StandardCharsets.UTF_8));
-            for (String expected : expectedLines) {
-                String line = in.readLine();
-                if (!expected.equals(line)) {
-                    throw new IOException(
-                            line == null ? "the connection was closed" : "got " + line + " instead of " + expected);
-                }
+            String reply = client.call(command);
+            if (!expected.equals(reply)) {
+                throw new IOException("got " + reply + " instead of " + expected);
             }
         } catch (IOException e) {
-            failure = "a Redis " + command + " on port " + socket.getPort() + " failed: " + e.getMessage();
+            failure = "a Redis " + command[0] + " on port " + port + " failed: " + e.getMessage();
         }
     }
 
@@ -86,9 +77,9 @@ final class RedisWriter implements AutoCloseable {
     }
 
     private synchronized void disconnect() throws IOException {
-        if (socket != null) {
-            socket.close();
-            socket = null;
+        if (client != null) {
+            client.close();
+            client = null;
         }
     }
 

@@ -1,16 +1,20 @@
 package io.tenure.bench.measure.compare;
 
+import io.tenure.bench.load.Page;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** What people read of a comparison. */
 final class MarkdownReport {
     private final Results results;
-    private final StringBuilder text = new StringBuilder();
+    private final Page page = new Page();
 
     private MarkdownReport(Results results) {
         this.results = results;
@@ -20,19 +24,18 @@ final class MarkdownReport {
     static String of(Results results, ComparisonPlan plan, Map<String, String> machine, String chart) {
         MarkdownReport report = new MarkdownReport(results);
         report.header(plan, machine, chart);
-        report.table();
+        report.overview();
         report.ratios();
         report.rounds(plan);
         report.floors();
         report.troubles();
         report.systems();
-        return report.text.toString();
+        return report.page.markdown();
     }
 
     private void header(ComparisonPlan plan, Map<String, String> machine, String chart) {
-        line("# Side by side");
-        line("");
-        line(String.format(
+        page.heading(1, "Side by side");
+        page.paragraph(String.format(
                 Locale.ROOT,
                 "Three node processes of each system on one machine, one client process, loopback; %s, in each of"
                         + " which every system starts on empty directories of the same disk, is warmed up for %s s, and runs all"
@@ -50,15 +53,14 @@ final class MarkdownReport {
                 Driver.KEY_BYTES,
                 Driver.KEYS,
                 Driver.VALUE_BYTES));
-        line("");
-        line("- order of a round, backwards in every second one: " + String.join(", ", plan.systems()));
-        machine.forEach((name, fact) -> line("- " + name + ": " + fact));
-        line("- fsyncs per second of the disk, 192 bytes appended each: "
+        List<String> facts = new ArrayList<>();
+        facts.add("order of a round, backwards in every second one: " + String.join(", ", plan.systems()));
+        machine.forEach((name, fact) -> facts.add(name + ": " + fact));
+        facts.add("fsyncs per second of the disk, 192 bytes appended each: "
                 + whole(results.forcesPerSecond(1)) + " by one writer, " + whole(results.forcesPerSecond(3))
                 + " by three at once");
-        line("");
-        line("![chart](" + chart + ")");
-        line("");
+        page.items(facts);
+        page.picture(chart, "chart");
     }
 
     private static String plain(double seconds) {
@@ -75,30 +77,46 @@ final class MarkdownReport {
                 .toList();
     }
 
-    private void table() {
-        line("## Figures");
-        line("");
-        line("*Tenure / best* is ours by that of the best other system of the row; *better* says which way is good."
-                + " *Tenure x floor* is ours as a multiple of the floor. After a kill, most of the gap is the time after which a"
-                + " system takes its leader for dead; the settings below name it where it is not the default.");
-        line("");
-        String names = compared().stream().map(SystemInfo::title).collect(Collectors.joining(" | "));
-        line("| | " + names + " | better | best other | Tenure / best | floor | Tenure x floor |");
-        line("|---|" + "---:|".repeat(compared().size()) + "---|---|---:|---:|---:|");
-        for (Row row : Row.ALL) {
-            if (compared().stream()
-                    .noneMatch(system -> row.of(results, system.name()).isPresent())) {
-                continue;
-            }
-            String figures = compared().stream()
-                    .map(system -> row.text(row.of(results, system.name())))
-                    .collect(Collectors.joining(" | "));
-            Row.Best best = row.best(results);
-            line("| " + row.label() + " | " + figures + " | " + (row.larger() ? "more" : "less") + " | "
-                    + (best == null ? "-" : best.system().title()) + " | " + times(row.ratio(results)) + " | "
-                    + row.text(row.floorValue(results)) + " | " + times(row.byFloor(results, Systems.TENURE)) + " |");
-        }
-        line("");
+    private void overview() {
+        page.heading(2, "Figures");
+        page.paragraph(
+                "*Tenure / best* is ours by that of the best other system of the row; *better* says which way is good."
+                        + " *Tenure x floor* is ours as a multiple of the floor. After a kill, most of the gap is the time after which a"
+                        + " system takes its leader for dead; the settings below name it where it is not the default.");
+        List<String> head = cells(compared(), SystemInfo::title, "");
+        head.addAll(List.of("better", "best other", "Tenure / best", "floor", "Tenure x floor"));
+        table(
+                head,
+                row -> compared().stream()
+                        .anyMatch(system -> row.of(results, system.name()).isPresent()),
+                this::figures);
+    }
+
+    private List<String> figures(Row row) {
+        Row.Best best = row.best(results);
+        List<String> cells = cells(compared(), system -> row.text(row.of(results, system.name())), row.label());
+        cells.addAll(List.of(
+                better(row),
+                best == null ? "-" : best.system().title(),
+                times(row.ratio(results)),
+                row.text(row.floorValue(results)),
+                times(row.byFloor(results, Systems.TENURE))));
+        return cells;
+    }
+
+    private void table(List<String> head, Predicate<Row> isShown, Function<Row, List<String>> cells) {
+        page.table(head, Row.ALL.stream().filter(isShown).map(cells).toList());
+    }
+
+    /** Returns the leading cells, followed by one for each system. */
+    private static List<String> cells(List<SystemInfo> systems, Function<SystemInfo, String> cell, String... leading) {
+        List<String> cells = new ArrayList<>(List.of(leading));
+        systems.stream().map(cell).forEach(cells::add);
+        return cells;
+    }
+
+    private static String better(Row row) {
+        return row.larger() ? "more" : "less";
     }
 
     private void ratios() {
@@ -108,21 +126,12 @@ final class MarkdownReport {
         if (others.isEmpty() || others.size() == compared().size()) {
             return;
         }
-        line("## Tenure's figure by that of each other system");
-        line("");
-        line("| | better | " + others.stream().map(SystemInfo::title).collect(Collectors.joining(" | ")) + " |");
-        line("|---|---|" + "---:|".repeat(others.size()));
-        for (Row row : Row.ALL) {
-            if (others.stream()
-                    .anyMatch(other -> row.ratio(results, other.name()).isPresent())) {
-                line("| " + row.label() + " | " + (row.larger() ? "more" : "less") + " | "
-                        + others.stream()
-                                .map(system -> times(row.ratio(results, system.name())))
-                                .collect(Collectors.joining(" | "))
-                        + " |");
-            }
-        }
-        line("");
+        page.heading(2, "Tenure's figure by that of each other system");
+        table(
+                cells(others, SystemInfo::title, "", "better"),
+                row -> others.stream()
+                        .anyMatch(other -> row.ratio(results, other.name()).isPresent()),
+                row -> cells(others, other -> times(row.ratio(results, other.name())), row.label(), better(row)));
     }
 
     private void rounds(ComparisonPlan plan) {
@@ -131,20 +140,11 @@ final class MarkdownReport {
         if (plan.rounds() == 1 && !repeatsASystem) {
             return;
         }
-        line("## Round by round");
-        line("");
-        line("| | " + compared().stream().map(SystemInfo::title).collect(Collectors.joining(" | ")) + " |");
-        line("|---|" + "---:|".repeat(compared().size()));
-        for (Row row : Row.ALL) {
-            if (row.of(results, Systems.TENURE).isPresent()) {
-                line("| " + row.label() + " | "
-                        + compared().stream()
-                                .map(system -> row.byRound(results, system.name()))
-                                .collect(Collectors.joining(" | "))
-                        + " |");
-            }
-        }
-        line("");
+        page.heading(2, "Round by round");
+        table(
+                cells(compared(), SystemInfo::title, ""),
+                row -> row.of(results, Systems.TENURE).isPresent(),
+                row -> cells(compared(), system -> row.byRound(results, system.name()), row.label()));
     }
 
     private static String times(OptionalDouble value) {
@@ -152,58 +152,45 @@ final class MarkdownReport {
     }
 
     private void floors() {
-        line("## Floors");
-        line("");
-        line(
+        page.heading(2, "Floors");
+        page.paragraph(
                 "Measured in the same run: an echo server with Tenure's frames and SDK, and bare appends and fsyncs. The floor"
                         + " of W1 is two round trips to the echo (client to leader, leader to follower) and one of three"
                         + " concurrent fsyncs. That of a p99 of writes, and of the CPU for W1, is the same echo when it answers"
                         + " a write only after two of three threads have appended and synced it, in groups; it has no way between nodes."
                         + " The echoes are warmed up for " + Comparison.FLOOR_SETTLE_SECONDS_MAX
                         + " s at most. Each figure as a multiple of its floor:");
-        line("");
-        line("| | floor | " + compared().stream().map(SystemInfo::title).collect(Collectors.joining(" | ")) + " |");
-        line("|---|---:|" + "---:|".repeat(compared().size()));
-        for (Row row : Row.ALL) {
-            if (row.floorValue(results).isPresent()) {
-                line("| " + row.label() + " | " + row.text(row.floorValue(results)) + " | "
-                        + compared().stream()
-                                .map(system -> times(row.byFloor(results, system.name())))
-                                .collect(Collectors.joining(" | "))
-                        + " |");
-            }
-        }
-        line("");
-        line("One append and fsync: " + whole(results.forceMicros(1)) + " us alone, " + whole(results.forceMicros(3))
-                + " us for one of three at once (p50).");
-        line("");
+        table(
+                cells(compared(), SystemInfo::title, "", "floor"),
+                row -> row.floorValue(results).isPresent(),
+                row -> cells(
+                        compared(),
+                        system -> times(row.byFloor(results, system.name())),
+                        row.label(),
+                        row.text(row.floorValue(results))));
+        page.paragraph("One append and fsync: " + whole(results.forceMicros(1)) + " us alone, "
+                + whole(results.forceMicros(3)) + " us for one of three at once (p50).");
     }
 
     private void troubles() {
         if (results.troubles().isEmpty()) {
             return;
         }
-        line("## What went wrong");
-        line("");
-        for (Results.Trouble trouble : results.troubles()) {
-            line("- " + trouble.system() + ", round " + trouble.round()
-                    + (trouble.line() == null ? "" : ", " + trouble.line()) + ": " + trouble.reason());
-        }
-        line("");
+        page.heading(2, "What went wrong");
+        page.items(results.troubles().stream()
+                .map(trouble -> trouble.system() + ", round " + trouble.round()
+                        + (trouble.line() == null ? "" : ", " + trouble.line()) + ": " + trouble.reason())
+                .toList());
     }
 
     private void systems() {
-        line("## Versions, settings, caveats");
-        line("");
-        for (SystemInfo system : results.systems()) {
-            line("- **" + system.title() + "** " + system.version() + ": " + String.join("; ", system.settings()) + "."
-                    + system.caveats().stream()
-                            .map(caveat -> " *" + caveat + "*")
-                            .collect(Collectors.joining()));
-        }
-    }
-
-    private void line(String line) {
-        text.append(line).append('\n');
+        page.heading(2, "Versions, settings, caveats");
+        page.items(results.systems().stream()
+                .map(system -> "**" + system.title() + "** " + system.version() + ": "
+                        + String.join("; ", system.settings()) + "."
+                        + system.caveats().stream()
+                                .map(caveat -> " *" + caveat + "*")
+                                .collect(Collectors.joining()))
+                .toList());
     }
 }

@@ -1,6 +1,7 @@
 package io.tenure.bench.measure.geo;
 
 import io.tenure.bench.load.Median;
+import io.tenure.bench.load.Page;
 import io.tenure.bench.measure.geo.Timeline.Seen;
 import io.tenure.bench.measure.geo.network.RoundTrips;
 import java.util.ArrayList;

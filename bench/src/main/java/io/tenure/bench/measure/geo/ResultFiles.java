@@ -1,6 +1,7 @@
 package io.tenure.bench.measure.geo;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.bench.load.Page;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;

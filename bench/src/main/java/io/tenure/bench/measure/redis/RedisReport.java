@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tenure.bench.load.Median;
+import io.tenure.bench.load.Page;
 import io.tenure.bench.measure.compare.Driver;
 import io.tenure.bench.measure.redis.Cell.Door;
 import io.tenure.bench.measure.redis.RespLoad.Sample;
@@ -17,28 +18,7 @@ import java.util.stream.Collectors;
 
 /** The results of the comparison with Redis, for people and for programs. */
 record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, Map<String, String> machine) {
-    private static final String FIGURES = """
-
-            ## Figures
-
-            | per second | Redis | Tenure, leader | leader / Redis | Tenure, follower | follower / Redis |
-            |---|---:|---:|---:|---:|---:|
-            """;
-
-    private static final String ROUNDS = """
-
-            ## Rounds
-
-            The generator is one thread, and shares the machine with the servers. Where it takes nearly a whole core, the figure is its limit.
-
-            | | per second, in each round | cores taken by the generator |
-            |---|---|---:|
-            """;
-
     private static final String SETTINGS = """
-
-            ## What is compared
-
             - **Redis{version}**: a primary with `appendfsync always` and two replicas with `appendfsync {fsync}`, all with `appendonly yes` and \
             `save ""`. SETs are followed by `WAIT 1 0`, and count when that is answered. GET is answered by the primary, which does not make \
             sure that it still is the primary.
@@ -48,8 +28,7 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
             after the pipeline covers all its SETs, and is the fairer comparison.
             - **Tenure**: three nodes, default settings, dump.txt on. OK means synced to disk on a majority, so it is sent no WAIT, and \
             its figure for a pipeline of SETs stands in both rows. GET is linearizable. *Leader* is the leader's `redis.port`; *follower* \
-            is that of another node, which forwards.
-            """;
+            is that of another node, which forwards.""";
 
     static String name(Door door) {
         return switch (door) {
@@ -69,31 +48,52 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
     }
 
     String markdown() {
-        StringBuilder page = new StringBuilder("# Beside Redis\n\n").append(method());
-        machine.forEach((fact, value) -> page.append("- " + fact + ": " + value + "\n"));
-        page.append(FIGURES);
-        for (Traffic row : Cell.ROWS) {
-            page.append(row(
-                    name(row),
-                    text("%,.0f", rate(Door.REDIS, row)),
-                    text("%,.0f", rate(Door.LEADER, row)),
-                    text("%.2fx", ratio(Door.LEADER, row)),
-                    text("%,.0f", rate(Door.FOLLOWER, row)),
-                    text("%.2fx", ratio(Door.FOLLOWER, row))));
-        }
-        page.append(results.remarks().isEmpty() ? "" : "\n");
-        results.remarks().forEach(remark -> page.append("- " + remark + "\n"));
-        page.append(SETTINGS.replace("{version}", (" " + results.redisVersion()).stripTrailing())
+        Page page = new Page();
+        page.heading(1, "Beside Redis");
+        page.paragraph(method());
+        page.items(machine.entrySet().stream()
+                .map(fact -> fact.getKey() + ": " + fact.getValue())
+                .toList());
+        page.heading(2, "Figures");
+        page.table(
+                List.of(
+                        "per second",
+                        "Redis",
+                        "Tenure, leader",
+                        "leader / Redis",
+                        "Tenure, follower",
+                        "follower / Redis"),
+                Cell.ROWS.stream().map(this::figures).toList());
+        page.items(results.remarks());
+        page.heading(2, "What is compared");
+        page.paragraph(SETTINGS.replace("{version}", (" " + results.redisVersion()).stripTrailing())
                 .replace("{fsync}", plan.replicaFsync().word()));
-        page.append(ROUNDS);
-        results.samples()
-                .forEach((cell, samples) -> page.append(row(
-                        name(cell.door()) + ": " + name(cell.traffic()),
-                        samples.stream()
-                                .map(sample -> text("%,.0f", OptionalDouble.of(sample.perSecond())))
-                                .collect(Collectors.joining("; ")),
-                        text("%.2f", median(cell, Sample::generatorCores)))));
-        return page.toString();
+        page.heading(2, "Rounds");
+        page.paragraph("The generator is one thread, and shares the machine with the servers."
+                + " Where it takes nearly a whole core, the figure is its limit.");
+        page.table(
+                List.of("", "per second, in each round", "cores taken by the generator"),
+                results.samples().keySet().stream().map(this::rounds).toList());
+        return page.markdown();
+    }
+
+    private List<String> figures(Traffic row) {
+        return List.of(
+                name(row),
+                text("%,.0f", rate(Door.REDIS, row)),
+                text("%,.0f", rate(Door.LEADER, row)),
+                text("%.2fx", ratio(Door.LEADER, row)),
+                text("%,.0f", rate(Door.FOLLOWER, row)),
+                text("%.2fx", ratio(Door.FOLLOWER, row)));
+    }
+
+    private List<String> rounds(Cell cell) {
+        return List.of(
+                name(cell.door()) + ": " + name(cell.traffic()),
+                results.samples().get(cell).stream()
+                        .map(sample -> text("%,.0f", OptionalDouble.of(sample.perSecond())))
+                        .collect(Collectors.joining("; ")),
+                text("%.2f", median(cell, Sample::generatorCores)));
     }
 
     private String method() {
@@ -102,7 +102,7 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
                 "Three processes of each system on one machine, loopback, the same disk. One load generator for both, which checks every"
                         + " answer: %d connections, each of which sends a pipeline when the last is answered; %d-byte keys, %,d of them,"
                         + " %d-byte values. Both systems stay up: after %s s of all loads in turn they take turns in windows of %s s, each"
-                        + " after %s s of warm-up. Medians over rounds, of which there were %d.\n\n",
+                        + " after %s s of warm-up. Medians over rounds, of which there were %d.",
                 RedisComparison.CONNECTIONS,
                 Driver.KEY_BYTES,
                 plan.keys(),
@@ -157,10 +157,6 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
         return Median.of(results.samples().getOrDefault(cell, List.of()).stream()
                 .mapToDouble(figure)
                 .toArray());
-    }
-
-    private static String row(String... cells) {
-        return "| " + String.join(" | ", cells) + " |\n";
     }
 
     private static String text(String format, OptionalDouble figure) {

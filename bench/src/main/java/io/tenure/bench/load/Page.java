@@ -1,11 +1,11 @@
-package io.tenure.bench.measure.geo;
+package io.tenure.bench.load;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /** A page of plain text, tables and pictures, for people: as Markdown and as HTML. */
-final class Page {
+public final class Page {
     private static final String STYLE =
             "body{font:15px/1.5 sans-serif;max-width:75em;margin:2em auto;padding:0 1em;color:#222}"
                     + "table{border-collapse:collapse;margin:1em 0}td,th{border:1px solid #ccc;padding:.25em .7em;text-align:right}"
@@ -25,28 +25,28 @@ final class Page {
 
     private record Table(List<String> head, List<List<String>> rows) implements Block {}
 
-    void heading(int level, String text) {
+    public void heading(int level, String text) {
         blocks.add(new Heading(level, text));
     }
 
-    void paragraph(String text) {
+    public void paragraph(String text) {
         blocks.add(new Paragraph(text));
     }
 
-    void picture(String file, String text) {
+    public void picture(String file, String text) {
         blocks.add(new Picture(file, text));
     }
 
-    void items(List<String> items) {
+    public void items(List<String> items) {
         blocks.add(new Items(List.copyOf(items)));
     }
 
     /** A table whose first column is text, and whose others are figures. */
-    void table(List<String> head, List<List<String>> rows) {
+    public void table(List<String> head, List<List<String>> rows) {
         blocks.add(new Table(List.copyOf(head), List.copyOf(rows)));
     }
 
-    String markdown() {
+    public String markdown() {
         return blocks.stream().map(Page::markdown).collect(Collectors.joining("\n"));
     }
 
@@ -65,10 +65,10 @@ final class Page {
     }
 
     private static String row(List<String> cells) {
-        return "| " + String.join(" | ", cells) + " |\n";
+        return (cells.get(0).isEmpty() ? "|" : "| ") + String.join(" | ", cells) + " |\n";
     }
 
-    String html(String title) {
+    public String html(String title) {
         return "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>" + escape(title)
                 + "</title>\n<style>" + STYLE + "</style>\n"
                 + blocks.stream().map(Page::html).collect(Collectors.joining("\n")) + "\n</html>\n";
