@@ -79,8 +79,9 @@ profile: lan
 # With true, a leader without a valid lease refuses reads and writes. With false, it serves both by contacting a majority.
 # strictLease: false
 
-# The first delete, condition or transaction upgrades the cluster to storage format 2, and the first change of members to format 3. Neither
-# can be undone. With 1 or 2 on any member, such requests are refused, so that you can still roll back to an older version (docs/upgrading.md).
+# The first delete, condition or transaction upgrades the cluster to storage format 2. The first change of members, user, read lease or
+# atomic write of over 1,000 keys upgrades it to format 3. Neither upgrade can be undone.
+# With 1 or 2 on any member, such requests are refused, so that you can still roll back to an older version (docs/upgrading.md).
 # formatMax: 3
 
 # The largest error in the rate of this machine's clock, up to 0.2. The default of 10% covers the 8.33% by which chrony may slew a clock.
