@@ -2,6 +2,7 @@ package io.tenure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.manual.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -85,7 +86,8 @@ final class TidyTest {
             }
         }
         List<String> complaints = new ArrayList<>();
-        for (String page : List.of("ARCHITECTURE.md", "docs/internals/lease.md", "docs/internals/storage.md")) {
+        for (String page :
+                Repository.files("(ARCHITECTURE|docs/internals/(extending|lease|requests|storage|threads))\\.md")) {
             Matcher named = CODE_IN_A_PAGE.matcher(Files.readString(root().resolve(page)));
             while (named.find()) {
                 String text = textByType.getOrDefault(named.group(1), "");

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * Runs the {@code kv} and {@code tenure} commands of the manual with the classes of this build.
@@ -23,13 +22,7 @@ record ManualShell(Path directory, String addresses) {
 
     /** The code blocks of one section of a page. */
     static List<String> blocks(String page, String section, String language) {
-        String text =
-                Repository.read(page).split("\n## " + section + "\n", -1)[1].split("\n## ", -1)[0];
-        return Pattern.compile("(?ms)^ *```" + language + "\n(.*?)\n *```$")
-                .matcher(text)
-                .results()
-                .map(block -> block.group(1).stripIndent())
-                .toList();
+        return new Markdown(Repository.read(page)).section("## " + section).blocks(language);
     }
 
     /** Runs several lines, stops at the first that fails, and returns the output. Expects success. */

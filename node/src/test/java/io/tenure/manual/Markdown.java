@@ -1,5 +1,6 @@
 package io.tenure.manual;
 
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -8,15 +9,71 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A Markdown page, read as GitHub renders it. */
-record Markdown(String text) {
+public record Markdown(String text) {
 
-    private static final Pattern FENCED_CODE = Pattern.compile("(?ms)^[ \\t]*(`{3,}|~{3,}).*?^[ \\t]*\\1");
+    private static final Pattern FENCED_CODE =
+            Pattern.compile("(?ms)^[ \\t]*(`{3,}|~{3,})([^\\n]*)\\n(.*?)^[ \\t]*\\1");
     private static final Pattern CODE_SPAN = Pattern.compile("(?<!`)(`++)(?:[^\\n]|\\n(?!\\n))+?(?<!`)\\1(?!`)");
     private static final Pattern HEADING = Pattern.compile("(?m)^ {0,3}#{1,6} +(.*?)(?: +#+)? *$");
     private static final Pattern HTML_ANCHOR = Pattern.compile("<\\w+ [^>]*?\\b(?:id|name)=\"([^\"]+)\"");
     private static final Pattern LINK = Pattern.compile(
             // an inline link or image, a link definition, an HTML attribute
             "(?m)(?:]\\(\\s*<?|^ {0,3}\\[[^]^\\n]+]: +<?|\\b(?:href|src)=\")([^\\s)>\"]+)");
+
+    /** A fenced block. The code has neither its indentation nor its last line break. */
+    public record Block(String language, String code) {}
+
+    public List<String> lines() {
+        return text.lines().toList();
+    }
+
+    /** Returns what follows a second-level heading, such as {@code "## Limits"}, up to the next one. */
+    Markdown section(String heading) {
+        return new Markdown(
+                text.split(Pattern.quote("\n" + heading + "\n"), -1)[1].split("\n## ", -1)[0]);
+    }
+
+    public List<Block> blocks() {
+        return FENCED_CODE
+                .matcher(text)
+                .results()
+                .map(block ->
+                        new Block(block.group(2), block.group(3).stripTrailing().stripIndent()))
+                .toList();
+    }
+
+    List<String> blocks(String language) {
+        return blocks().stream()
+                .filter(block -> block.language.equals(language))
+                .map(Block::code)
+                .toList();
+    }
+
+    /** Returns the first block in this language after the marker, with its last line break. */
+    public String blockAfter(String marker, String language) {
+        return new Markdown(text.substring(text.indexOf(marker)))
+                        .blocks(language)
+                        .get(0) + "\n";
+    }
+
+    /** Returns the contents of the code spans outside fenced blocks. */
+    public List<String> codeSpans() {
+        return CODE_SPAN
+                .matcher(blank(FENCED_CODE, text))
+                .results()
+                .map(span -> span.group().replace("`", ""))
+                .toList();
+    }
+
+    /** Returns the cells of all tables in one section. */
+    public List<List<String>> tableRows(String heading) {
+        return section(heading).lines().stream()
+                .filter(line -> line.startsWith("| "))
+                .map(line -> Arrays.stream(line.substring(1).split("\\|"))
+                        .map(String::strip)
+                        .toList())
+                .toList();
+    }
 
     /** Returns the targets of all links and images. */
     List<String> links() {

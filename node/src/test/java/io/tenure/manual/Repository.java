@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.Set;
 
 /** The files of the checkout, without build output. Names are relative to the root and use slashes. */
-final class Repository {
+public final class Repository {
 
     /** Tests run in the directory of their module. */
-    static final Path ROOT = Path.of("").toAbsolutePath().getParent();
+    public static final Path ROOT = Path.of("").toAbsolutePath().getParent();
 
     private static final Set<String> SKIPPED = Set.of(".git", "target", "node_modules", "assignment");
 
     private Repository() {}
 
     /** Returns the sorted names that match the regular expression. */
-    static List<String> files(String regex) {
+    public static List<String> files(String regex) {
         List<String> names = new ArrayList<>();
         try {
             Files.walkFileTree(ROOT, new SimpleFileVisitor<>() {
@@ -45,7 +45,7 @@ final class Repository {
         return names.stream().filter(name -> name.matches(regex)).sorted().toList();
     }
 
-    static String read(String name) {
+    public static String read(String name) {
         try {
             return Files.readString(ROOT.resolve(name));
         } catch (IOException e) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tenure.bench.readme.Readme;
+import io.tenure.manual.Markdown;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +63,7 @@ final class GcpClusterIT {
 
     @Test
     void theCommandsOfTheReadmeDoWhatItSays() throws Exception {
-        Readme readme = Readme.read("deploy/gcp/README.md");
+        Markdown readme = Readme.read("deploy/gcp/README.md");
         List<String> lines = readme.blockAfter("<!-- run by a test, line for line -->", "sh")
                 .lines()
                 .toList();
@@ -151,7 +152,7 @@ final class GcpClusterIT {
                 .contains("node 2 has its new certificate")
                 .doesNotContain("stopped");
         assertThat(keyOn(2)).content().contains("PRIVATE KEY").isNotEqualTo(oldKey);
-        assertThat(hosts.good("$repo/deploy/gcp/cluster.sh kv -- user add alice --write app/", environment))
+        assertThat(hosts.good("\"$repo\"/deploy/gcp/cluster.sh kv -- user add alice --write app/", environment))
                 .containsPattern("[0-9a-f]{64}");
     }
 
@@ -182,7 +183,7 @@ final class GcpClusterIT {
 
     /** As in the README, but for what is of this machine: who the user is, and which ports are free. */
     private String run(String line) throws Exception {
-        String here = line.replace("deploy/gcp/cluster.sh", "$repo/deploy/gcp/cluster.sh");
+        String here = line.replace("deploy/gcp/cluster.sh", "\"$repo\"/deploy/gcp/cluster.sh");
         return hosts.good(here + " --user " + hosts.user() + " --base-port " + hosts.basePort(), environment);
     }
 }

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Execution(ExecutionMode.CONCURRENT)
 final class GcpScriptsTest {
     private static final String SCRIPT = "deploy/gcp/cluster.sh";
+    private static final String GCLOUD = "\"$repo\"/deploy/gcp/test/gcloud";
 
     /** Of a host; made for this test, and of no other use. */
     private static final String KEY = "AAAAC3NzaC1lZDI1NTE5AAAAI" + "A".repeat(43);
@@ -282,7 +283,7 @@ final class GcpScriptsTest {
             })
     void theStandInRefusesWhatGcloudWould(String callAndAnswer) throws Exception {
         String[] parts = callAndAnswer.split(": ", 3);
-        Shell shell = bash(Readme.ROOT.resolve("deploy/gcp/test/gcloud") + " " + parts[0], "");
+        Shell shell = bash(GCLOUD + " " + parts[0], "");
         assertThat(shell.exitCode()).as(shell.output()).isEqualTo(Integer.parseInt(parts[1]));
         assertThat(shell.output()).startsWith("ERROR: (gcloud stand-in) " + parts[2]);
     }
@@ -291,7 +292,7 @@ final class GcpScriptsTest {
     @Test
     void theStandInRefusesMachinesThatGoogleWouldNotMake() throws Exception {
         good("make --project p-12345 --regions us-east1");
-        String gcloud = Readme.ROOT.resolve("deploy/gcp/test/gcloud") + " ";
+        String gcloud = GCLOUD + " ";
         bash(gcloud + "compute instances delete tenure-0 --zone=us-east1-b --project=p-12345", "");
         String create = gcloud + calls("instances create").get(0);
         assertThat(bash(create.replace("n2d-standard-2", "e2-standard-2"), "").output())
@@ -306,10 +307,7 @@ final class GcpScriptsTest {
         good("make --project p-12345 --regions us-east1,europe-west1");
         String keys = "tenure-0 ssh-ed25519 " + KEY + "\ntenure-1 ssh-ed25519 " + KEY + "\n";
         Path known = Files.writeString(scratch.resolve("tenure-gcp/known_hosts"), keys);
-        bash(
-                Readme.ROOT.resolve("deploy/gcp/test/gcloud")
-                        + " compute instances delete tenure-0 --zone=us-east1-b --project=p-12345",
-                "");
+        bash(GCLOUD + " compute instances delete tenure-0 --zone=us-east1-b --project=p-12345", "");
         good("make");
         assertThat(Files.readAllLines(known))
                 .as("of machines that are still there")
@@ -318,7 +316,7 @@ final class GcpScriptsTest {
 
     @Test
     void theStandInKnowsWhatThereIs() throws Exception {
-        String gcloud = Readme.ROOT.resolve("deploy/gcp/test/gcloud") + " compute ";
+        String gcloud = GCLOUD + " compute ";
         String network = "networks create a --subnet-mode=custom --project=p-12345";
         assertThat(bash(gcloud + network, "").exitCode()).isZero();
         assertThat(bash(gcloud + network, "").output()).contains("'networks/global/a' already exists");
@@ -336,11 +334,12 @@ final class GcpScriptsTest {
     }
 
     private Shell run(String arguments, String failing) throws Exception {
-        return bash(Readme.ROOT.resolve(SCRIPT) + " " + arguments, failing);
+        return bash("\"$repo\"/" + SCRIPT + " " + arguments, failing);
     }
 
     private Shell bash(String line, String failing) throws Exception {
         Map<String, String> environment = new HashMap<>();
+        environment.put("repo", Readme.ROOT.toString());
         environment.put("GCLOUD_STANDIN", scratch.toString());
         environment.put("GCLOUD_STANDIN_FAIL", failing);
         environment.put("PATH", Readme.ROOT.resolve("deploy/gcp/test").toString());

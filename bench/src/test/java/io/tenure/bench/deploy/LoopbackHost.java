@@ -78,7 +78,7 @@ final class LoopbackHost implements AutoCloseable {
     /** Makes it one that systemd runs: with a systemctl that runs what units say. */
     void provideSystemd() throws IOException {
         Files.createDirectories(root().resolve("run/systemd/system"));
-        provide("systemctl", "exec " + Readme.ROOT.resolve("deploy/ssh/test/systemctl") + " \"$@\"");
+        provide("systemctl", "exec '" + Readme.ROOT.resolve("deploy/ssh/test/systemctl") + "' \"$@\"");
         provide("journalctl", "cat \"$TENURE_PREFIX/run/systemd/system/$2.journal\"");
         provide("useradd", "printf '%s\\n' \"$*\" >> \"$TENURE_PREFIX/users\"");
         provide("chown", "printf '%s\\n' \"$*\" >> \"$TENURE_PREFIX/owners\"");

@@ -53,7 +53,7 @@ final class RunGeoIT {
                 java.util.List.of(
                         "bash",
                         "-c",
-                        "$repo/bench/run-geo.sh --local near.matrix --leader a --read-leases c"
+                        "\"$repo\"/bench/run-geo.sh --local near.matrix --leader a --read-leases c"
                                 + " --faults transfer,holder --fault-seconds 4"
                                 + SHORT));
         assertThat(run.exitCode()).as(run.output()).isZero();
@@ -98,7 +98,7 @@ final class RunGeoIT {
         hosts.writeInventory();
         String folder = scratch.resolve("tenure-geo").toString();
         String said = hosts.good(
-                "$repo/bench/run-geo.sh --inventory inventory --leader region-1 --base-port " + hosts.basePort()
+                "\"$repo\"/bench/run-geo.sh --inventory inventory --leader region-1 --base-port " + hosts.basePort()
                         + " --dir " + folder + " --adaptive --faults crash --fault-seconds 1" + SHORT + NODE,
                 Map.of());
         assertThat(said).contains("the leader goes to region-1", "## Tenure, leader in region-1");
@@ -120,7 +120,7 @@ final class RunGeoIT {
         assertThat(Path.of(folder)).doesNotExist();
 
         Files.writeString(scratch.resolve("twice"), "0 here 127.0.0.1\n1 here 127.0.0.1\n");
-        Shell refused = hosts.run("$repo/bench/run-geo.sh --inventory twice", Map.of());
+        Shell refused = hosts.run("\"$repo\"/bench/run-geo.sh --inventory twice", Map.of());
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.output()).contains("twice: region here stands there twice; a node in each");
     }
@@ -133,7 +133,7 @@ final class RunGeoIT {
         Map<String, String> environment = Map.of(
                 "GCLOUD_STANDIN", scratch.toString(),
                 "PATH", Readme.ROOT.resolve("deploy/gcp/test").toString());
-        String run = "$repo/bench/run-geo.sh --gcp --name tenure --user " + hosts.user() + " --base-port "
+        String run = "\"$repo\"/bench/run-geo.sh --gcp --name tenure --user " + hosts.user() + " --base-port "
                 + hosts.basePort() + " --faults silence --fault-seconds 4" + SHORT + NODE;
         String said = hosts.good(run, environment);
         assertThat(said)

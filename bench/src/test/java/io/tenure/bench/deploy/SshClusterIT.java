@@ -208,7 +208,7 @@ final class SshClusterIT {
     }
 
     private String command(String rest) {
-        return "$repo/deploy/ssh/cluster.sh " + rest + " --inventory inventory --dir " + scratch.resolve("tenure")
+        return "\"$repo\"/deploy/ssh/cluster.sh " + rest + " --inventory inventory --dir " + scratch.resolve("tenure")
                 + " --base-port " + hosts.basePort();
     }
 }

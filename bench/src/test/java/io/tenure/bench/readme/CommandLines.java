@@ -14,28 +14,10 @@ import java.util.regex.Pattern;
 
 /** Whether command lines name files and options that exist. Asks each Java program for its help, once. */
 final class CommandLines {
-    /** Programs that are not ours. */
-    private static final Set<String> FOREIGN = Set.of(
-            "cd",
-            "export",
-            "git",
-            "install",
-            "mvn",
-            "grep",
-            "gunzip",
-            "cmp",
-            "awk",
-            "tail",
-            "curl",
-            "redis-cli",
-            "cp",
-            "docker",
-            "keytool",
-            "ln",
-            "mkdir",
-            "systemctl",
-            "tar",
-            "useradd");
+    /** Programs that are not ours, and the shell's own words. */
+    private static final Set<String> FOREIGN = Set.of("""
+            awk cat cd cmp cp curl docker done export for git grep gunzip helm install keytool kill
+            kubectl ln micromamba mkdir mvn redis-cli rm sha256sum systemctl tail tar unset useradd""".split("\\s"));
 
     /** Folders that exist once a cluster has been set up, and the prefix of the keys in examples. */
     private static final Pattern DATA = Pattern.compile("(assignment|data|certs|app)/");
@@ -56,6 +38,7 @@ final class CommandLines {
     /** What is wrong with it, variables before it aside; empty if nothing is. */
     String problem(String typed) throws IOException, InterruptedException {
         String line = typed.replaceFirst("^([A-Z_]+=(\"[^\"]*\"|\\S*) )+", "")
+                .replaceFirst("^\\w+=\\$\\((.*)\\)$", "$1")
                 .replaceFirst("^sudo (-u \\w+ )?", "")
                 // The launchers of the release archive run these jars.
                 .replaceFirst("^(\\S*bin/)?tenure ", "java -jar node/target/node.jar ")

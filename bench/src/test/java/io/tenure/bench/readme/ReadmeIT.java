@@ -21,6 +21,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -186,13 +187,17 @@ final class ReadmeIT {
 
     @Test
     void everyCommandNamesWhatThereIs() throws Exception {
-        assertThat(Readme.read("docs/internals/testing.md").commands()).hasSizeGreaterThan(10);
+        assertThat(Readme.commands("docs/internals/testing.md")).hasSizeGreaterThan(10);
         CommandLines check = new CommandLines(scratch.resolve("help"));
-        for (String file : Readme.FILES) {
-            for (String command : Readme.read(file).commands()) {
-                assertThat(check.problem(command)).as(file + ": " + command).isEmpty();
+        SoftAssertions softly = new SoftAssertions();
+        for (String file : Readme.pages()) {
+            for (String command : Readme.commands(file)) {
+                softly.assertThat(check.problem(command))
+                        .as(file + ": " + command)
+                        .isEmpty();
             }
         }
+        softly.assertAll();
     }
 
     /** With time stamps, by which up.sh sees that there is nothing to build. */

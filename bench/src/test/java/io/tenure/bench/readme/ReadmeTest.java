@@ -7,9 +7,8 @@ import java.math.MathContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -39,14 +38,15 @@ final class ReadmeTest {
         List<String> lines = Readme.read().lines();
         int table = lines.indexOf("| | " + String.join(" | ", SYSTEMS) + " |");
         assertThat(table).as("the table of %s", SYSTEMS).isPositive();
-        UnaryOperator<String> same = UnaryOperator.identity();
+        UnaryOperator<String> rounded = figure ->
+                String.format(Locale.ROOT, "%,.0f", new BigDecimal(figure.replace(",", "")).round(new MathContext(3)));
         assertThat(lines.subList(table + 2, table + 8))
                 .containsExactly(
-                        "| SET/s, 1,024 in flight | " + cells(report, "W1024 SET/s", same),
-                        "| SET/s, 64 in flight | " + cells(report, "W64 SET/s", same),
+                        "| SET/s, 1,024 in flight | " + cells(report, "W1024 SET/s", rounded),
+                        "| SET/s, 64 in flight | " + cells(report, "W64 SET/s", rounded),
                         "| SET, one at a time, p50 | " + cells(report, "W1 p50, us", thousandth("ms")),
                         "| SET, one at a time, p99 | " + cells(report, "W1 p99, us", thousandth("ms")),
-                        "| Linearizable GET/s, 64 in flight | " + cells(report, "R64 GET/s", same),
+                        "| Linearizable GET/s, 64 in flight | " + cells(report, "R64 GET/s", rounded),
                         "| Longest outage after `kill -9` of the leader | "
                                 + cells(report, "longest gap after kill -9 of the leader, ms", thousandth("s")));
     }
@@ -67,17 +67,5 @@ final class ReadmeTest {
             BigDecimal value = new BigDecimal(figure.replace(",", "")).movePointLeft(3);
             return value.round(new MathContext(2)).toPlainString() + " " + unit;
         };
-    }
-
-    @Test
-    void linksLeadToFiles() throws Exception {
-        for (String file : Readme.FILES) {
-            String text = String.join("\n", Readme.read(file).lines());
-            Path folder = Readme.ROOT.resolve(file).getParent();
-            Matcher link = Pattern.compile("\\]\\(([^)#]+)(#[^)]*)?\\)").matcher(text);
-            assertThat(link.results().map(match -> match.group(1)).filter(target -> !target.contains("://")))
-                    .isNotEmpty()
-                    .allSatisfy(target -> assertThat(folder.resolve(target)).exists());
-        }
     }
 }

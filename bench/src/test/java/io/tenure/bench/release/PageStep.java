@@ -1,11 +1,9 @@
 package io.tenure.bench.release;
 
 import io.tenure.bench.readme.Readme;
-import java.io.IOException;
+import io.tenure.manual.Markdown;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * One block of commands on a page, and the output that the page shows for it.
@@ -13,20 +11,17 @@ import java.util.regex.Pattern;
  * @param shown the lines of the {@code text} block that follows the commands; empty if there is none
  */
 record PageStep(String commands, List<String> shown) {
-    private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```(sh|text)\n(.*?)^ *```$");
-
-    static List<PageStep> of(String page) throws IOException {
+    static List<PageStep> of(String page) {
         List<PageStep> steps = new ArrayList<>();
-        Matcher block = BLOCK.matcher(String.join("\n", Readme.read(page).lines()));
-        while (block.find()) {
-            List<String> lines = block.group(2)
+        for (Markdown.Block block : Readme.read(page).blocks()) {
+            List<String> lines = block.code()
                     .lines()
                     .map(String::strip)
                     .filter(line -> !line.isEmpty())
                     .toList();
-            if (block.group(1).equals("sh")) {
+            if (block.language().equals("sh")) {
                 steps.add(new PageStep(String.join("\n", lines), List.of()));
-            } else {
+            } else if (block.language().equals("text")) {
                 steps.add(new PageStep(steps.remove(steps.size() - 1).commands(), lines));
             }
         }
