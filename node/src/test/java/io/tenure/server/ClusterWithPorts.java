@@ -70,9 +70,11 @@ public class ClusterWithPorts implements AutoCloseable {
                 .mapToObj(each -> "{id: %d, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}"
                         .formatted(each, ports.get(2 * each), ports.get(2 * each + 1)))
                 .collect(Collectors.joining(", "));
+        // A single member has no rival, so a long election timeout would only delay its start.
+        String timing = "profile: geo\n" + (ports.size() == 2 ? "electionTimeoutMillis: {min: 400, max: 700}\n" : "");
         return "nodeId: %d\nclusterId: %s\ndataDir: '%s'\nmembers: [%s]\n%s\n"
                         .formatted(id, clusterId, dataDir, members, more)
-                + (more.contains("profile:") ? "" : "profile: geo\n");
+                + (more.contains("profile:") ? "" : timing);
     }
 
     /** Returns once the condition is true, and fails after a minute. */
