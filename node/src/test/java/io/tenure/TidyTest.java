@@ -21,7 +21,8 @@ final class TidyTest {
 
     private static final int METHOD_LINES_MAX = 70;
 
-    private static final List<String> MODULES = List.of("protocol", "client", "node", "bench");
+    private static final List<String> MODULES =
+            List.of("protocol", "client", "client/testkit", "client/examples", "node", "bench");
 
     private static final Pattern UNFINISHED = Pattern.compile("\\b(?:TO" + "DO|FIX" + "ME)\\b");
     private static final Pattern SLEEP = Pattern.compile("\\bThread\\s*\\.\\s*sleep\\b|\\bimport static .*\\.sleep;");

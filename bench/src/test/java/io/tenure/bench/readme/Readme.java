@@ -25,6 +25,7 @@ public record Readme(List<String> lines) {
             "docs/http.md",
             "docs/internals/testing.md",
             "docs/java-sdk.md",
+            "docs/testing-applications.md",
             "docs/kv.md",
             "docs/monitoring.md",
             "docs/performance.md",
