@@ -160,6 +160,7 @@ final class RequestReader {
             checkFraming(isBodiless);
             checkExpectation();
             request = Request.of(head);
+            checkLengthIsKnown();
         } else if (part instanceof HttpContent content) {
             trailerBytes = 0;
             checkSize((long) body.size() + content.content().readableBytes());
@@ -209,6 +210,17 @@ final class RequestReader {
             throw HttpException.badRequest("a body needs Content-Length or Transfer-Encoding: chunked");
         }
         checkSize(HttpUtil.getContentLength(head, 0L));
+    }
+
+    /** In HTTP/1.1, a request without a length has no body. A client of HTTP/1.0 may send one, which must not be taken for empty. */
+    private void checkLengthIsKnown() {
+        boolean needsBody = head.method().equals(HttpMethod.POST)
+                || (head.method().equals(HttpMethod.PUT) && Route.of(request) == Route.KEY);
+        if (needsBody && request.isHttp10() && !head.headers().contains(HttpHeaderNames.CONTENT_LENGTH)) {
+            throw HttpException.of(
+                    HttpResponseStatus.LENGTH_REQUIRED,
+                    "a " + head.method() + " over HTTP/1.0 needs Content-Length, even if its body is empty");
+        }
     }
 
     /** A transaction has room for the largest value in Base64, and for its key and conditions. */

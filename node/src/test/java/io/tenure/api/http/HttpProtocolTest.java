@@ -196,6 +196,22 @@ final class HttpProtocolTest {
     }
 
     @Test
+    void aValueWithoutALengthIsRefusedOverHttp10() throws IOException {
+        assertThat(ask("PUT /keys/kept HTTP/1.0\r\nContent-Length: 3\r\n\r\nold"))
+                .startsWith("HTTP/1.1 200 ");
+        assertThat(ask("PUT /keys/kept HTTP/1.0\r\n\r\nnew"))
+                .startsWith("HTTP/1.1 411 ")
+                .contains("Content-Length");
+        assertThat(statuses(ask(
+                        "PUT /keys/kept HTTP/1.0\r\nConnection: keep-alive\r\n\r\n" + put("kept", "inside") + LAST)))
+                .containsExactly(411);
+        assertThat(ask("POST /txn HTTP/1.0\r\nContent-Type: application/json\r\n\r\n{}"))
+                .startsWith("HTTP/1.1 411 ");
+        assertThat(ask("PUT /ttl?key=kept&ttlMillis=900000 HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200 ");
+        assertThat(ask("GET", "/keys/kept?raw", "")).endsWith("\r\nold");
+    }
+
+    @Test
     void entityTagsAreComparedAsTheRfcSays() throws IOException {
         String tag = "\"" + cluster.client().set("tagged", "v").index() + "\"";
         String key = "/keys/tagged";
