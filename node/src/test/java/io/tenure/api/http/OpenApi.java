@@ -14,6 +14,7 @@ import java.util.Set;
 final class OpenApi {
     private static final Set<String> KEYWORDS = Set.of(
             "type",
+            "format",
             "description",
             "required",
             "properties",
