@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.function.Function;
+import java.util.function.ToLongBiFunction;
 
 /** One call of a user on its way to the event loop and back; also what its result means to the user. */
 abstract class Call<T> {
@@ -47,11 +48,13 @@ abstract class Call<T> {
     abstract void finish(Result result);
 
     /**
-     * What is known of the call by who can't wait for its outcome any longer, be it the user or a client that broke. Any thread.
+     * Returns the outcome of an abandoned call. A call that may have taken effect must override this. Any thread.
      *
-     * @param because what is to blame, which is never the cluster
+     * @param because why the user or the failed client has stopped waiting
      */
-    abstract TenureException leave(String because, Throwable cause);
+    TenureException leave(String because, Throwable cause) {
+        return new NotDoneException("not done: " + because, -1, -1, cause);
+    }
 
     /** Tells the user that the client itself failed. */
     void fail(String because, Throwable cause) {
@@ -87,8 +90,8 @@ abstract class Call<T> {
 
         @Override
         void finish(Result result) {
-            if (result instanceof Result.Judged judged) {
-                future.complete(WriteResult.of(judged));
+            if (result instanceof Result.Evaluated evaluated) {
+                future.complete(WriteResult.of(evaluated));
             } else if (result instanceof Result.Written written) {
                 future.complete(new WriteResult(written.node(), written.term(), written.index()));
             } else {
@@ -187,14 +190,14 @@ abstract class Call<T> {
     static final class ReadVersions<T> extends Call<T> {
         private final List<ByteString> keys;
         private final ReadOptions options;
-        private final Function<List<Versioned>, T> told;
+        private final Function<List<Versioned>, T> convert;
 
         ReadVersions(
-                List<ByteString> keys, ReadOptions options, Function<List<Versioned>, T> told, long deadlineNanos) {
+                List<ByteString> keys, ReadOptions options, Function<List<Versioned>, T> convert, long deadlineNanos) {
             super(deadlineNanos);
             this.keys = keys;
             this.options = Objects.requireNonNull(options, "readOptions is null");
-            this.told = told;
+            this.convert = convert;
         }
 
         @Override
@@ -214,18 +217,13 @@ abstract class Call<T> {
         @Override
         void finish(Result result) {
             if (result instanceof Result.Found found) {
-                future.complete(told.apply(List.of(new Versioned(found.value(), found.revision()))));
+                future.complete(convert.apply(List.of(new Versioned(found.value(), found.revision()))));
             } else if (result instanceof Result.FoundMany found) {
-                future.complete(
-                        told.apply(found.versions().stream().map(Versioned::of).toList()));
+                future.complete(convert.apply(
+                        found.versions().stream().map(Versioned::of).toList()));
             } else {
                 end(refusal((Result.Failed) result));
             }
-        }
-
-        @Override
-        TenureException leave(String because, Throwable cause) {
-            return new NotDoneException("not done: " + because, -1, -1, cause);
         }
     }
 
@@ -248,22 +246,17 @@ abstract class Call<T> {
                 end(refusal((Result.Failed) result));
             }
         }
-
-        @Override
-        TenureException leave(String because, Throwable cause) {
-            return new NotDoneException("not done: " + because, -1, -1, cause);
-        }
     }
 
     /** A page of a scan, or the next changes of a watch. */
     static final class ReadSpan<T> extends Call<T> {
         private final ClientRequest request;
-        private final Function<ClientReply, T> told;
+        private final Function<ClientReply, T> convert;
 
-        ReadSpan(ClientRequest request, Function<ClientReply, T> told, long deadlineNanos) {
+        ReadSpan(ClientRequest request, Function<ClientReply, T> convert, long deadlineNanos) {
             super(deadlineNanos);
             this.request = request;
-            this.told = told;
+            this.convert = convert;
         }
 
         @Override
@@ -273,16 +266,11 @@ abstract class Call<T> {
 
         @Override
         void finish(Result result) {
-            if (result instanceof Result.Spanned spanned) {
-                future.complete(told.apply(spanned.reply()));
+            if (result instanceof Result.RangeRead read) {
+                future.complete(convert.apply(read.reply()));
             } else {
                 end(refusal((Result.Failed) result));
             }
-        }
-
-        @Override
-        TenureException leave(String because, Throwable cause) {
-            return new NotDoneException("not done: " + because, -1, -1, cause);
         }
     }
 
@@ -355,11 +343,6 @@ abstract class Call<T> {
             super.end(exception);
             value.completeExceptionally(exception);
         }
-
-        @Override
-        TenureException leave(String because, Throwable cause) {
-            return new NotDoneException("not done: " + because, -1, -1, cause);
-        }
     }
 
     /** Leadership is to move. */
@@ -391,34 +374,44 @@ abstract class Call<T> {
         }
     }
 
-    /** One request that lists the members or advances a change of them. */
-    static final class Members extends Call<ClientReply> {
-        private final MembersRequest request;
-        private final long pauseNanos;
+    /** One request about members or users. Only a change of users can end with an unknown outcome. */
+    static final class Admin extends Call<ClientReply> {
+        private final ToLongBiFunction<RequestLogic, Long> starter;
+        private final boolean changesUsers;
 
-        Members(MembersRequest request, long pauseNanos, long deadlineNanos) {
+        Admin(MembersRequest request, long pauseNanos, long deadlineNanos) {
             super(deadlineNanos);
-            this.request = request;
-            this.pauseNanos = pauseNanos;
+            starter = (logic, now) -> logic.members(now, request, pauseNanos, deadlineNanos);
+            changesUsers = false;
+        }
+
+        Admin(UsersRequest request, long pauseNanos, long deadlineNanos) {
+            super(deadlineNanos);
+            starter = (logic, now) -> logic.users(now, request, pauseNanos, deadlineNanos);
+            changesUsers = request.hasPut() || request.hasRemove();
         }
 
         @Override
         long start(RequestLogic logic, long now) {
-            return logic.members(now, request, pauseNanos, deadlineNanos);
+            return starter.applyAsLong(logic, now);
         }
 
         @Override
         void finish(Result result) {
             if (result instanceof Result.Members members) {
                 future.complete(members.reply());
+            } else if (result instanceof Result.Users users) {
+                future.complete(users.reply());
             } else {
-                end(refusal((Result.Failed) result));
+                end(refusalOrUnknown((Result.Failed) result));
             }
         }
 
         @Override
         TenureException leave(String because, Throwable cause) {
-            return new NotDoneException("not done: " + because, -1, -1, cause);
+            return changesUsers
+                    ? new OutcomeUnknownException("outcome unknown: " + because, -1, -1, null, cause)
+                    : super.leave(because, cause);
         }
     }
 
@@ -452,44 +445,6 @@ abstract class Call<T> {
                             ? leave(failed.reason(), null)
                             : refusal(failed));
         }
-
-        @Override
-        TenureException leave(String because, Throwable cause) {
-            return new NotDoneException("not done: " + because, -1, -1, cause);
-        }
-    }
-
-    /** One request that lists or changes users. */
-    static final class Users extends Call<ClientReply> {
-        private final UsersRequest request;
-        private final long pauseNanos;
-
-        Users(UsersRequest request, long pauseNanos, long deadlineNanos) {
-            super(deadlineNanos);
-            this.request = request;
-            this.pauseNanos = pauseNanos;
-        }
-
-        @Override
-        long start(RequestLogic logic, long now) {
-            return logic.users(now, request, pauseNanos, deadlineNanos);
-        }
-
-        @Override
-        void finish(Result result) {
-            if (result instanceof Result.Users users) {
-                future.complete(users.reply());
-            } else {
-                end(refusalOrUnknown((Result.Failed) result));
-            }
-        }
-
-        @Override
-        TenureException leave(String because, Throwable cause) {
-            return request.hasPut() || request.hasRemove()
-                    ? new OutcomeUnknownException("outcome unknown: " + because, -1, -1, null, cause)
-                    : new NotDoneException("not done: " + because, -1, -1, cause);
-        }
     }
 
     /** A question to one node. Ends with what the node says or with a {@link Result.Failed}. */
@@ -511,11 +466,6 @@ abstract class Call<T> {
         @Override
         void finish(Result result) {
             future.complete(result);
-        }
-
-        @Override
-        TenureException leave(String because, Throwable cause) {
-            return new NotDoneException("not done: " + because, -1, -1, cause);
         }
 
         @Override

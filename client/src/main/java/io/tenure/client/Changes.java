@@ -8,12 +8,12 @@ import java.util.List;
  * {@link #position}. It is immutable.
  */
 public final class Changes {
-    private final WatchLogic.Told told;
+    private final WatchLogic.Update update;
     private final List<KeyEntry> entries;
 
-    Changes(WatchLogic.Told told) {
-        this.told = told;
-        entries = told.changes().stream().map(KeyEntry::new).toList();
+    Changes(WatchLogic.Update update) {
+        this.update = update;
+        entries = update.changes().stream().map(KeyEntry::new).toList();
     }
 
     /**
@@ -26,22 +26,22 @@ public final class Changes {
 
     /** Returns whether this batch is part of a listing, which gives the current state of keys and not each intermediate change. */
     public boolean isResync() {
-        return told.isResync();
+        return update.isResync();
     }
 
     /** Returns whether you must discard all keys that you received earlier. The keys that still exist follow in this listing. */
     public boolean startsOver() {
-        return told.startsOver();
+        return update.startsOver();
     }
 
     /** Returns whether the batches so far add up to one state of the store. During a listing, this is false until the last batch. */
     public boolean isComplete() {
-        return told.index() != WatchLogic.UNLISTED;
+        return update.index() != WatchLogic.UNLISTED;
     }
 
     /** Returns the position up to which all changes are delivered. It is {@link WatchPosition#START} while {@link #isComplete} is false. */
     public WatchPosition position() {
-        return new WatchPosition(told.index());
+        return new WatchPosition(update.index());
     }
 
     /**

@@ -42,7 +42,7 @@ final class MemberRequests {
 
     List<Member> list() {
         MembersRequest request = MembersRequest.newBuilder().setBasedOn(-1).build();
-        return members(await.apply(new Call.Members(request, 0, loop.deadlineNanos())));
+        return members(await.apply(new Call.Admin(request, 0, loop.deadlineNanos())));
     }
 
     List<Member> change(MemberChange change, ChangeOptions options) {
@@ -87,7 +87,7 @@ final class MemberRequests {
     private ClientReply send(MemberChangeLogic logic, long deadlineNanos) {
         // The pause is a part of the call, so it must leave time for the request even if the client's timeout is short.
         long pauseNanos = Math.min(logic.pauseNanos(), (loop.deadlineNanos() - loop.now()) / 2);
-        return await.apply(new Call.Members(logic.request(), pauseNanos, deadlineNanos));
+        return await.apply(new Call.Admin(logic.request(), pauseNanos, deadlineNanos));
     }
 
     private static OutcomeUnknownException unknown(String reason, ClientReply last, Throwable cause) {

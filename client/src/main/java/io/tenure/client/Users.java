@@ -204,7 +204,7 @@ public final class Users {
         private UsersReply send(UsersRequest.Builder request) {
             try {
                 UsersReply reply = await.apply(
-                                new Call.Users(request.setName(name).build(), pauseNanos, deadlineNanos))
+                                new Call.Admin(request.setName(name).build(), pauseNanos, deadlineNanos))
                         .getUsers();
                 if (!reply.getSettled()) {
                     pauseNanos = Math.min(PAUSE_NANOS_MAX, Math.max(PAUSE_NANOS_MIN, 2 * pauseNanos));

@@ -103,11 +103,11 @@ public final class Watch {
     }
 
     private Changes take(ClientReply reply) {
-        WatchLogic.Told told = logic.onReply(reply);
-        if (told == null) {
+        WatchLogic.Update update = logic.onReply(reply);
+        if (update == null) {
             return null;
         }
-        Changes changes = new Changes(told);
+        Changes changes = new Changes(update);
         position = changes.position();
         return changes;
     }

@@ -38,16 +38,16 @@ public record WriteResult(
         this(node, term, index, true, true, Optional.empty(), List.of());
     }
 
-    static WriteResult of(Result.Judged judged) {
-        TransactionReply reply = judged.reply();
+    static WriteResult of(Result.Evaluated evaluated) {
+        TransactionReply reply = evaluated.reply();
         StepResult[] steps = new StepResult[reply.getStepsCount()];
         for (int i = 0; i < steps.length; i++) {
             steps[i] = new StepResult(reply.getSteps(i), reply.getTimeMillis());
         }
         return new WriteResult(
-                judged.node(),
-                judged.term(),
-                judged.index(),
+                evaluated.node(),
+                evaluated.term(),
+                evaluated.index(),
                 reply.getHeld(),
                 reply.getChanged(),
                 reply.hasFailedKey()

@@ -60,7 +60,7 @@ public final class NodeReports {
         NodeReport.Builder report = recordsOf(history)
                 .setRun(history.startNanos())
                 .setUptimeMillis(TimeUnit.NANOSECONDS.toMillis(now - history.startNanos()))
-                .setIsFull(disk.isFull() || disk.isScarce() || status.memory().isScant())
+                .setIsFull(disk.isFull() || disk.isScarce() || status.memory().isNearlyFull())
                 .setReadLeaseLeftMillis(
                         readLease == null ? 0 : Math.max(0, TimeUnit.NANOSECONDS.toMillis(readLease.endNanos() - now)))
                 .addAllSamples(traffic.after(request.getRun() == history.startNanos() ? request.getAfterSecond() : -1));

@@ -369,10 +369,11 @@ final class Responses {
                 notTransferred("no node that could become the leader has responded to " + node + " recently");
             case TARGET_BEHIND -> notTransferred("the log of the target node is too far behind that of " + node);
             case TARGET_FULL -> notTransferred("the disk of the target node is full");
-            case TRANSFER_UNDER_WAY -> notTransferred("a leadership transfer from " + node + " is already in progress");
+            case TRANSFER_IN_PROGRESS ->
+                notTransferred("a leadership transfer from " + node + " is already in progress");
             case TRANSFER_ABORTED ->
                 notTransferred("the target node did not take over in time; " + node + " is still the leader");
-            case TRANSFER_ASTRAY ->
+            case TRANSFER_UNCONFIRMED ->
                 notTransferred(node + " is no longer the leader, but the target node was not elected");
         };
     }
@@ -393,7 +394,7 @@ final class Responses {
         String disk = status.disk().isFull() || status.disk().isScarce()
                 ? status.disk().toString()
                 : "";
-        String memory = status.memory().isScant() ? status.memory().toString() : "";
+        String memory = status.memory().isNearlyFull() ? status.memory().toString() : "";
         return joined(disk, memory);
     }
 

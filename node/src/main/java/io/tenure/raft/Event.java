@@ -7,7 +7,7 @@ package io.tenure.raft;
  * @param term the term concerned, if the message names one
  */
 public record Event(Kind kind, int node, long term) {
-    /** The kinds before {@link #FOLLOWER_WENT_BACK} go to {@code dump.txt}, and the others only to the server log. */
+    /** The kinds before {@link #FOLLOWER_LOST_ENTRIES} go to {@code dump.txt}, and the others only to the server log. */
     public enum Kind {
         HEARTBEAT,
         LEASE_RENEWAL_FAILED,
@@ -20,7 +20,7 @@ public record Event(Kind kind, int node, long term) {
         VOTE_DENIED,
         STEPPING_DOWN,
         /** A follower no longer holds what it acknowledged to this leader in this term. */
-        FOLLOWER_WENT_BACK,
+        FOLLOWER_LOST_ENTRIES,
         /** This node has caught up, and votes again from the next term on. */
         REJOINED,
         /** The leader steps down because it cannot commit the pending writes. */
@@ -32,7 +32,7 @@ public record Event(Kind kind, int node, long term) {
 
         /** Whether the event is written to {@code dump.txt}. */
         public boolean isStatement() {
-            return compareTo(FOLLOWER_WENT_BACK) < 0;
+            return compareTo(FOLLOWER_LOST_ENTRIES) < 0;
         }
     }
 }

@@ -127,12 +127,12 @@ public sealed interface Input {
     /**
      * Reports whether the disk is full, which means that less than its reserve is free. It is repeated while the disk stays full.
      *
-     * @param lookedNanos when the disk was checked, on the node's clock
+     * @param checkedNanos when the disk was checked, on the node's clock
      * @param spareBytes how much of the reserve may be used for writes that precede a NO-OP or an administrative entry
      */
-    record DiskSpace(boolean full, long lookedNanos, long spareBytes) implements Input {
-        public DiskSpace(boolean full, long lookedNanos) {
-            this(full, lookedNanos, 0);
+    record DiskSpace(boolean full, long checkedNanos, long spareBytes) implements Input {
+        public DiskSpace(boolean full, long checkedNanos) {
+            this(full, checkedNanos, 0);
         }
     }
 

@@ -223,7 +223,7 @@ final class Leader implements RoleState {
         follower.onReachable();
         onReply(follower, reply.seq(), reply.leaseGranted());
         if (follower.resetIfEntriesLost(reply)) {
-            node.event(Event.Kind.FOLLOWER_WENT_BACK, from, node.term());
+            node.event(Event.Kind.FOLLOWER_LOST_ENTRIES, from, node.term());
         }
         follower.onState(node.now, reply);
         node.memory.onLimitReported(from, reply.capacity().dataBytesMax());

@@ -108,7 +108,7 @@ final class LeadershipTransfer {
         if (ended != null && ended.target == leader) {
             ready(ended.ticket);
         } else if (ended != null) {
-            refuse(ended.ticket, Outcome.TRANSFER_ASTRAY);
+            refuse(ended.ticket, Outcome.TRANSFER_UNCONFIRMED);
         }
     }
 
@@ -138,7 +138,7 @@ final class LeadershipTransfer {
     /** Starts the transfer. Returns the refusal, or null. */
     private Outcome begin(Input.Transfer request, Leader leader) {
         if (transfer != null) {
-            return Outcome.TRANSFER_UNDER_WAY;
+            return Outcome.TRANSFER_IN_PROGRESS;
         }
         boolean any = request.target() == Input.Transfer.ANY;
         Progress successor = any ? bestOf(leader) : leader.progressOf(request.target());

@@ -14,7 +14,7 @@ public record MemoryUse(long dataBytes, long dataBytesMax, int node) {
 
     private static final long MIB = 1 << 20;
 
-    public boolean isScant() {
+    public boolean isNearlyFull() {
         return dataBytes > dataBytesMax - dataBytesMax / SCANT_SHARE;
     }
 

@@ -448,9 +448,9 @@ final class NodeState {
     }
 
     /** Records the time of the check, not of its delivery, so that a late report cannot make a stalled disk look healthy. */
-    void onDiskSpace(boolean full, long lookedNanos) {
+    void onDiskSpace(boolean full, long checkedNanos) {
         diskFull = full;
-        diskCheckedNanos = lookedNanos;
+        diskCheckedNanos = checkedNanos;
     }
 
     /** Whether no outstanding write is older than its deadline. */

@@ -34,9 +34,9 @@ public enum Outcome {
     /** Certainly not done: the transfer's target has a full disk, so it could not accept writes. */
     TARGET_FULL,
     /** Certainly not done: another leadership transfer is in progress. */
-    TRANSFER_UNDER_WAY,
+    TRANSFER_IN_PROGRESS,
     /** Certainly not done: the transfer's target did not take over in time, and this node is still the leader. */
     TRANSFER_ABORTED,
     /** This node has stepped down, but the transfer's target is not known to have become the leader. */
-    TRANSFER_ASTRAY
+    TRANSFER_UNCONFIRMED
 }

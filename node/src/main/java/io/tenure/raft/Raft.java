@@ -89,7 +89,7 @@ public final class Raft {
             onCompacted(written.base());
         } else if (input instanceof Input.DiskSpace space) {
             node.diskSpareBytes = space.spareBytes();
-            node.onDiskSpace(space.full(), space.lookedNanos());
+            node.onDiskSpace(space.full(), space.checkedNanos());
             if (!space.full() && role instanceof Follower follower) {
                 follower.hastenElection();
             }

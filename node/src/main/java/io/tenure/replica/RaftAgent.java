@@ -518,7 +518,7 @@ final class RaftAgent implements Stage {
 
     /** The snapshot to begin after the entries that are handed to the applier now, or null. */
     private SnapshotRequest snapshotDue(Output output) {
-        if (!snapshots.isDue(output.committed(), raft.commitIndex(), store.owesCleaning())) {
+        if (!snapshots.isDue(output.committed(), raft.commitIndex(), store.hasDeferredCompaction())) {
             return null;
         }
         long index = raft.commitIndex();

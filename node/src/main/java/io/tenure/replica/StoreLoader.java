@@ -61,7 +61,7 @@ final class StoreLoader {
         steps.add(bytes, () -> {
             step.run();
             // Each write collects a fixed amount of garbage, so large writes leave more than they collect.
-            if (!store.cleanUntilItFits()) {
+            if (!store.compactUntilItFits()) {
                 throw outOfMemory.get();
             }
         });

@@ -1,13 +1,8 @@
 package io.tenure.manual;
 
-import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.LiteralTree;
-import com.sun.source.tree.MethodTree;
-import com.sun.source.tree.ModifiersTree;
-import com.sun.source.tree.PackageTree;
 import com.sun.source.tree.Tree;
-import com.sun.source.tree.VariableTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreePath;
 import com.sun.source.util.TreePathScanner;
@@ -18,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import javax.lang.model.element.Modifier;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
@@ -28,9 +22,8 @@ import javax.tools.ToolProvider;
  * matter where a message is wrapped.
  *
  * @param literals all string literals
- * @param publicJavadoc the Javadoc of packages, and of public types and members
  */
-record ProductTexts(List<Text> literals, List<Text> publicJavadoc) {
+record ProductTexts(List<Text> literals) {
 
     /** A text, with its file relative to the root of the repository. */
     record Text(String file, long line, String content) {}
@@ -39,7 +32,7 @@ record ProductTexts(List<Text> literals, List<Text> publicJavadoc) {
             parse(Repository.files("(protocol|client|client/testkit|node)/src/main/java/.*\\.java"));
 
     private static ProductTexts parse(List<String> names) {
-        ProductTexts texts = new ProductTexts(new ArrayList<>(), new ArrayList<>());
+        ProductTexts texts = new ProductTexts(new ArrayList<>());
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
             List<Path> paths = names.stream().map(Repository.ROOT::resolve).toList();
@@ -61,12 +54,6 @@ record ProductTexts(List<Text> literals, List<Text> publicJavadoc) {
             public Void scan(Tree tree, Void unused) {
                 if (tree instanceof LiteralTree literal && literal.getValue() instanceof String value) {
                     literals.add(text(tree, value));
-                } else if (tree != null) {
-                    TreePath path = new TreePath(getCurrentPath(), tree);
-                    String javadoc = trees.getDocComment(path);
-                    if (javadoc != null && isPublic(path)) {
-                        publicJavadoc.add(text(tree, javadoc));
-                    }
                 }
                 return super.scan(tree, null);
             }
@@ -76,25 +63,5 @@ record ProductTexts(List<Text> literals, List<Text> publicJavadoc) {
                 return new Text(file, unit.getLineMap().getLineNumber(position), content);
             }
         }.scan(new TreePath(unit), null);
-    }
-
-    private static boolean isPublic(TreePath path) {
-        Tree tree = path.getLeaf();
-        if (tree instanceof CompilationUnitTree || tree instanceof PackageTree) {
-            return true;
-        }
-        ModifiersTree modifiers;
-        if (tree instanceof ClassTree type) {
-            modifiers = type.getModifiers();
-        } else if (tree instanceof MethodTree method) {
-            modifiers = method.getModifiers();
-        } else if (tree instanceof VariableTree field) {
-            modifiers = field.getModifiers();
-        } else {
-            return false;
-        }
-        boolean isPublicByDefault = path.getParentPath().getLeaf().getKind() == Tree.Kind.INTERFACE
-                && !modifiers.getFlags().contains(Modifier.PRIVATE);
-        return (isPublicByDefault || modifiers.getFlags().contains(Modifier.PUBLIC)) && isPublic(path.getParentPath());
     }
 }

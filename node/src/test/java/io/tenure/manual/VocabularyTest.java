@@ -7,16 +7,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Text for users has the words that a user of etcd or Redis would search for. Only words that are never right are listed here.
- * The licenses of libraries are not checked, nor are the reports in bench/results, which record past runs.
+ * The manual, messages and comments have the words that a user of etcd or Redis would search for. Only words that are never right are
+ * listed here. The licenses of libraries are not checked, nor are the reports in bench/results, which record past runs.
  */
 final class VocabularyTest {
 
     private static final String FORCE = "(?:un)?forc(?:e|es|ed|ing)";
     private static final String STORAGE = "(?:disks?|logs?|files?|index|writes?|entry|entries|majority)";
+
+    /** Matches literals too, because they may contain comment markers. */
+    private static final Pattern LITERAL_OR_COMMENT =
+            Pattern.compile("(?s)\"{3}.*?\"{3}|\"(?:\\\\.|[^\"\\\\])*+\"|'\\\\?.'|/\\*.*?\\*/|(?://[^\n]*\\s*)+");
+
+    private static final Pattern MARKUP = Pattern.compile("(?m)^ *(?://|\\*)|\\{@\\w+ [^}\n]*}|@param \\w+");
 
     private static final List<Rule> RULES = List.of(
             new Rule("under way", "in flight, in progress"),
@@ -57,10 +64,24 @@ final class VocabularyTest {
     }
 
     @Test
-    void theJavadocOfTheSdkUsesTheCommonWords() {
-        assertCommonWords(ProductTexts.ALL.publicJavadoc().stream()
-                .filter(text -> text.file().matches("client/src/main/java/io/tenure/client/(recipes/)?[^/]+"))
+    void commentsUseTheCommonWords() {
+        assertCommonWords(Repository.files("(protocol|client|node)/src/main/java/.*\\.java").stream()
+                .flatMap(file -> comments(file, Repository.read(file)))
                 .toList());
+    }
+
+    @Test
+    void commentsAreCheckedAcrossLinesButCodeIsNot() {
+        String source = """
+                String folder = '"' + "// anew"; // It is under
+                // way.
+                /** @param folder the {@code folder}, as of
+                 * late */
+                """;
+        assertThat(comments("A.java", source).flatMap(text -> findings(text).stream()))
+                .containsExactly(
+                        "A.java:1: \"under way\"; write: in flight, in progress",
+                        "A.java:3: \"of late\"; write: recently");
     }
 
     @Test
@@ -80,6 +101,24 @@ final class VocabularyTest {
                 .isEmpty();
     }
 
+    private static Stream<Text> comments(String file, String source) {
+        return LITERAL_OR_COMMENT
+                .matcher(source)
+                .results()
+                .filter(token -> token.group().startsWith("/"))
+                .map(comment -> new Text(file, 1 + lineBreaks(source, comment.start()), prose(comment.group())));
+    }
+
+    /** Removes comment markers and the names in Javadoc tags. A folder of keys is a group in a listing, not a directory. */
+    private static String prose(String comment) {
+        String prose = MARKUP.matcher(comment).replaceAll(" ");
+        return prose.matches("(?s).*\\bkeys?\\b.*") ? prose.replace("folder", "group") : prose;
+    }
+
+    private static long lineBreaks(String text, int end) {
+        return text.chars().limit(end).filter(letter -> letter == '\n').count();
+    }
+
     private static void assertCommonWords(List<Text> texts) {
         assertThat(texts).isNotEmpty();
         assertThat(texts.stream().flatMap(text -> findings(text).stream()))
@@ -91,15 +130,10 @@ final class VocabularyTest {
         List<String> findings = new ArrayList<>();
         for (Rule rule : RULES) {
             for (Matcher found = rule.pattern().matcher(text.content()); found.find(); ) {
-                long lineBreaks = text.content()
-                        .chars()
-                        .limit(found.start())
-                        .filter(letter -> letter == '\n')
-                        .count();
                 findings.add("%s:%d: \"%s\"; write: %s"
                         .formatted(
                                 text.file(),
-                                text.line() + lineBreaks,
+                                text.line() + lineBreaks(text.content(), found.start()),
                                 found.group().replaceAll("\\s+", " "),
                                 rule.replacement()));
             }

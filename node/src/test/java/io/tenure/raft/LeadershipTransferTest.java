@@ -105,7 +105,7 @@ final class LeadershipTransferTest {
         cluster.hold(0, 1);
         assertThat(transferTo(leader, 1)).isEqualTo("WAITING");
         leader.turn(new Input.Transfer(TICKET + 1, 2, Long.MAX_VALUE));
-        assertThat(leader.outcomeOf(TICKET + 1)).isEqualTo("TRANSFER_UNDER_WAY");
+        assertThat(leader.outcomeOf(TICKET + 1)).isEqualTo("TRANSFER_IN_PROGRESS");
         assertThat(leader.raft().holdsRequests()).isTrue();
     }
 
@@ -188,7 +188,7 @@ final class LeadershipTransferTest {
         assertThat(node.isLeader()).isFalse();
         assertThat(node.raft().holdsRequests()).isTrue();
         short350.advanceMillis(401);
-        assertThat(node.outcomeOf(TICKET + 1)).isEqualTo("TRANSFER_ASTRAY");
+        assertThat(node.outcomeOf(TICKET + 1)).isEqualTo("TRANSFER_UNCONFIRMED");
         assertThat(node.raft().holdsRequests()).isFalse();
     }
 

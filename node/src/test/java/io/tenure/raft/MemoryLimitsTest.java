@@ -113,6 +113,6 @@ final class MemoryLimitsTest {
     void memoryIsUnlimitedUntilALimitIsReported() {
         TestNode leader = cluster.elect(0);
         assertThat(leader.raft().memoryLeftBytes()).isEqualTo(Long.MAX_VALUE);
-        assertThat(leader.raft().memoryUse().isScant()).isFalse();
+        assertThat(leader.raft().memoryUse().isNearlyFull()).isFalse();
     }
 }

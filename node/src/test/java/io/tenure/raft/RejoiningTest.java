@@ -198,11 +198,11 @@ final class RejoiningTest {
         leader.receive(1, Peers.reject(before, EntryId.NONE));
         assertThat(leader.events)
                 .as("an answer to an older message is only late")
-                .noneMatch(RejoiningTest::isWentBack);
+                .noneMatch(RejoiningTest::isLostEntries);
         Message.AppendEntry after = Peers.lastAppend(leader, 1);
         assertThat(after.prev().index()).isEqualTo(2);
         leader.receive(1, Peers.reject(after, EntryId.NONE));
-        assertThat(leader.events).filteredOn(RejoiningTest::isWentBack).hasSize(1);
+        assertThat(leader.events).filteredOn(RejoiningTest::isLostEntries).hasSize(1);
 
         leader.propose("b", "2");
         leader.receive(1, Peers.ack(Peers.append(leader.raft().currentTerm(), EntryId.NONE, 0), 0, 0));
@@ -215,8 +215,8 @@ final class RejoiningTest {
         assertThat(leader.raft().commitIndex()).isEqualTo(3);
     }
 
-    private static boolean isWentBack(Event event) {
-        return event.kind() == Event.Kind.FOLLOWER_WENT_BACK && event.node() == 1;
+    private static boolean isLostEntries(Event event) {
+        return event.kind() == Event.Kind.FOLLOWER_LOST_ENTRIES && event.node() == 1;
     }
 
     private Message.RequestVoteReply answer(long term) {

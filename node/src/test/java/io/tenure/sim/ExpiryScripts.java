@@ -97,7 +97,7 @@ final class ExpiryScripts {
         Script.await(
                 world,
                 "all have the key",
-                () -> sent.result instanceof Result.Judged && Script.committedEverywhere(world));
+                () -> sent.result instanceof Result.Evaluated && Script.committedEverywhere(world));
     }
 
     private static void pass(World world, long millis) {

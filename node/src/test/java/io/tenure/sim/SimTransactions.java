@@ -153,7 +153,7 @@ final class SimTransactions {
                         client.now(),
                         () -> ("client " + client.id() + ": " + sent.name + " " + sent.request + " -> " + result)
                                 .replaceAll("\\s+", " "));
-        if (result instanceof Result.Judged evaluated) {
+        if (result instanceof Result.Evaluated evaluated) {
             answers.onJudged(sent.request, sent.name, sent.floor, evaluated.index(), evaluated.reply());
             KeyStep first = sent.request.getSteps(0);
             if (evaluated.reply().getChanged() && sent.request.getStepsCount() == 1) {
@@ -224,7 +224,7 @@ final class SimTransactions {
                                 ClientRequest.newBuilder().setScan(scan).build(),
                                 deadline()),
                 result -> {
-                    if (result instanceof Result.Spanned page) {
+                    if (result instanceof Result.RangeRead page) {
                         answers.onScanned(
                                 scan,
                                 floor,

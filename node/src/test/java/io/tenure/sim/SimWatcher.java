@@ -89,7 +89,7 @@ final class SimWatcher {
         if (result instanceof Result.Failed failed && failed.failure() == Result.Failure.INVALID) {
             throw new Violation("RequestsAreValid", failed.reason());
         }
-        WatchLogic.Told told = result instanceof Result.Spanned spanned ? logic.onReply(spanned.reply()) : null;
+        WatchLogic.Update told = result instanceof Result.RangeRead spanned ? logic.onReply(spanned.reply()) : null;
         if (told != null) {
             judge.onTold(told);
             changes += told.changes().size();

@@ -133,8 +133,8 @@ final class TransactionScripts {
     }
 
     private static boolean succeeds(World world, SimTransactions.Open sent) {
-        Script.await(world, "the transaction has a result", () -> sent.result instanceof Result.Judged);
-        return ((Result.Judged) sent.result).reply().getHeld();
+        Script.await(world, "the transaction has a result", () -> sent.result instanceof Result.Evaluated);
+        return ((Result.Evaluated) sent.result).reply().getHeld();
     }
 
     /** Node 0 keeps its lease but cannot replicate, so the entry that takes the lock may still be lost. */
@@ -279,7 +279,7 @@ final class TransactionScripts {
     private static boolean isDone(World world, StepKind kind, int key, int length) {
         SimTransactions.Open sent = world.clients().get(0).transactions().send(step(kind, key, length));
         Script.await(world, kind + " " + key + " is over", () -> sent.result != null, SimClient.IDLE_NANOS_MAX);
-        return sent.result instanceof Result.Judged;
+        return sent.result instanceof Result.Evaluated;
     }
 
     private static TransactionRequest step(StepKind kind, int key, int length) {

@@ -52,7 +52,7 @@ final class WatchScripts {
                 .send(TransactionRequest.newBuilder()
                         .addSteps(KeyStep.newBuilder().setKind(kind).setKey(SimTransactions.text("watched")))
                         .build());
-        Script.await(world, kind + " is done", () -> sent.result instanceof Result.Judged);
+        Script.await(world, kind + " is done", () -> sent.result instanceof Result.Evaluated);
     }
 
     private static LateCopy ask(World world, WatchLogic logic) {
@@ -66,7 +66,7 @@ final class WatchScripts {
                 world,
                 "node 2 answers",
                 () -> asked.isAnswered() && asked.answer().getOutcome() == Outcome.DONE);
-        WatchLogic.Told told = logic.onReply(asked.answer());
+        WatchLogic.Update told = logic.onReply(asked.answer());
         if (told != null) {
             judge.onTold(told);
         }

@@ -33,7 +33,7 @@ final class WatchTellsAll extends Invariant {
         return index;
     }
 
-    void onTold(WatchLogic.Told told) {
+    void onTold(WatchLogic.Update told) {
         if (told.startsOver()) {
             values.clear();
         }

@@ -75,7 +75,7 @@ final class ClusterChoice {
         if (expected != null && !expected.matches(stated)) {
             String reason = "belongs to cluster " + stated + ", but this client uses cluster " + expected;
             node.foreign = node.address + " " + reason;
-            delivery.hangUp(now, node, reason);
+            delivery.closeConnection(now, node, reason);
             return false;
         }
         node.foreign = null;

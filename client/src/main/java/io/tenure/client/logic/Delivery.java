@@ -37,7 +37,7 @@ final class Delivery {
     /** Operations that wait for a leader, oldest first. */
     private final Set<Operation> ready = new LinkedHashSet<>();
     /** Reads that any node may answer. */
-    private final Set<Operation> readyHere = new LinkedHashSet<>();
+    private final Set<Operation> readyForAnyNode = new LinkedHashSet<>();
 
     private final Nearest nearest;
     private final Silence silence;
@@ -66,7 +66,6 @@ final class Delivery {
         reconnect = new Backoff(random, RECONNECT_FIRST_NANOS, RECONNECT_LAST_NANOS);
     }
 
-
     Operation operation(
             OperationCase kind, ByteString key, ByteString value, ReadMode mode, long now, long deadlineNanos) {
         return new Operation(++lastOperation, kind, key, value, mode, now, deadlineNanos);
@@ -88,7 +87,7 @@ final class Delivery {
         operation.current = null;
         operation.state = State.READY;
         timers.set(operation, operation.deadlineNanos);
-        (operation.isLocal() ? readyHere : ready).add(operation);
+        (operation.isLocal() ? readyForAnyNode : ready).add(operation);
     }
 
     /** Redirects a new default read to the holder of a read lease, if one is nearer than the leader. */
@@ -114,7 +113,7 @@ final class Delivery {
 
     /** Retries a failed attempt without delay, unless the operation must not be repeated. */
     void retrySoon(long now, Operation operation) {
-        if (operation.isOnce()) {
+        if (operation.mustNotRetry()) {
             giveUp(now, operation);
         } else {
             submit(operation);
@@ -123,7 +122,7 @@ final class Delivery {
 
     /** Retries a refused attempt after a backoff, unless the operation must not be repeated. */
     void retryLater(long now, Operation operation) {
-        if (operation.kind == OperationCase.STATUS || (operation.script != null && operation.isOnce())) {
+        if (operation.kind == OperationCase.STATUS || (operation.script != null && operation.mustNotRetry())) {
             giveUp(now, operation);
             return;
         }
@@ -141,12 +140,12 @@ final class Delivery {
     void giveUp(long now, Operation operation) {
         giveUp(
                 operation,
-                "gave up after " + Outcomes.millis(now - operation.startedAtNanos) + silence.ownPart(operation));
+                "gave up after " + Outcomes.millis(now - operation.startedAtNanos) + silence.pauseSuffix(operation));
     }
 
     private void giveUp(Operation operation, String because) {
         if (operation.lastCause == null && operation.state == State.UNNUMBERED && opening != null) {
-            operation.note(opening.lastNode, opening.lastTerm, opening.lastCause);
+            operation.recordCause(opening.lastNode, opening.lastTerm, opening.lastCause);
         }
         String denied = operation.kind == OperationCase.STATUS || operation.lastCause == null ? "" : denials.explain();
         if (!denied.isEmpty()) {
@@ -179,7 +178,7 @@ final class Delivery {
     void deny(Operation operation, String reason) {
         if (operation == opening) {
             for (Operation write : numbers.waiting()) {
-                write.note(operation.lastNode, operation.lastTerm, reason);
+                write.recordCause(operation.lastNode, operation.lastTerm, reason);
                 deny(write, reason);
             }
         }
@@ -191,7 +190,7 @@ final class Delivery {
         operation.state = State.ENDED;
         timers.remove(operation);
         ready.remove(operation);
-        readyHere.remove(operation);
+        readyForAnyNode.remove(operation);
         numbers.ended(operation);
         for (Attempt attempt : operation.attempts) {
             attempt.node().forget(attempt);
@@ -252,7 +251,6 @@ final class Delivery {
         }
     }
 
-
     void connect(long now, Node node) {
         if (node.state == Node.State.IDLE) {
             node.connecting(now, ++lastConnection, now + attemptTimeoutNanos);
@@ -269,7 +267,7 @@ final class Delivery {
     }
 
     /** Closes a connection from the client's side. */
-    void hangUp(long now, Node node, String reason) {
+    void closeConnection(long now, Node node, String reason) {
         actions.add(new Action.Close(node.connection));
         disconnected(now, node, reason);
     }
@@ -309,7 +307,7 @@ final class Delivery {
                 .toList();
         later.forEach(node.waiting::remove);
         for (Operation operation : List.copyOf(node.waiting)) {
-            operation.note(node.id, operation.lastTerm, reason);
+            operation.recordCause(node.id, operation.lastTerm, reason);
             deny(operation, reason);
         }
         onLost(now, node, reason);
@@ -332,13 +330,14 @@ final class Delivery {
             Operation operation = attempt.operation();
             operation.attempts.remove(attempt);
             if (operation.current == attempt) {
-                operation.note(node.id, operation.lastTerm, operation.kind == OperationCase.STATUS ? reason : cause);
+                operation.recordCause(
+                        node.id, operation.lastTerm, operation.kind == OperationCase.STATUS ? reason : cause);
                 operation.tried(node);
                 retrySoon(now, operation);
             }
         }
         for (Operation operation : waiting) {
-            operation.note(node.id, operation.lastTerm, reason);
+            operation.recordCause(node.id, operation.lastTerm, reason);
             giveUp(now, operation);
         }
         endDeniedOperations(now);
@@ -384,7 +383,7 @@ final class Delivery {
 
     /** Removes and returns the attempt that a reply belongs to, or null. */
     Attempt take(long now, Node node, long requestId) {
-        Attempt attempt = node.answered(now, requestId, Silence.ATTEMPTS_MAX * attemptTimeoutNanos);
+        Attempt attempt = node.onReply(now, requestId, Silence.ATTEMPTS_MAX * attemptTimeoutNanos);
         if (attempt != null) {
             attempt.operation().attempts.remove(attempt);
             if (attempt.operation().kind == OperationCase.STATUS && !attempt.operation().isRefresh) {
@@ -394,15 +393,14 @@ final class Delivery {
         return attempt;
     }
 
-
     /** Runs due timers and sends queued operations. Called after each batch of inputs. */
     void turn(long now) {
         lastTurnNanos = now;
-        silence.noticeStandstill(now, timers);
+        silence.detectClientPause(now, timers);
         for (Operation due = timers.first(); due != null && due.timerNanos <= now; due = timers.first()) {
             expired(now, due);
         }
-        silence.judge(now);
+        silence.runTimers(now);
         refresh.turn(now);
         if (mayDispatch(now)) {
             dispatch(now);
@@ -424,7 +422,7 @@ final class Delivery {
                 isSurveying = choice.survey(now);
                 break;
             }
-            operation.note(-1, -1, conflict);
+            operation.recordCause(-1, -1, conflict);
             end(operation, isOwn(operation) ? null : Outcomes.failed(operation, "stopped", conflict));
         }
         return conflict == null && !isSurveying;
@@ -435,7 +433,7 @@ final class Delivery {
         long at = Math.min(refresh.dueAtNanos(), first == null ? RequestLogic.NEVER : first.timerNanos);
         for (Node node : search.nodes()) {
             at = Math.min(at, node.dueAtNanos());
-            if (!readyHere.isEmpty() && node.availableAtNanos() > lastTurnNanos) {
+            if (!readyForAnyNode.isEmpty() && node.availableAtNanos() > lastTurnNanos) {
                 at = Math.min(
                         at,
                         node.availableAtNanos()); // This node may become usable before the awaited connection opens.
@@ -453,7 +451,7 @@ final class Delivery {
     }
 
     private void expired(long now, Operation operation) {
-        if (silence.excuses(now, operation, timers)) {
+        if (silence.extendsAfterPause(now, operation, timers)) {
             return;
         }
         if (operation.deadlineNanos <= now) {
@@ -465,21 +463,21 @@ final class Delivery {
             Node node = attempt.node();
             search.timedOut(now, node, node.lastHeardNanos <= attempt.sentAtNanos());
             String cause = node.name() + " did not respond within " + Outcomes.millis(attemptTimeoutNanos);
-            operation.note(node.id, operation.lastTerm, cause);
+            operation.recordCause(node.id, operation.lastTerm, cause);
             operation.tried(node);
         }
         retrySoon(now, operation);
     }
 
     /** Reads that any node may answer go to the nearest one, and to the next if it can't. */
-    private void dispatchHere(long now) {
-        if (readyHere.isEmpty()) {
+    private void dispatchToNearest(long now) {
+        if (readyForAnyNode.isEmpty()) {
             return;
         }
         if (nearest.isMeasureDue(now)) {
             measure(now);
         }
-        for (Operation operation : List.copyOf(readyHere)) {
+        for (Operation operation : List.copyOf(readyForAnyNode)) {
             Node node = operation.holder == null ? nearest.choose(now, operation) : operation.holder;
             operation.holder = null;
             if (node == null || node.state != Node.State.CONNECTED) {
@@ -487,12 +485,12 @@ final class Delivery {
                 nearest.available(now).forEach(each -> connect(now, each));
             }
             if (node == null) {
-                readyHere.remove(operation);
+                readyForAnyNode.remove(operation);
                 operation.forgetTried();
                 refresh.soon(now);
                 retryLater(now, operation);
             } else if (node.state == Node.State.CONNECTED) {
-                readyHere.remove(operation);
+                readyForAnyNode.remove(operation);
                 send(now, node, operation);
             }
         }
@@ -507,7 +505,7 @@ final class Delivery {
     }
 
     private void dispatch(long now) {
-        dispatchHere(now);
+        dispatchToNearest(now);
         while (true) {
             prepareWrites(now);
             Node node = ready.isEmpty() ? null : search.target(now);
@@ -522,13 +520,13 @@ final class Delivery {
                 connect(now, node);
                 return;
             }
-            if (nearest.isTellingDue(now)) {
+            if (nearest.isReportDue(now)) {
                 measure(now);
             }
             List<Operation> all = List.copyOf(ready);
             ready.clear();
             for (Operation operation : all) {
-                if (numbers.mayMove(operation)) {
+                if (numbers.needsNewRequestId(operation)) {
                     submitUnnumbered(operation);
                 } else {
                     send(now, node, operation);
@@ -539,7 +537,7 @@ final class Delivery {
 
     private void prepareWrites(long now) {
         for (Operation operation : numbers.number()) {
-            if (operation.state == State.LEFT) {
+            if (operation.state == State.ABANDONED) {
                 giveUp(now, operation);
             } else {
                 submit(operation);
@@ -579,8 +577,9 @@ final class Delivery {
         node.listen(now);
         operation.current = attempt;
         operation.state = State.IN_FLIGHT;
-        long attemptEnd =
-                operation.isPatient() ? operation.deadlineNanos : now + attemptTimeoutNanos + operation.waitNanos();
+        long attemptEnd = operation.hasNoAttemptTimeout()
+                ? operation.deadlineNanos
+                : now + attemptTimeoutNanos + operation.waitNanos();
         timers.set(operation, Math.min(operation.deadlineNanos, attemptEnd));
     }
 }

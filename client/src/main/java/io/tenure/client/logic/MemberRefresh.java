@@ -61,7 +61,7 @@ final class MemberRefresh {
         for (int i = 0; i < known.all().size(); i++) {
             Node node = known.all().get(i);
             if (node.isRetired && node.state == Node.State.CONNECTED && !node.owesResponse()) {
-                delivery.hangUp(now, node, "it is no longer a member of the cluster");
+                delivery.closeConnection(now, node, "it is no longer a member of the cluster");
             }
         }
         if (now >= dueAtNanos) {

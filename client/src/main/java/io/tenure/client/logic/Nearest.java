@@ -12,7 +12,7 @@ final class Nearest {
     private static final long MEASURED_EVERY_NANOS = 10_000_000_000L;
     private static final long FIRST_AGAIN_NANOS = 1_000_000_000L;
     /** A client that exits sooner than this does not report its round-trip times. */
-    private static final long TOLD_AFTER_NANOS = 3_000_000_000L;
+    private static final long REPORT_AFTER_NANOS = 3_000_000_000L;
 
     /** A read of a key with a write in flight is slower at a holder, so a smaller gain is not worth it. */
     private static final long HOLDER_GAIN_NANOS_MIN = 1_000_000;
@@ -22,7 +22,7 @@ final class Nearest {
 
     private final List<Node> nodes;
     private long measureAtNanos = UNSET;
-    private long tellAtNanos = UNSET;
+    private long reportAtNanos = UNSET;
 
     Nearest(List<Node> nodes) {
         this.nodes = nodes;
@@ -44,11 +44,11 @@ final class Nearest {
     }
 
     /** Like {@link #isMeasureDue}, but with an initial delay, for a client that uses only the leader. */
-    boolean isTellingDue(long now) {
-        if (tellAtNanos == UNSET) {
-            tellAtNanos = now + TOLD_AFTER_NANOS;
+    boolean isReportDue(long now) {
+        if (reportAtNanos == UNSET) {
+            reportAtNanos = now + REPORT_AFTER_NANOS;
         }
-        return now >= tellAtNanos && isMeasureDue(now);
+        return now >= reportAtNanos && isMeasureDue(now);
     }
 
     /** Returns the nodes that are not retired, backing off or suspected to be down. */

@@ -23,11 +23,11 @@ final class Node {
      * The shortest silence after which other nodes are tried. It exceeds a healthy node's pauses, and is below the default election timeout
      * of 400 ms, so that the next leader is found as soon as it is elected.
      */
-    private static final long MUTE_NANOS_MIN = 250_000_000;
+    private static final long SILENCE_NANOS_MIN = 250_000_000;
     /** After this long without traffic, a firewall may have dropped the connection. Common firewalls take minutes. */
     private static final long IDLE_NANOS_MIN = 5_000_000_000L;
     /** The silence after which other nodes are tried, in multiples of the recent latency. */
-    private static final int MUTE_LATENCIES = 4;
+    private static final int SILENCE_LATENCIES = 4;
     /** The latency estimate decays by 1/8 with each reply. */
     private static final int LATENCY_MEMORY = 8;
 
@@ -66,10 +66,10 @@ final class Node {
     long giveUpAtNanos = NEVER;
 
     /** When to retry pending requests on other nodes, unless a reply arrives first. */
-    long muteAtNanos = NEVER;
+    long silentAtNanos = NEVER;
 
     /** When to replace a previously idle connection, unless its first request gets a reply. */
-    long doubtAtNanos = NEVER;
+    long replaceAtNanos = NEVER;
 
     long lastHeardNanos = Long.MIN_VALUE;
     /** The highest recent latency, or 0 before the first reply on this connection. */
@@ -196,7 +196,7 @@ final class Node {
         polls += pollsIn(attempt);
         if (polls == 0 && attempts.isEmpty() && isIdle(attempt.sentAtNanos())) {
             long usual = latencyNanos > 0 ? latencyNanos : connectedAfterNanos;
-            doubtAtNanos = attempt.sentAtNanos() + Math.max(MUTE_NANOS_MIN, MUTE_LATENCIES * usual);
+            replaceAtNanos = attempt.sentAtNanos() + Math.max(SILENCE_NANOS_MIN, SILENCE_LATENCIES * usual);
         }
         attempts.put(attempt.requestId(), attempt);
         listen(attempt.sentAtNanos());
@@ -207,8 +207,8 @@ final class Node {
 
     /** Starts the silence timer if a reply is expected and the timer is not running. */
     void listen(long now) {
-        if (muteAtNanos == NEVER && attempts.size() > polls) {
-            muteAtNanos = muteAtNanos(now);
+        if (silentAtNanos == NEVER && attempts.size() > polls) {
+            silentAtNanos = silentAtNanos(now);
         }
     }
 
@@ -218,7 +218,7 @@ final class Node {
     }
 
     /** Whether the user is waiting for this node's status, which no other node can supply. */
-    boolean isAskedItself() {
+    boolean hasUserStatusRequest() {
         return Stream.concat(waiting.stream(), attempts.values().stream().map(Attempt::operation))
                 .anyMatch(operation -> operation.kind == OperationCase.STATUS && !operation.isProbe());
     }
@@ -235,19 +235,19 @@ final class Node {
 
     /** Returns when the node's next timer is due. */
     long dueAtNanos() {
-        return Math.min(giveUpAtNanos, Math.min(muteAtNanos, doubtAtNanos));
+        return Math.min(giveUpAtNanos, Math.min(silentAtNanos, replaceAtNanos));
     }
 
     /** Postpones the timers, because the client itself was paused. */
-    void excuse(long nanos) {
+    void postponeTimers(long nanos) {
         giveUpAtNanos = giveUpAtNanos == NEVER ? NEVER : giveUpAtNanos + nanos;
-        muteAtNanos = muteAtNanos == NEVER ? NEVER : muteAtNanos + nanos;
-        doubtAtNanos = doubtAtNanos == NEVER ? NEVER : doubtAtNanos + nanos;
+        silentAtNanos = silentAtNanos == NEVER ? NEVER : silentAtNanos + nanos;
+        replaceAtNanos = replaceAtNanos == NEVER ? NEVER : replaceAtNanos + nanos;
     }
 
     /** Returns when a reply will be long overdue, based on recent latency, or {@link #NEVER} if there is no sample. */
-    private long muteAtNanos(long now) {
-        return latencyNanos == 0 ? NEVER : now + Math.max(MUTE_NANOS_MIN, MUTE_LATENCIES * latencyNanos);
+    private long silentAtNanos(long now) {
+        return latencyNanos == 0 ? NEVER : now + Math.max(SILENCE_NANOS_MIN, SILENCE_LATENCIES * latencyNanos);
     }
 
     /** Returns the attempts in flight, oldest first. */
@@ -265,18 +265,18 @@ final class Node {
     }
 
     /** Records a reply, and removes and returns its attempt. Returns null if the attempt was abandoned. */
-    Attempt answered(long now, long requestId, long silenceNanosMax) {
+    Attempt onReply(long now, long requestId, long silenceNanosMax) {
         Attempt attempt = attempts.remove(requestId);
         lastHeardNanos = now;
         isKeptForScripts = false;
-        doubtAtNanos = NEVER;
+        replaceAtNanos = NEVER;
         polls -= pollsIn(attempt);
         if (attempt != null && pollsIn(attempt) == 0) {
             long faded = latencyNanos - latencyNanos / LATENCY_MEMORY;
             latencyNanos = Math.max(1, Math.max(now - attempt.sentAtNanos(), faded));
         }
         giveUpAtNanos = attempts.isEmpty() ? NEVER : now + silenceNanosMax;
-        muteAtNanos = attempts.size() == polls ? NEVER : muteAtNanos(now);
+        silentAtNanos = attempts.size() == polls ? NEVER : silentAtNanos(now);
         failures = 0;
         suspicions = 0;
         suspectUntilNanos = Long.MIN_VALUE;
@@ -286,8 +286,8 @@ final class Node {
     void disconnected(String reason, long newRetryAtNanos) {
         state = State.IDLE;
         giveUpAtNanos = NEVER;
-        muteAtNanos = NEVER;
-        doubtAtNanos = NEVER;
+        silentAtNanos = NEVER;
+        replaceAtNanos = NEVER;
         lastError = reason;
         retryAtNanos = newRetryAtNanos;
         attempts.clear();

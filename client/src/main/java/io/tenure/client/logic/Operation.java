@@ -25,7 +25,7 @@ final class Operation {
         READY,
         IN_FLIGHT,
         /** Its caller stopped waiting before it was sent. */
-        LEFT,
+        ABANDONED,
         /** Waits for a backoff or a requested pause to end. */
         DELAYED,
         ENDED
@@ -52,7 +52,7 @@ final class Operation {
     boolean isWrite;
 
     /** Whether the user is retrying a write of unknown outcome, with its original request ID. */
-    boolean isAsked;
+    boolean isUserRetry;
 
     /** Whether the write has moved to a new session because it was denied, which it does only once. */
     boolean hasLeftDeniedSession;
@@ -61,7 +61,7 @@ final class Operation {
     TransactionRequest transaction;
 
     /** The request without its ID, if this is a scan or a watch. */
-    ClientRequest ofSpan;
+    ClientRequest rangeRequest;
 
     /** The request, if this operation lists or changes the members. */
     MembersRequest members;
@@ -85,9 +85,11 @@ final class Operation {
 
     /** The log index that a node must have applied to serve this session read. */
     long leastIndex;
+
     long stalenessMillisMax;
     /** A bit for the position of each node that has failed to serve this read in the current round. */
     private long triedNodes;
+
     StatusRequest status = StatusRequest.getDefaultInstance();
 
     /** The measured round-trip times that a probe reports to the node. Null for all other operations. */
@@ -110,6 +112,7 @@ final class Operation {
     Attempt current;
     /** Attempts of a write or transfer that may have taken effect: sent, and not answered by a refusal. */
     int uncertain;
+
     int sends;
     /** How often the operation has backed off, which sets the next delay. */
     int refusals;
@@ -159,8 +162,8 @@ final class Operation {
     }
 
     /** Whether this write may get a new request ID, because no attempt can have taken effect. */
-    boolean isRenamable() {
-        return isWrite && !isAsked && uncertain == 0;
+    boolean mayChangeRequestId() {
+        return isWrite && !isUserRetry && uncertain == 0;
     }
 
     /** Whether an attempt that got no response may have changed something. */
@@ -172,7 +175,7 @@ final class Operation {
     }
 
     boolean isRead() {
-        return kind == OperationCase.GET || kind == OperationCase.GET_MANY || ofSpan != null;
+        return kind == OperationCase.GET || kind == OperationCase.GET_MANY || rangeRequest != null;
     }
 
     /** A watch is neither: it goes on after a poll has failed. */
@@ -182,7 +185,7 @@ final class Operation {
 
     /** Returns how long a node may hold the request as a long poll. */
     long waitNanos() {
-        return kind == OperationCase.WATCH ? ofSpan.getWatch().getWaitMillis() * 1_000_000L : 0;
+        return kind == OperationCase.WATCH ? rangeRequest.getWatch().getWaitMillis() * 1_000_000L : 0;
     }
 
     /** Whether any node may answer. */
@@ -215,13 +218,13 @@ final class Operation {
      * Whether the operation must not be retried after a lost attempt. A transfer without a target would move leadership twice, and a script
      * has no request ID to keep it from running twice.
      */
-    boolean isOnce() {
+    boolean mustNotRetry() {
         return kind == OperationCase.STATUS
                 || ((script != null || (kind == OperationCase.TRANSFER && target == ANY)) && uncertain > 0);
     }
 
     /** Whether an attempt may take as long as the operation. */
-    boolean isPatient() {
+    boolean hasNoAttemptTimeout() {
         return kind == OperationCase.STATUS || kind == OperationCase.TRANSFER || script != null;
     }
 
@@ -231,7 +234,7 @@ final class Operation {
         return Long.hashCode(id);
     }
 
-    void note(int node, long term, String cause) {
+    void recordCause(int node, long term, String cause) {
         lastNode = node;
         lastTerm = term;
         lastCause = cause;

@@ -18,7 +18,7 @@ import java.util.List;
 /** Converts operations to requests, and replies to results and error messages. */
 final class Outcomes {
     /** The most bytes of a request besides its keys, values, conditions and steps. */
-    private static final int NAME_BYTES_MAX = 64;
+    private static final int HEADER_BYTES_MAX = 64;
 
     private Outcomes() {}
 
@@ -55,10 +55,10 @@ final class Outcomes {
                         .setAnyBytes(operation.anyBytes)
                         .setStalenessMillisMax(operation.stalenessMillisMax));
             case SCAN ->
-                request.setScan(operation.ofSpan.getScan().toBuilder()
+                request.setScan(operation.rangeRequest.getScan().toBuilder()
                         .setMode(operation.mode)
                         .setLeastIndex(operation.leastIndex));
-            case WATCH -> request.setWatch(operation.ofSpan.getWatch());
+            case WATCH -> request.setWatch(operation.rangeRequest.getWatch());
             case OPEN_SESSION -> request.setOpenSession(OpenSessionRequest.getDefaultInstance());
             case STATUS ->
                 request.setStatus(operation.status.toBuilder()
@@ -84,7 +84,7 @@ final class Outcomes {
         return switch (operation.kind) {
             case SET -> new Result.Written(reply.getNodeId(), reply.getTerm(), reply.getIndex());
             case TRANSACTION ->
-                new Result.Judged(reply.getNodeId(), reply.getTerm(), reply.getIndex(), reply.getTransaction());
+                new Result.Evaluated(reply.getNodeId(), reply.getTerm(), reply.getIndex(), reply.getTransaction());
             case GET_MANY -> new Result.FoundMany(reply.getNodeId(), reply.getIndex(), reply.getVersionsList());
             case GET ->
                 new Result.Found(
@@ -94,7 +94,7 @@ final class Outcomes {
                         reply.getFound() ? reply.getValue() : null,
                         reply.getAgeMillis(),
                         reply.getRevision());
-            case SCAN, WATCH -> new Result.Spanned(reply);
+            case SCAN, WATCH -> new Result.RangeRead(reply);
             case STATUS -> new Result.Status(reply.getStatus());
             case MEMBERS -> new Result.Members(reply);
             case CHECK -> new Result.Check(reply);
@@ -212,7 +212,7 @@ final class Outcomes {
 
     private static String tooLargeForFrame(Operation operation, int bytes, int valueBytesMax) {
         int callerBytes = operation.forwardedFor == null ? 0 : operation.forwardedFor.getSerializedSize();
-        int bytesMax = Limits.clientFrameBytesMax(valueBytesMax) - NAME_BYTES_MAX - callerBytes;
+        int bytesMax = Limits.clientFrameBytesMax(valueBytesMax) - HEADER_BYTES_MAX - callerBytes;
         return bytes > bytesMax ? "request of " + bytes + " bytes in total: the limit is " + bytesMax : null;
     }
 

@@ -89,7 +89,7 @@ public final class RequestLogic {
             long now, WriteId writeId, OperationCase kind, ByteString key, ByteString value, long deadlineNanos) {
         Operation operation = delivery.operation(kind, key, value, ReadMode.LEASE, now, deadlineNanos);
         operation.isWrite = true;
-        operation.isAsked = true;
+        operation.isUserRetry = true;
         operation.writeId = writeId;
         operation.uncertain = 1;
         return submit(now, operation);
@@ -105,7 +105,7 @@ public final class RequestLogic {
         operation.transaction = transaction;
         operation.isWrite = true;
         operation.caller = caller;
-        operation.isAsked = asked != null;
+        operation.isUserRetry = asked != null;
         operation.writeId = asked;
         operation.uncertain = asked == null ? 0 : 1;
         return submit(now, operation);
@@ -116,7 +116,7 @@ public final class RequestLogic {
         ReadMode mode = request.hasScan() ? request.getScan().getMode() : ReadMode.SESSION;
         Operation operation = delivery.operation(
                 request.getOperationCase(), ByteString.EMPTY, ByteString.EMPTY, mode, now, deadlineNanos);
-        operation.ofSpan = request;
+        operation.rangeRequest = request;
         operation.leastIndex = Math.max(request.getScan().getLeastIndex(), mode == ReadMode.SESSION ? seenIndex : 0);
         return submit(now, operation);
     }
@@ -251,11 +251,11 @@ public final class RequestLogic {
     private long submit(long now, Operation operation) {
         operation.forwardedFor = forwardedFor;
         if (admit(operation)) {
-            if (operation.isRenamable()) {
+            if (operation.mayChangeRequestId()) {
                 delivery.submitUnnumbered(operation);
             } else {
-                if (operation.isAsked) {
-                    delivery.numbers.asked(operation);
+                if (operation.isUserRetry) {
+                    delivery.numbers.onUserRetry(operation);
                 }
                 delivery.preferHolder(now, operation);
                 delivery.submit(operation);
@@ -272,7 +272,7 @@ public final class RequestLogic {
             return true;
         }
         String reason = invalid != null ? invalid : closedBecause;
-        if (operation.isAsked) {
+        if (operation.isUserRetry) {
             delivery.complete(
                     operation, Outcomes.failed(operation, reason, "this call was a retry of an earlier write"));
         } else if (invalid != null) {
@@ -367,7 +367,7 @@ public final class RequestLogic {
         if (node != null && node.state == Node.State.CONNECTED && isOfOwnCluster(now, node, reply)) {
             Attempt attempt = delivery.take(now, node, reply.getId());
             if (attempt != null) {
-                answered(now, attempt, isOldFollower(attempt, reply) ? asNotLeader(reply) : reply);
+                onReply(now, attempt, isOldFollower(attempt, reply) ? asNotLeader(reply) : reply);
             }
         }
         wantTurn(now);
@@ -474,7 +474,7 @@ public final class RequestLogic {
         wantTurn(now);
     }
 
-    private void answered(long now, Attempt attempt, ClientReply reply) {
+    private void onReply(long now, Attempt attempt, ClientReply reply) {
         Operation operation = attempt.operation();
         Outcome outcome = reply.getOutcome();
         if (outcome == Outcome.DONE) {
@@ -492,12 +492,12 @@ public final class RequestLogic {
         }
         if (outcome == Outcome.SESSION_EXPIRED || outcome == Outcome.NUMBER_TOO_OLD) {
             delivery.search.leads(attempt.node(), reply.getTerm());
-            if (operation.isWrite && !operation.isAsked) {
+            if (operation.isWrite && !operation.isUserRetry) {
                 delivery.numbers.lost(operation);
             }
         }
         if (operation.current == attempt) {
-            operation.note(reply.getNodeId(), reply.getTerm(), Outcomes.explain(attempt.node(), reply));
+            operation.recordCause(reply.getNodeId(), reply.getTerm(), Outcomes.explain(attempt.node(), reply));
             operation.lastRefusal = outcome;
             if (outcome == Outcome.DENIED) {
                 onDenied(attempt, reply);
@@ -525,7 +525,7 @@ public final class RequestLogic {
         switch (reply.getOutcome()) {
             case NOT_LEADER, UNKNOWN -> delivery.retrySoon(now, operation);
             case SESSION_EXPIRED, NUMBER_TOO_OLD -> {
-                if (operation.isRenamable()) {
+                if (operation.mayChangeRequestId()) {
                     delivery.numbers.ended(operation);
                     delivery.submitUnnumbered(operation);
                 } else if (operation.isWrite) {

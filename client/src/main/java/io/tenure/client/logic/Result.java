@@ -33,10 +33,10 @@ public sealed interface Result {
     record FoundMany(int node, long index, List<KeyVersion> versions) implements Result {}
 
     /** The reply to a scan or a watch. */
-    record Spanned(ClientReply reply) implements Result {}
+    record RangeRead(ClientReply reply) implements Result {}
 
     /** A transaction's final result, whether its conditions succeeded or not. No delayed attempt can take effect any more. */
-    record Judged(int node, long term, long index, TransactionReply reply) implements Result {}
+    record Evaluated(int node, long term, long index, TransactionReply reply) implements Result {}
 
     /** A node's view of itself. */
     record Status(NodeStatus status) implements Result {}

@@ -45,7 +45,7 @@ final class SessionNumbers {
      * connection may be that of another user: its token file was replaced, or the user was removed and added again.
      */
     boolean replacesSessionAfterDenial(Operation operation, int deniedConnection) {
-        if (!operation.isRenamable() || operation.forwardedFor != null || operation.hasLeftDeniedSession) {
+        if (!operation.mayChangeRequestId() || operation.forwardedFor != null || operation.hasLeftDeniedSession) {
             return false;
         }
         if (isCurrent(operation) && connection != deniedConnection) {
@@ -72,7 +72,7 @@ final class SessionNumbers {
             each.remove();
             operation.writeId = new WriteId(session.getSession(), session.getBirthIndex(), window.open());
             if (operation.caller != null && !operation.caller.named(operation.writeId)) {
-                operation.state = Operation.State.LEFT;
+                operation.state = Operation.State.ABANDONED;
             }
             numbered.add(operation);
         }
@@ -80,15 +80,15 @@ final class SessionNumbers {
     }
 
     /** Reopens the number of a write that the user retries. */
-    void asked(Operation operation) {
+    void onUserRetry(Operation operation) {
         if (isCurrent(operation)) {
             window.reopen(operation.writeId.number());
         }
     }
 
     /** Whether the write's session is no longer current and it may get a new ID, because no log can have the old one. */
-    boolean mayMove(Operation operation) {
-        return operation.isRenamable() && !isCurrent(operation);
+    boolean needsNewRequestId(Operation operation) {
+        return operation.mayChangeRequestId() && !isCurrent(operation);
     }
 
     /** The operation will not be sent again. */

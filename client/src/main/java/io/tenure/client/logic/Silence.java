@@ -15,9 +15,9 @@ final class Silence {
     private static final int HANDSHAKE_ATTEMPTS_MAX = 5;
 
     /** A timer that fires this late means that the client was paused. */
-    private static final long STANDSTILL_NANOS_MIN = 200_000_000;
+    private static final long PAUSE_NANOS_MIN = 200_000_000;
     /** The grace period for reading replies that arrived during a pause. */
-    private static final long LAST_LOOK_NANOS = 100_000_000;
+    private static final long GRACE_NANOS = 100_000_000;
 
     private final Delivery delivery;
     private final LeaderSearch search;
@@ -26,7 +26,7 @@ final class Silence {
     /** When the client's last pause ended. */
     private long awokeAtNanos = Long.MIN_VALUE;
 
-    private long stoodStillNanos;
+    private long pausedNanos;
 
     Silence(Delivery delivery, LeaderSearch search, long attemptTimeoutNanos) {
         this.delivery = delivery;
@@ -34,54 +34,51 @@ final class Silence {
         this.attemptTimeoutNanos = attemptTimeoutNanos;
     }
 
-
     /**
      * Detects that the client was paused, as by SIGSTOP or a suspended host, and postpones the nodes' timers. It does so at most once per
      * attempt timeout, so that a client that is always late still detects dead nodes.
      */
-    void noticeStandstill(long now, Timers timers) {
+    void detectClientPause(long now, Timers timers) {
         Operation first = timers.first();
         long dueAtNanos = first == null ? Node.NEVER : first.timerNanos;
         for (int i = 0; i < search.nodes().size(); i++) {
             dueAtNanos = Math.min(dueAtNanos, search.nodes().get(i).dueAtNanos());
         }
-        if (now - dueAtNanos < STANDSTILL_NANOS_MIN || now < awokeAtNanos + attemptTimeoutNanos) {
+        if (now - dueAtNanos < PAUSE_NANOS_MIN || now < awokeAtNanos + attemptTimeoutNanos) {
             return;
         }
         awokeAtNanos = now;
-        stoodStillNanos = now - dueAtNanos;
-        search.nodes().forEach(node -> node.excuse(stoodStillNanos + LAST_LOOK_NANOS));
+        pausedNanos = now - dueAtNanos;
+        search.nodes().forEach(node -> node.postponeTimers(pausedNanos + GRACE_NANOS));
     }
 
     /** Extends an operation that timed out during a pause, because its reply may be waiting unread. Returns whether it did. */
-    boolean excuses(long now, Operation operation, Timers timers) {
+    boolean extendsAfterPause(long now, Operation operation, Timers timers) {
         if (now != awokeAtNanos || operation.state != State.IN_FLIGHT) {
             return false;
         }
         boolean isOver = operation.deadlineNanos <= now;
         timers.set(
-                operation,
-                isOver ? now + LAST_LOOK_NANOS : Math.min(operation.deadlineNanos, now + attemptTimeoutNanos));
+                operation, isOver ? now + GRACE_NANOS : Math.min(operation.deadlineNanos, now + attemptTimeoutNanos));
         return true;
     }
 
     /** Returns a suffix for the timeout message if the client was paused during the operation. */
-    String ownPart(Operation operation) {
+    String pauseSuffix(Operation operation) {
         return operation.startedAtNanos < awokeAtNanos
-                ? ", during which the client itself was paused for " + Outcomes.millis(stoodStillNanos)
+                ? ", during which the client itself was paused for " + Outcomes.millis(pausedNanos)
                 : "";
     }
 
-
     /** Runs the due timers of all nodes. */
-    void judge(long now) {
+    void runTimers(long now) {
         for (int i = 0; i < search.nodes().size(); i++) {
             Node node = search.nodes().get(i);
-            if (node.muteAtNanos <= now) {
-                muted(now, node);
+            if (node.silentAtNanos <= now) {
+                onSilent(now, node);
             }
-            if (node.doubtAtNanos <= now) {
-                doubted(now, node);
+            if (node.replaceAtNanos <= now) {
+                onIdleConnectionSilent(now, node);
             }
             if (node.giveUpAtNanos <= now) {
                 overdue(now, node);
@@ -108,32 +105,34 @@ final class Silence {
         }
         int attempts = isConnecting ? node.connectingAttempts : ATTEMPTS_MAX;
         String reason = "no response within " + Outcomes.millis(attempts * attemptTimeoutNanos);
-        if (node.isAskedItself()) {
+        if (node.hasUserStatusRequest()) {
             delivery.renew(now, node, node.name() + ": " + reason);
         } else {
-            delivery.hangUp(now, node, reason);
+            delivery.closeConnection(now, node, reason);
         }
     }
 
     /** A slow node would time out on every new connection, so its handshake gets longer. Other nodes are tried meanwhile. */
     private static boolean isWorthWaitingFor(Node node) {
-        return node.isAskedItself() || node.failures > 0;
+        return node.hasUserStatusRequest() || node.failures > 0;
     }
 
     /** Retries a silent node's requests on other nodes. Its host may be down, which TCP does not report. */
-    private void muted(long now, Node node) {
-        node.muteAtNanos = Node.NEVER;
+    private void onSilent(long now, Node node) {
+        node.silentAtNanos = Node.NEVER;
         List<Attempt> unanswered = node.unanswered();
         boolean isSuspect = false;
         for (Attempt attempt : unanswered) {
             Operation operation = attempt.operation();
-            if (operation.current == attempt && !operation.isPatient() && operation.kind != OperationCase.WATCH) {
+            if (operation.current == attempt
+                    && !operation.hasNoAttemptTimeout()
+                    && operation.kind != OperationCase.WATCH) {
                 if (!isSuspect) {
                     search.timedOut(now, node, true);
                     isSuspect = true;
                 }
                 String cause = node.name() + " sent nothing for " + Outcomes.millis(now - attempt.sentAtNanos());
-                operation.note(node.id, operation.lastTerm, cause);
+                operation.recordCause(node.id, operation.lastTerm, cause);
                 operation.tried(node);
                 delivery.retrySoon(now, operation);
             }
@@ -144,8 +143,8 @@ final class Silence {
      * Replaces all idle connections after the first request on one of them got no reply. A firewall may have silently dropped them while
      * the nodes are healthy. Reconnecting is cheap, and a retried request takes effect only once.
      */
-    private void doubted(long now, Node node) {
-        node.doubtAtNanos = Node.NEVER;
+    private void onIdleConnectionSilent(long now, Node node) {
+        node.replaceAtNanos = Node.NEVER;
         search.timedOut(now, node, true);
         for (Node each : search.nodes()) {
             boolean isMoving =

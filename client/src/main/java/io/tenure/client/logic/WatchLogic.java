@@ -32,7 +32,7 @@ public final class WatchLogic {
      * @param isResync whether the update is part of a listing
      * @param index the log index of the watcher's state afterwards, or {@link #UNLISTED} while a listing continues
      */
-    public record Told(List<KeyState> changes, boolean startsOver, boolean isResync, long index) {}
+    public record Update(List<KeyState> changes, boolean startsOver, boolean isResync, long index) {}
 
     private final KeySpan span;
     private final int pageKeys;
@@ -80,7 +80,7 @@ public final class WatchLogic {
     }
 
     /** Handles the reply to {@link #request}. Returns null if there is nothing to report yet. */
-    public Told onReply(ClientReply reply) {
+    public Update onReply(ClientReply reply) {
         if (reply.getWatch().getCompacted()) {
             index = UNLISTED;
             listedTo = span.getStart();
@@ -99,7 +99,7 @@ public final class WatchLogic {
         if (page != null && page.getIndex() == index) {
             changes.addAll(takePage());
         }
-        return new Told(changes, isFirstPage && known == null, isResync, listedTo == null ? index : UNLISTED);
+        return new Update(changes, isFirstPage && known == null, isResync, listedTo == null ? index : UNLISTED);
     }
 
     private List<KeyState> takePage() {
@@ -116,9 +116,11 @@ public final class WatchLogic {
                 new LinkedHashMap<>(listedTo == null ? known.tailMap(from) : known.subMap(from, listedTo));
         List<KeyState> differences = new ArrayList<>();
         for (KeyState key : found) {
-            Long told = gone.remove(key.getKey());
+            Long reportedRevision = gone.remove(key.getKey());
             // Keys have no revisions to compare before the format upgrade.
-            if (told == null || told == 0 || told != key.getVersion().getRevision()) {
+            if (reportedRevision == null
+                    || reportedRevision == 0
+                    || reportedRevision != key.getVersion().getRevision()) {
                 differences.add(key);
             }
         }

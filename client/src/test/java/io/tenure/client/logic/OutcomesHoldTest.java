@@ -288,15 +288,15 @@ class OutcomesHoldTest {
             for (Map.Entry<Long, String> write : world.writes.entrySet()) {
                 int effects = times.getOrDefault(write.getValue(), 0);
                 Result result = world.results.get(write.getKey());
-                String told = "seed " + seed + ": " + write.getValue() + " was told " + result;
+                String description = "seed " + seed + ": " + write.getValue() + " was told " + result;
                 if (result instanceof Result.Written) {
-                    assertThat(effects).as(told).isEqualTo(1);
+                    assertThat(effects).as(description).isEqualTo(1);
                     done++;
                 } else if (((Result.Failed) result).failure() == Failure.UNKNOWN) {
-                    assertThat(effects).as(told).isLessThanOrEqualTo(1);
+                    assertThat(effects).as(description).isLessThanOrEqualTo(1);
                     unknown++;
                 } else {
-                    assertThat(effects).as(told).isZero();
+                    assertThat(effects).as(description).isZero();
                     notDone++;
                 }
             }

@@ -379,6 +379,7 @@ class RequestLogicTest {
                 reply(second.node(), Outcome.DONE)
                         .setTransaction(
                                 TransactionReply.newBuilder().setHeld(true).setSettled(true)));
-        assertThat(((Result.Judged) world.results.get(lock)).reply().getHeld()).isTrue();
+        assertThat(((Result.Evaluated) world.results.get(lock)).reply().getHeld())
+                .isTrue();
     }
 }

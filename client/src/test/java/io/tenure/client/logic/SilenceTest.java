@@ -139,13 +139,13 @@ class SilenceTest {
     @Test
     void aNodesReasonCannotContradictTheReportedOutcome() {
         for (Outcome refusal : List.of(Outcome.SESSION_EXPIRED, Outcome.NUMBER_TOO_OLD)) {
-            LogicScript told = new LogicScript(1);
-            long write = told.set("a", "1");
-            told.openSession(64);
-            LogicScript.Sent set = told.next();
-            told.answer(set, LogicScript.reply(set.node(), refusal).setReason("the write may have taken effect"));
-            told.pass(LogicScript.DEADLINE_MILLIS);
-            assertThat(told.failed(write).reason())
+            LogicScript client = new LogicScript(1);
+            long write = client.set("a", "1");
+            client.openSession(64);
+            LogicScript.Sent set = client.next();
+            client.answer(set, LogicScript.reply(set.node(), refusal).setReason("the write may have taken effect"));
+            client.pass(LogicScript.DEADLINE_MILLIS);
+            assertThat(client.failed(write).reason())
                     .startsWith("not done: ")
                     .contains("no longer")
                     .doesNotContain("may have");

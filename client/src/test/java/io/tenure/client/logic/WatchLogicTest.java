@@ -24,12 +24,12 @@ final class WatchLogicTest {
         assertThat(catchUp.getAfterIndex()).isEqualTo(5);
         assertThat(catchUp.getUntilIndex()).isEqualTo(8);
 
-        WatchLogic.Told told = watch.onReply(ClientReply.newBuilder()
+        WatchLogic.Update update = watch.onReply(ClientReply.newBuilder()
                 .setIndex(8)
                 .setWatch(WatchReply.newBuilder().addChanges(key("a", 7)))
                 .build());
-        assertThat(told.changes()).containsExactly(key("a", 7), key("b", 8));
-        assertThat(told.index()).isEqualTo(8);
+        assertThat(update.changes()).containsExactly(key("a", 7), key("b", 8));
+        assertThat(update.index()).isEqualTo(8);
     }
 
     private static ClientReply page(long index, int keysLeft, KeyState key) {

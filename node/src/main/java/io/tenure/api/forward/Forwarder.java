@@ -136,7 +136,7 @@ public final class Forwarder implements Stage {
                     (now, deadline) -> logic.write(now, ClientRequest.OperationCase.SET, key, value, deadline, null));
         }
 
-        /** A transaction without a request ID. It succeeds with {@link Result.Judged}. */
+        /** A transaction without a request ID. It succeeds with {@link Result.Evaluated}. */
         public CompletableFuture<Result> transact(TransactionRequest transaction, int timeoutMillis) {
             long bytes = transaction.getSerializedSize() + (long) KEY_BYTES * transaction.getStepsCount();
             return submit(
@@ -158,7 +158,7 @@ public final class Forwarder implements Stage {
                     (now, deadline) -> logic.getMany(now, keys, ReadMode.FOLLOWER, deadline));
         }
 
-        /** A scan, or the next changes of a watch. It succeeds with {@link Result.Spanned}. */
+        /** A scan, or the next changes of a watch. It succeeds with {@link Result.RangeRead}. */
         public CompletableFuture<Result> readSpan(ClientRequest request, int timeoutMillis) {
             return submit(
                     request.getOperationCase().name(),

@@ -109,7 +109,7 @@ final class EventStream {
 
     private void beginAfter(long index) {
         logic = new WatchLogic(span, index, false, Limits.KEYS_A_REQUEST_MAX, Limits.WATCH_WAIT_MILLIS_MAX);
-        tell(new WatchLogic.Told(List.of(), false, false, index));
+        tell(new WatchLogic.Update(List.of(), false, false, index));
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // Every failure is handled.
@@ -148,13 +148,13 @@ final class EventStream {
         if (refusal != null) {
             throw HttpException.of(refusal);
         }
-        ClientReply reply = HttpException.expect(Result.Spanned.class, result).reply();
+        ClientReply reply = HttpException.expect(Result.RangeRead.class, result).reply();
         if (logic == null) {
             beginAfter(reply.getIndex());
             return;
         }
         pageBytes = reply.hasScan() ? NodeCalls.bytesOf(result) : pageBytes;
-        WatchLogic.Told told = logic.onReply(reply);
+        WatchLogic.Update told = logic.onReply(reply);
         if (told == null) {
             ask();
         } else {
@@ -187,7 +187,7 @@ final class EventStream {
         send(event("event: trouble\n", json -> json.writeStringField("error", why)), RETRY_MILLIS);
     }
 
-    private void tell(WatchLogic.Told told) {
+    private void tell(WatchLogic.Update told) {
         boolean isNews = !told.changes().isEmpty() || told.startsOver() || told.isResync();
         String position = PositionToken.of(told.index());
         Json.Fields data = json -> {

@@ -161,7 +161,7 @@ final class HistorySearch {
     private CompletableFuture<ClientReply> ask(ClientRequest read) {
         return calls.poll(node, forwarder -> forwarder.readSpan(read, Keys.TIMEOUT_MILLIS))
                 .thenApply(result ->
-                        HttpException.expect(Result.Spanned.class, result).reply());
+                        HttpException.expect(Result.RangeRead.class, result).reply());
     }
 
     private Response response() {

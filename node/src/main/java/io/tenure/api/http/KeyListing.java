@@ -43,7 +43,7 @@ final class KeyListing {
         request.text("delimiters").ifPresent(delimiters -> scan.setGrouping(grouping(request, delimiters)));
         ClientRequest read = ClientRequest.newBuilder().setScan(scan).build();
         return calls.read(node, forwarder -> forwarder.readSpan(read, Keys.TIMEOUT_MILLIS))
-                .thenApply(result -> HttpException.expect(Result.Spanned.class, result))
+                .thenApply(result -> HttpException.expect(Result.RangeRead.class, result))
                 .thenApply(spanned -> page(request, read.getScan(), spanned.reply()));
     }
 

@@ -107,7 +107,7 @@ final class Keys {
             List<List<KeyCondition>> alternatives,
             KeyStep step,
             NodeCalls calls,
-            Function<Result.Judged, Response> ifHeld) {
+            Function<Result.Evaluated, Response> ifHeld) {
         TransactionRequest transaction = TransactionRequest.newBuilder()
                 .addAllConditions(alternatives.get(0))
                 .addSteps(step)
@@ -117,7 +117,7 @@ final class Keys {
                         transaction.getSerializedSize(),
                         forwarder -> forwarder.transact(transaction, TIMEOUT_MILLIS))
                 .thenCompose(result -> {
-                    Result.Judged evaluated = HttpException.expect(Result.Judged.class, result);
+                    Result.Evaluated evaluated = HttpException.expect(Result.Evaluated.class, result);
                     TransactionReply reply = evaluated.reply();
                     if (!reply.getHeld() && alternatives.size() > 1) {
                         return transact(node, alternatives.subList(1, alternatives.size()), step, calls, ifHeld);

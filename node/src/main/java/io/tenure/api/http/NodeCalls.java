@@ -110,7 +110,7 @@ final class NodeCalls {
 
     /** Runs on the network thread. The outcome of a write is never dropped. */
     private Arrival admitOutcome(Result result) {
-        if (!(result instanceof Result.Judged evaluated)
+        if (!(result instanceof Result.Evaluated evaluated)
                 || (!evaluated.reply().hasFailedKey() && bytesOf(result) <= Quotas.SMALL_BYTES_MAX)) {
             return new Arrival(result, 0, null);
         }
@@ -119,7 +119,7 @@ final class NodeCalls {
         if (reservation != null) {
             return new Arrival(result, bytes, reservation);
         }
-        Result withoutValues = new Result.Judged(
+        Result withoutValues = new Result.Evaluated(
                 evaluated.node(),
                 evaluated.term(),
                 evaluated.index(),
@@ -136,10 +136,10 @@ final class NodeCalls {
         long bytes = CALL_BYTES;
         if (result instanceof Result.FoundMany found) {
             bytes += found.versions().get(0).getValue().size();
-        } else if (result instanceof Result.Judged evaluated) {
+        } else if (result instanceof Result.Evaluated evaluated) {
             bytes += evaluated.reply().getSerializedSize()
                     + (long) KEY_BYTES * evaluated.reply().getStepsCount();
-        } else if (result instanceof Result.Spanned spanned) {
+        } else if (result instanceof Result.RangeRead spanned) {
             ClientReply reply = spanned.reply();
             long keys = (long) reply.getScan().getKeysCount() + reply.getWatch().getChangesCount();
             bytes += reply.getSerializedSize() + KEY_BYTES * keys;

@@ -61,7 +61,7 @@ final class PlainWrites {
         if (result instanceof Result.Failed failed && failed.failure() == Result.Failure.INVALID) {
             retryAtNanos = network.clock().nanoTime() + RETRY_NANOS;
         }
-        return result instanceof Result.Judged;
+        return result instanceof Result.Evaluated;
     }
 
     private CompletableFuture<Result> setAfterUpgrade(

@@ -39,7 +39,7 @@ final class Transactions {
                         ? calls.read(node, call)
                         : calls.write(node, transaction.getSerializedSize(), call))
                 .thenApply(result ->
-                        HttpException.expect(Result.Judged.class, result).reply())
+                        HttpException.expect(Result.Evaluated.class, result).reply())
                 .thenApply(reply -> reply.getHeld() ? done(transaction, reply) : conflict(transaction, reply));
     }
 

@@ -218,8 +218,9 @@ final class Batch {
         if (result instanceof Result.Failed failed) {
             return (writes ? Failures.of(session, failed) : Failures.ofRead(session, failed)).reply();
         }
-        boolean isAborted =
-                result instanceof Result.Judged evaluated && !evaluated.reply().getHeld() && !conditions.isEmpty();
+        boolean isAborted = result instanceof Result.Evaluated evaluated
+                && !evaluated.reply().getHeld()
+                && !conditions.isEmpty();
         return isAborted ? Reply.NULL_ARRAY : null;
     }
 
@@ -228,7 +229,7 @@ final class Batch {
             convert(found, Integer.MAX_VALUE);
             return new Results(readResults, false, 0);
         }
-        if (result instanceof Result.Judged evaluated) {
+        if (result instanceof Result.Evaluated evaluated) {
             TransactionReply reply = evaluated.reply();
             if (!reply.getHeld()) {
                 // A lone addition.

@@ -15,7 +15,7 @@ public interface DataMemory {
     long addedBytes(int keyLength, int valueLength);
 
     /** Whether the key's current value is at least this long, so that overwriting it adds no memory. */
-    boolean holdsAsLong(byte[] key, int valueLength);
+    boolean hasValueOfAtLeast(byte[] key, int valueLength);
 
     /** Returns the memory that a key of this length adds when it gets a TTL. */
     long deadlineBytes(int keyLength);

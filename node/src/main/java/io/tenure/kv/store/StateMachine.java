@@ -55,7 +55,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     private volatile long recordBytes;
     private volatile long overheadBytes;
     private volatile long heldBytes;
-    private volatile boolean owesCleaning;
+    private volatile boolean hasDeferredCompaction;
     private boolean isCatchingUp;
 
     /** Snapshot records that are buffered for the next group insert. */
@@ -96,7 +96,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     }
 
     @Override
-    public boolean holdsAsLong(byte[] key, int valueLength) {
+    public boolean hasValueOfAtLeast(byte[] key, int valueLength) {
         return values.valueLength(KeyHash.of(key), key) >= valueLength;
     }
 
@@ -111,7 +111,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     }
 
     /** Compacts until the store is within its hard limit, and returns false if that is impossible. Writer's thread. */
-    public boolean cleanUntilItFits() {
+    public boolean compactUntilItFits() {
         while (isOverfull()) {
             if (!values.compactSome()) {
                 return false;
@@ -127,7 +127,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     /** Defers compaction while a long log is applied and memory allows. It is cheaper later, when the slabs are emptier. */
     public void beginCatchingUp() {
         isCatchingUp = true;
-        owesCleaning = true;
+        hasDeferredCompaction = true;
         values.deferCompaction(true);
     }
 
@@ -138,15 +138,15 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     }
 
     /** Whether deferred compaction is unfinished, so that a snapshot started now would retain much garbage. Any thread. */
-    public boolean owesCleaning() {
-        return owesCleaning;
+    public boolean hasDeferredCompaction() {
+        return hasDeferredCompaction;
     }
 
     /** Does one step of compaction if there is too much garbage, and returns whether more may be needed. Applier's thread. */
     boolean compactSome() {
         boolean hasMore = values.compactSome();
-        if (owesCleaning && !hasMore && !isCatchingUp) {
-            owesCleaning = false;
+        if (hasDeferredCompaction && !hasMore && !isCatchingUp) {
+            hasDeferredCompaction = false;
         }
         return hasMore;
     }

@@ -115,7 +115,7 @@ public final class OptimisticTransaction extends KeySource {
             budget.beginTurn();
         } while (!evaluator.proceed(budget));
         evaluator.changes().forEach(this::write);
-        return evaluator.verdict();
+        return evaluator.result();
     }
 
     /** A SET without options does not depend on its key, so it cannot conflict. */

@@ -14,7 +14,7 @@ public final class RetryResult {
     private RetryResult() {}
 
     /** Returns the original result, as far as the request and its receipt determine it. */
-    public static TxnResult verdict(TransactionRequest request, Receipt receipt) {
+    public static TxnResult result(TransactionRequest request, Receipt receipt) {
         boolean held = receipt.kind() != Receipt.Kind.FAILED;
         boolean changed = held && receipt.kind() != Receipt.Kind.UNCHANGED;
         TxnResult.Step only =

@@ -67,9 +67,9 @@ public final class TransactionEvaluator {
     private final List<TxnResult.Step> steps;
 
     /** Null until {@link #proceed} has finished. */
-    private TxnResult verdict;
+    private TxnResult result;
 
-    private long restsOnIndex;
+    private long dependsOnIndex;
     private long answerBytes;
     private long copiedBytes;
 
@@ -97,12 +97,12 @@ public final class TransactionEvaluator {
      * the log in between. The other methods are valid once this has returned true.
      */
     public boolean proceed(TurnBudget budget) throws TooLargeException {
-        verdict = evaluate(budget);
-        return verdict != null;
+        result = evaluate(budget);
+        return result != null;
     }
 
-    public TxnResult verdict() {
-        return verdict;
+    public TxnResult result() {
+        return result;
     }
 
     /** Returns the net change of each key, which is none if the transaction failed. */
@@ -111,13 +111,13 @@ public final class TransactionEvaluator {
     }
 
     /** Whether it needs a log entry: for its changes or, after a retry, to keep a delayed duplicate from taking effect. */
-    public boolean needsLine() {
+    public boolean needsEntry() {
         return !changes.isEmpty() || (request.getResent() && !onlyReads());
     }
 
     /** The newest log entry that the result depends on; 0 if all of them are applied. */
-    public long restsOnIndex() {
-        return restsOnIndex;
+    public long dependsOnIndex() {
+        return dependsOnIndex;
     }
 
     /** Returns the memory of the values and new TTLs that the transaction sets. */
@@ -160,7 +160,7 @@ public final class TransactionEvaluator {
     }
 
     private boolean isSettled() {
-        return needsLine() || onlyReads();
+        return needsEntry() || onlyReads();
     }
 
     private TxnResult evaluate(TurnBudget budget) throws TooLargeException {
@@ -369,7 +369,7 @@ public final class TransactionEvaluator {
         }
         if (!key.equals(foundKey)) {
             KeySource.Found pending = pendingState.find(key.toByteArray());
-            restsOnIndex = Math.max(restsOnIndex, pending.index());
+            dependsOnIndex = Math.max(dependsOnIndex, pending.index());
             foundKey = key;
             found = pending.state();
         }

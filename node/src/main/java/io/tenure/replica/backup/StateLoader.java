@@ -63,7 +63,7 @@ final class StateLoader extends SnapshotReader.Ignoring {
 
     /** Large writes leave more garbage in the store than they clean up themselves. */
     private void requireMemory() {
-        if (!store.cleanUntilItFits()) {
+        if (!store.compactUntilItFits()) {
             throw new StorageException(HEAP_TOO_SMALL);
         }
     }

@@ -51,7 +51,7 @@ public final class DumpStatements {
             case VOTE_GRANTED -> "Vote granted for Node " + event.node() + " in term " + event.term() + ".";
             case VOTE_DENIED -> "Vote denied for Node " + event.node() + " in term " + event.term() + ".";
             case STEPPING_DOWN -> event.node() + " Stepping down";
-            case FOLLOWER_WENT_BACK, REJOINED, COMMITS_NOTHING, AWAITS_MEMBERS, HOLDER_SUSPENDED ->
+            case FOLLOWER_LOST_ENTRIES, REJOINED, COMMITS_NOTHING, AWAITS_MEMBERS, HOLDER_SUSPENDED ->
                 throw new IllegalArgumentException("no statement: " + event);
         };
     }

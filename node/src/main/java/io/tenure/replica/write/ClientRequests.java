@@ -127,7 +127,7 @@ public final class ClientRequests implements ClientRing.Handler {
         long addedBytes = store.addedBytes(write.key().capacity(), valueLength);
         Outcome refusal = proposals.reserve(addedBytes)
                 ? null
-                : proposals.reserveNearLimit(addedBytes, !store.holdsAsLong(bytes(write.key()), valueLength));
+                : proposals.reserveNearLimit(addedBytes, !store.hasValueOfAtLeast(bytes(write.key()), valueLength));
         if (refusal == null) {
             proposals.add(ticket, write);
         } else {

@@ -104,7 +104,7 @@ final class ClientTransactions {
 
     /** Rebuilds the result of a transaction that is already in the log. */
     void onRetry(long ticket, TransactionRequest request, Receipt receipt) {
-        pending.add(ticket, RetryResult.verdict(request, receipt));
+        pending.add(ticket, RetryResult.result(request, receipt));
     }
 
     /** The fast path for a compare-and-set that succeeds on a key without a TTL. If it returns false, call {@link #onNew}. */
@@ -194,9 +194,9 @@ final class ClientTransactions {
     }
 
     private void proposeEffects(long ticket, TransactionRequest request, TransactionEvaluator evaluator) {
-        if (!evaluator.needsLine()) {
-            pending.add(ticket, evaluator.verdict());
-            step.accept(new Input.Confirm(ticket, evaluator.restsOnIndex()));
+        if (!evaluator.needsEntry()) {
+            pending.add(ticket, evaluator.result());
+            step.accept(new Input.Confirm(ticket, evaluator.dependsOnIndex()));
             return;
         }
         if (evaluator.changes().size() > Format.SECOND_CHANGES_MAX && upgrade.needsThird()) {
@@ -217,12 +217,12 @@ final class ClientTransactions {
             pending.refuse(ticket, refusal);
             return;
         }
-        pending.add(ticket, evaluator.verdict());
+        pending.add(ticket, evaluator.result());
         proposals.add(
                 ticket,
                 evaluator.changes(),
                 SessionTag.ofTransaction(
-                        request.getSession(), evaluator.verdict().held()),
+                        request.getSession(), evaluator.result().held()),
                 request.getNumber());
     }
 }

@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 final class PeerLink {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerLink.class);
     private static final int BACKOFF_DOUBLINGS_MAX = 16;
-    /** So many in a row take some seconds; a new folder is refused for as long as it takes to note it. */
+    /** This many refusals in a row take several seconds. Fewer are normal while a peer persists this node's new incarnation. */
     static final int REFUSALS_LASTING = 8;
 
     /** After each start, a peer refuses about one handshake while it connects back. That is no problem to report. */

@@ -146,7 +146,7 @@ final class BackPressureTest {
 
     @Test
     void aFailedConditionComesWithoutItsKeyIfThatDoesNotFit() throws Exception {
-        Result failed = new Result.Judged(
+        Result failed = new Result.Evaluated(
                 0, 1, 1, TransactionReply.newBuilder().setFailedKey(VERSION).build());
         quotas.results(VALUE_BYTES).take(4L * VALUE_BYTES);
 
@@ -154,7 +154,7 @@ final class BackPressureTest {
                         .write(serving, 0, forwarder -> CompletableFuture.completedFuture(failed)))
                 .get(30, TimeUnit.SECONDS);
 
-        assertThat(((Result.Judged) result).reply())
+        assertThat(((Result.Evaluated) result).reply())
                 .isEqualTo(TransactionReply.newBuilder().setForgotten(true).build());
     }
 

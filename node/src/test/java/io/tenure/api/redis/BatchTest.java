@@ -40,7 +40,7 @@ final class BatchTest {
     }
 
     private static Result forgotten(boolean changed) {
-        return new Result.Judged(
+        return new Result.Evaluated(
                 0,
                 1,
                 5,

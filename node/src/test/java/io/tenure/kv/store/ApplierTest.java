@@ -91,12 +91,12 @@ final class ApplierTest {
         for (int turn = 0; turn < 1000; turn++) {
             applier.doWork();
         }
-        assertThat(store.owesCleaning()).as("while no time passes").isTrue();
+        assertThat(store.hasDeferredCompaction()).as("while no time passes").isTrue();
         for (int turn = 0; turn < 1000 && applier.wakeAtNanos() != Applier.NEVER; turn++) {
             now.set(applier.wakeAtNanos());
             applier.doWork();
         }
-        assertThat(store.owesCleaning()).isFalse();
+        assertThat(store.hasDeferredCompaction()).isFalse();
         assertThat(store.heldBytes()).isLessThan(heldBytes - (1 << 20));
     }
 }

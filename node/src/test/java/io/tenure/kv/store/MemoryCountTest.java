@@ -34,9 +34,9 @@ final class MemoryCountTest {
     void overwritingWithAnEqualOrShorterValueAddsNoMemory() {
         set(store, "abc", 1000);
         byte[] key = "abc".getBytes(StandardCharsets.UTF_8);
-        assertThat(store.holdsAsLong(key, 1000)).isTrue();
-        assertThat(store.holdsAsLong(key, 1001)).isFalse();
-        assertThat(store.holdsAsLong(new byte[] {'b'}, 0)).isFalse();
+        assertThat(store.hasValueOfAtLeast(key, 1000)).isTrue();
+        assertThat(store.hasValueOfAtLeast(key, 1001)).isFalse();
+        assertThat(store.hasValueOfAtLeast(new byte[] {'b'}, 0)).isFalse();
     }
 
     /** Members compare these numbers with each other's limits. */

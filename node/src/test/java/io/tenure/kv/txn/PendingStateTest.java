@@ -99,7 +99,7 @@ final class PendingStateTest {
         budget.beginTurn();
 
         assertThat(evaluator.proceed(budget)).isTrue();
-        assertThat(evaluator.verdict().held()).isEqualTo(succeeds);
+        assertThat(evaluator.result().held()).isEqualTo(succeeds);
     }
 
     @ParameterizedTest
@@ -143,7 +143,7 @@ final class PendingStateTest {
         } while (!evaluator.proceed(budget) && ++turns < 1000);
 
         assertThat(turns).isBetween(3, 10);
-        assertThat(evaluator.verdict().steps().get(999).number()).isEqualTo(1005);
+        assertThat(evaluator.result().steps().get(999).number()).isEqualTo(1005);
         assertThat(KeyValue.value(evaluator.changes().get(0).keyValue())).isEqualTo("start" + "x".repeat(1000));
     }
 

@@ -51,7 +51,7 @@ final class Deletion {
         return session.transact(part).thenCompose(result -> {
             session.onWrite(result);
             throwIfFailed(session, result, hasBegun);
-            TransactionReply reply = ((Result.Judged) result).reply();
+            TransactionReply reply = ((Result.Evaluated) result).reply();
             hasBegun |= reply.getChanged();
             isCountLost |= reply.getForgotten() && reply.getChanged();
             deleted +=

@@ -59,7 +59,7 @@ final class Keyspace {
                     .sum();
         }
 
-        static Page of(KeySpan span, Result.Spanned answer) {
+        static Page of(KeySpan span, Result.RangeRead answer) {
             ScanReply scan = answer.reply().getScan();
             List<ByteString> keys =
                     scan.getKeysList().stream().map(KeyState::getKey).toList();
@@ -81,7 +81,7 @@ final class Keyspace {
                 .setKeysOnly(true)
                 .setMode(ReadMode.FOLLOWER);
         return session.scan(ClientRequest.newBuilder().setScan(scan).build())
-                .thenApply(result -> Page.of(span, Failures.expect(session, Result.Spanned.class, result)));
+                .thenApply(result -> Page.of(span, Failures.expect(session, Result.RangeRead.class, result)));
     }
 
     /** Returns copies of the keys that match, and counts them as memory of the job. */
@@ -233,11 +233,11 @@ final class Keyspace {
                 session.onWrite(result);
             }
             Deletion.throwIfFailed(session, result, deletions.stream().anyMatch(each -> each.deleted() > 0));
-            if (result instanceof Result.Judged done) {
+            if (result instanceof Result.Evaluated done) {
                 deletion.onTransaction(done.index(), done.reply().getHeld());
                 return flush(session, deletions, pageBytes);
             }
-            deletion.onPage(((Result.Spanned) result).reply().getScan());
+            deletion.onPage(((Result.RangeRead) result).reply().getScan());
             session.holdForJob(Results.heldBytes(result) - pageBytes);
             return flush(session, deletions, Results.heldBytes(result));
         });

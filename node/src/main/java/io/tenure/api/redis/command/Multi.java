@@ -202,7 +202,7 @@ public final class Multi {
                 throw Failures.ofRead(session, failed);
             }
             Iterator<StepReply> seen =
-                    ((Result.Judged) result).reply().getStepsList().iterator();
+                    ((Result.Evaluated) result).reply().getStepsList().iterator();
             for (byte[] key : keys) {
                 watched.put(key, seen.next());
                 watchedBytes += key.length + WATCH_OVERHEAD_BYTES;

@@ -29,10 +29,10 @@ public record Results(List<StepReply> steps, Boolean changedAny, long timeMillis
             for (KeyVersion version : found.versions()) {
                 bytes += KEY_OVERHEAD_BYTES + version.getValue().size();
             }
-        } else if (result instanceof Result.Judged evaluated) {
+        } else if (result instanceof Result.Evaluated evaluated) {
             bytes = evaluated.reply().getSerializedSize()
                     + (long) KEY_OVERHEAD_BYTES * evaluated.reply().getStepsCount();
-        } else if (result instanceof Result.Spanned page) {
+        } else if (result instanceof Result.RangeRead page) {
             bytes = page.reply().getSerializedSize()
                     + (long) KEY_OVERHEAD_BYTES * page.reply().getScan().getKeysCount();
         }

@@ -211,7 +211,7 @@ public final class Session {
         } else {
             isLastWriteUnknown = false;
             writtenIndex =
-                    result instanceof Result.Written written ? written.index() : ((Result.Judged) result).index();
+                    result instanceof Result.Written written ? written.index() : ((Result.Evaluated) result).index();
         }
     }
 

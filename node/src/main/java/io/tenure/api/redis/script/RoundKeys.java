@@ -141,6 +141,6 @@ final class RoundKeys {
         if (result instanceof Result.Failed failed) {
             throw new ReadFailedException(failed);
         }
-        add(missing, ((Result.Judged) result).reply());
+        add(missing, ((Result.Evaluated) result).reply());
     }
 }

@@ -91,7 +91,7 @@ final class RoundRunner {
         whenDone(read(round, keys), result -> {
             if (result instanceof Result.Failed failed && failed.failure() != Result.Failure.INVALID) {
                 fail(round, failed);
-            } else if (result instanceof Result.Judged read && !memory.isExhausted()) {
+            } else if (result instanceof Result.Evaluated read && !memory.isExhausted()) {
                 hold(round, read.reply().getSerializedSize());
                 execute(round, keys, read.reply());
             } else {
@@ -189,10 +189,11 @@ final class RoundRunner {
                         0);
             } else if (result instanceof Result.Failed failed) {
                 fail(round, failed);
-            } else if (result instanceof Result.Judged judged && judged.reply().getHeld()) {
+            } else if (result instanceof Result.Evaluated judged
+                    && judged.reply().getHeld()) {
                 reply(round, drafts, writes ? judged.index() : 0);
             } else {
-                onConflict(round, drafts, commit, ((Result.Judged) result).reply());
+                onConflict(round, drafts, commit, ((Result.Evaluated) result).reply());
             }
         });
     }

@@ -380,7 +380,7 @@ final class ScriptRunnerTest {
         assertThat(read.transaction.getStepsList()).map(KeyStep::getKind).containsExactly(StepKind.GET);
         answer(
                 read,
-                new Result.Judged(
+                new Result.Evaluated(
                         0,
                         1,
                         8,
@@ -393,7 +393,7 @@ final class ScriptRunnerTest {
     }
 
     private static Result judged(boolean holds) {
-        return new Result.Judged(
+        return new Result.Evaluated(
                 0, 1, 9, TransactionReply.newBuilder().setHeld(holds).build());
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A long-lived client reports its round-trip times to the cluster. */
-class DistancesToldTest {
+class RoundTripReportTest {
     private final LogicScript world = new LogicScript(1);
 
     @Test
