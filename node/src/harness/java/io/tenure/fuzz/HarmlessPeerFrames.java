@@ -96,7 +96,8 @@ public final class HarmlessPeerFrames {
 
     private boolean isHarmless(PeerFrame frame) {
         if (frame.hasPublications()) {
-            return frame.getPublications().getPartsList().stream().noneMatch(PeerFrames::hasLongChannel);
+            return frame.getPublications().getPartsList().stream()
+                    .noneMatch(part -> PeerFrames.hasLongChannel(part) || part.getIsNote());
         }
         if (frame.getCheck().getTerm() == term
                 && (frame.getCheck().hasHash() || frame.getCheck().hasResult())) {

@@ -88,6 +88,7 @@ public final class PeerFrames {
                     .setChannel(ByteString.copyFrom(channel))
                     .setMessage(ByteString.copyFrom(choices.bytes(40)))
                     .setContinued(choices.flip())
+                    .setIsNote(channel.length == 0)
                     .setLost(choices.onceIn(8))
                     .setUsersVersion(choices.below(4)));
         }

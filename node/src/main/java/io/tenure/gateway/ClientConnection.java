@@ -27,6 +27,9 @@ public interface ClientConnection {
         send(Responses.evaluated(requestId, nodeId, evaluated));
     }
 
+    /** Its transaction has entered the ring, whose order is that of the log. */
+    default void onQueued() {}
+
     /** Whether little of what was sent is still unread. */
     default boolean hasRoom() {
         return true;

@@ -12,14 +12,17 @@ import io.tenure.model.Response;
 import io.tenure.model.WritesDone;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.PublishParts;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.proto.BackupRequest;
+import io.tenure.protocol.proto.ChannelMessage;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.NodeReport;
+import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.ScriptRequest;
@@ -113,6 +116,9 @@ public final class ClientGateway implements Stage {
     /** Null unless this node runs scripts. */
     private ScriptHost scripts;
 
+    /** Null in a replica without ports. */
+    private PublishHost publications;
+
     /** A connected client. Made by {@link #connect}. */
     public static final class Client {
         private final Caller caller;
@@ -126,9 +132,17 @@ public final class ClientGateway implements Stage {
         private String lastAudited;
         int tickets;
 
+        /** Null unless it is between the parts of a request to publish. */
+        private PublishUpload upload;
+
         private Client(Caller caller, ClientConnection connection) {
             this.caller = caller;
             this.connection = connection;
+        }
+
+        /** The memory of a request that has partly arrived. */
+        public long heldBytes() {
+            return upload == null ? 0 : upload.heldBytes();
         }
     }
 
@@ -148,7 +162,7 @@ public final class ClientGateway implements Stage {
         this.replica = replica;
         this.ring = queues.requests();
         this.limits = limits;
-        this.reservations = new KeyReservations(queues, clock, limits, this::refuseAfterWaiting);
+        this.reservations = new KeyReservations(queues, clock, limits, this::refuseAfterWaiting, this::onQueued);
         this.requests = new RequestValidator(limits);
         this.leaseRead = new LeaseRead(replica.published().lease::get, replica.store(), clock, KeyHash::of);
         this.holderRead = new LeaseRead(replica.published().readLease::get, replica.store(), clock, KeyHash::of);
@@ -181,6 +195,7 @@ public final class ClientGateway implements Stage {
             return;
         }
         client.closed = true;
+        client.upload = null;
         if (client.isPaused) {
             client.isPaused = false;
             paused.remove(client);
@@ -211,6 +226,7 @@ public final class ClientGateway implements Stage {
             case BACKUP -> onBackup(client, id, request.getBackup());
             case MEMBERS, USERS, CHECK -> onAdmin(client, request);
             case SCRIPT -> onScript(client, id, request.getScript());
+            case PUBLISH -> onPublishPart(client, request);
             case STATUS -> onStatus(client, id, request.getStatus());
             default -> onWrite(client, id, Objects.requireNonNull(requests.write(), "neither a write nor known here"));
         }
@@ -622,6 +638,55 @@ public final class ClientGateway implements Stage {
         }
     }
 
+    /** Accepts messages for Redis subscribers. Call it before the client port opens. */
+    public void publishWith(PublishHost host) {
+        publications = host;
+    }
+
+    private void onPublishPart(Client client, ClientRequest request) {
+        long id = request.getId();
+        PublishRequest part = request.getPublish();
+        PublishUpload upload = part.getPart() == 0 ? new PublishUpload(id, gate.usersVersion()) : client.upload;
+        client.upload = null;
+        if (!leads()) {
+            respond(client, responses.notLeader(id));
+        } else if (upload == null || !upload.expects(request, gate.usersVersion())) {
+            respond(
+                    client,
+                    responses.busy(id, "an earlier part of the request was refused, or the users have changed since"));
+        } else if (publications == null || !publications.isOrdered()) {
+            respond(client, responses.invalid(id, PublishParts.NOT_ORDERED));
+        } else if (!publications.hasRoom()) {
+            respond(client, responses.busy(id, "too many published messages are waiting for delivery"));
+        } else if (!refuse(client, id, upload.add(part))) {
+            if (part.getMore()) {
+                client.upload = upload;
+            } else {
+                publish(client, upload.messages(), PublishUpload.decidingRequest(request));
+            }
+        }
+    }
+
+    /** The host stands in for the client, so it sees every response to the deciding request, and no other request pays for that. */
+    private void publish(Client client, List<ChannelMessage> messages, ClientRequest deciding) {
+        Client host = new Client(client.caller, publications.begin(messages, reply -> {
+            if (!client.closed) {
+                client.connection.send(reply);
+                noteAnswered(client);
+            }
+        }));
+        if (deciding.hasTransaction()) {
+            onTransaction(host, deciding);
+        } else {
+            host.connection.onQueued();
+            onGetMany(host, deciding);
+        }
+        if (host.isPaused) {
+            paused.removeLastOccurrence(host);
+            pause(client);
+        }
+    }
+
     /** Whether this node is the leader, as far as it knows. */
     public boolean leads() {
         return responses.status().role() == Role.LEADER;
@@ -653,6 +718,10 @@ public final class ClientGateway implements Stage {
         if (client.tickets >= limits.ticketsPerClientMax()) {
             pause(client);
         }
+    }
+
+    private void onQueued(long ticket) {
+        tickets.client(tickets.find(ticket)).connection.onQueued();
     }
 
     private void refuseAfterWaiting(long ticket) {

@@ -51,6 +51,7 @@ final class KeyReservations {
     private final Clock clock;
     private final GatewayLimits limits;
     private final LongConsumer refuseAsBusy;
+    private final LongConsumer onQueued;
 
     /** By ID, oldest first. */
     private final Map<Long, Active> active = new LinkedHashMap<>();
@@ -64,8 +65,10 @@ final class KeyReservations {
 
     private long waitingBytes;
 
-    /** {@code refuseAsBusy} gets the ticket of a request that has waited, and then finds the ring full. */
-    KeyReservations(ClientQueues queues, Clock clock, GatewayLimits limits, LongConsumer refuseAsBusy) {
+    /** {@code refuseAsBusy} gets the ticket of a request that has waited, and then finds the ring full. {@code onQueued} gets that of each transaction that enters the ring. */
+    KeyReservations(
+            ClientQueues queues, Clock clock, GatewayLimits limits, LongConsumer refuseAsBusy, LongConsumer onQueued) {
+        this.onQueued = onQueued;
         this.queues = queues;
         this.ring = queues.requests();
         this.clock = clock;
@@ -101,10 +104,17 @@ final class KeyReservations {
             }
         }
         if (active.isEmpty() || transaction.getStepsList().stream().noneMatch(this::writesReservedKey)) {
-            return ring.offerTransaction(ticket, request, usersVersion);
+            return queue(ticket, request, usersVersion);
         }
-        return admit(transaction)
-                && waitingWrites.add(new Waiting(ticket, () -> ring.offerTransaction(ticket, request, usersVersion)));
+        return admit(transaction) && waitingWrites.add(new Waiting(ticket, () -> queue(ticket, request, usersVersion)));
+    }
+
+    private boolean queue(long ticket, ClientRequest request, long usersVersion) {
+        boolean isQueued = ring.offerTransaction(ticket, request, usersVersion);
+        if (isQueued) {
+            onQueued.accept(ticket);
+        }
+        return isQueued;
     }
 
     private boolean begin(long ticket, ClientRequest request, long usersVersion) {
@@ -123,7 +133,7 @@ final class KeyReservations {
 
     /** The requests of an active reservation never wait, so two scripts cannot wait for each other. */
     private boolean proceed(long ticket, ClientRequest request, long usersVersion) {
-        if (!ring.offerTransaction(ticket, request, usersVersion)) {
+        if (!queue(ticket, request, usersVersion)) {
             return false;
         }
         Reservation reservation = request.getTransaction().getReservation();

@@ -11,6 +11,7 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.SetRequest;
@@ -49,6 +50,7 @@ final class RequestValidator {
             }
             case GET -> reads(request.getGet());
             case TRANSACTION -> wrongWith(request.getTransaction());
+            case PUBLISH -> wrongWith(request.getPublish());
             case GET_MANY -> wrongWith(request.getGetMany());
             case SCAN -> wrongWith(request.getScan());
             case WATCH -> wrongWith(request.getWatch());
@@ -59,7 +61,7 @@ final class RequestValidator {
             case USERS -> UserRules.wrongWith(request.getUsers());
             case OPEN_SESSION, TRANSFER, SCRIPT, CHECK -> null;
             case OPERATION_NOT_SET ->
-                "a request needs an operation: set, get, transaction, get_many, scan, watch, open_session, transfer, status, backup, members, users, script or check";
+                "a request needs an operation: set, get, transaction, get_many, scan, watch, open_session, transfer, status, backup, members, users, script, publish or check";
         };
     }
 
@@ -120,6 +122,11 @@ final class RequestValidator {
         return wrong == null
                 ? wrongWithName(transaction.getSession(), transaction.getBirthIndex(), transaction.getNumber())
                 : wrong;
+    }
+
+    private String wrongWith(PublishRequest publish) {
+        String wrong = PublishUpload.wrongWith(publish);
+        return wrong == null && publish.hasTransaction() ? wrongWith(publish.getTransaction()) : wrong;
     }
 
     private static String wrongWith(GetManyRequest get) {

@@ -3,6 +3,7 @@ package io.tenure.model;
 import io.tenure.raft.Freshness;
 import io.tenure.raft.MemberView;
 import io.tenure.raft.lease.Lease;
+import io.tenure.stage.Wakeup;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,6 +38,12 @@ public final class Published {
 
     /** The latest measurement. The status has one only once the disk has begun to fill up. */
     public final AtomicReference<DiskSpace> disk = new AtomicReference<>(DiskSpace.UNKNOWN);
+
+    /** It is set before any response of that term is queued. */
+    public final AtomicReference<LedTerm> ledTerm = new AtomicReference<>(LedTerm.NONE);
+
+    /** Is woken after each change of {@link #ledTerm}. */
+    public final Wakeup ledTermChanges = new Wakeup();
 
     public final PlacementState placement = new PlacementState();
 }

@@ -7,6 +7,7 @@ import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.ApplyBatch;
 import io.tenure.model.DiskSpace;
+import io.tenure.model.LedTerm;
 import io.tenure.model.NodeStatus;
 import io.tenure.model.Published;
 import io.tenure.model.Query;
@@ -450,6 +451,11 @@ final class RaftAgent implements Stage {
     }
 
     private void publishStatus() {
+        LedTerm led = published.ledTerm.get().next(raft);
+        if (led != null) {
+            published.ledTerm.set(led);
+            published.ledTermChanges.wake();
+        }
         published.status.set(
                 NodeStatus.of(raft, publishedLease, queues.log().disk.get()));
     }

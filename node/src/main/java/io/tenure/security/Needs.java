@@ -44,6 +44,11 @@ public interface Needs {
             case WATCH -> visitor -> visitor.readsRange(request.getWatch().getSpan());
             case TRANSACTION -> of(request.getTransaction());
             case SCRIPT -> of(Privilege.SCRIPTS); // Its keys are checked as it uses them.
+            case PUBLISH ->
+                visitor -> {
+                    of(request.getPublish().getTransaction()).declare(visitor);
+                    request.getPublish().getMessagesList().forEach(message -> visitor.writes(message.getChannel()));
+                };
             case OPEN_SESSION -> of(Privilege.IDENTITY);
             case STATUS ->
                 of(

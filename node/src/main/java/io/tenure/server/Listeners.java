@@ -7,6 +7,7 @@ import io.tenure.api.redis.command.RedisLimits;
 import io.tenure.api.redis.command.RedisNode;
 import io.tenure.api.redis.keys.Databases;
 import io.tenure.api.redis.pubsub.Broker;
+import io.tenure.api.redis.pubsub.ClusterPubSub;
 import io.tenure.api.redis.script.LoadedScripts;
 import io.tenure.api.redis.script.ScriptCluster;
 import io.tenure.api.redis.script.ScriptLimits;
@@ -38,9 +39,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +53,8 @@ final class Listeners {
 
     /** The whole shutdown has ten seconds. */
     private static final int DRAIN_MILLIS_MAX = 3_000;
+
+    private static final int MESSAGES_DRAIN_MILLIS_MAX = 500;
 
     /** Something that can listen on an address. */
     @FunctionalInterface
@@ -63,6 +68,7 @@ final class Listeners {
     private final List<RedisPort> redisPorts = new ArrayList<>();
     private PeerLinks links;
     private PeerServer peers;
+    private ClusterPubSub pubSub;
 
     /** Null unless the node runs scripts. */
     private LuaEngine lua;
@@ -103,6 +109,16 @@ final class Listeners {
         SettingsRedis redis = settings.redis();
         RedisLimits redisLimits = new RedisLimits(limits, redis.timeoutMillis(), redis.readOnlyStalenessMillis());
         Databases databases = new Databases(redis.databases());
+        Broker broker = newBroker(replica, databases);
+        pubSub = new ClusterPubSub(
+                network,
+                replica.cluster(),
+                replica.published(),
+                broker,
+                links.publications()::sendNote,
+                replica.gatewayStage().wakeup());
+        pubSub.serve(replica.gateway());
+        links.publications().deliverTo(pubSub);
         RedisNode node = new RedisNode(
                 network,
                 replica.cluster(),
@@ -113,14 +129,15 @@ final class Listeners {
                 links::redisAddresses,
                 databases,
                 replica.store(),
-                newBroker(replica, databases),
+                broker,
+                pubSub,
                 replica.store()::size,
                 replica.store().deadlines()::size,
                 new LoadedScripts(),
                 redis.scripts()
                                 && (redis.bind().isPresent()
                                         || redis.clusterBind().isPresent())
-                        ? newScriptRunner(replica, forwarder, limits)
+                        ? newScriptRunner(replica, forwarder, broker, limits)
                         : null);
         peers.announce(new RedisAddresses(
                 redis.bind()
@@ -130,7 +147,6 @@ final class Listeners {
                         .map(bind -> openRedis(node, redisLimits, true, bind))
                         .orElse(null)));
         if (!redisPorts.isEmpty()) {
-            links.publications().deliverTo(node.broker());
             redisPorts.get(0).acceptScriptsOfOtherNodes(replica.gatewayStage().wakeup());
         }
         openPeerPort();
@@ -155,7 +171,8 @@ final class Listeners {
                 settings.redis().keyspaceNotifications() ? Broker.changesFrom(replica.gateway()) : null));
     }
 
-    private ScriptRunner newScriptRunner(Replica replica, Forwarder forwarder, ClientServerLimits limits) {
+    private ScriptRunner newScriptRunner(
+            Replica replica, Forwarder forwarder, Broker broker, ClientServerLimits limits) {
         SettingsRedis redis = settings.redis();
         lua = new LuaEngine(
                 redis.scriptMillisMax(),
@@ -163,11 +180,16 @@ final class Listeners {
                 List.of(System.getProperty("java.io.tmpdir"), settings.nodeFolder()));
         return new ScriptRunner(new ScriptRunner.Node(
                 network,
-                ScriptCluster.of(forwarder, replica.gateway()),
+                ScriptCluster.of(forwarder, replica.gateway(), broker),
                 replica.access(),
                 new ScriptLimits(limits.keyBytesMax(), limits.valueBytesMax(), redis.timeoutMillis()),
                 lua,
                 lua.scriptThread()));
+    }
+
+    /** The stage that orders published messages. Call it after {@link #open}. */
+    Replica.Part pubSubStage() {
+        return new Replica.Part(pubSub, pubSub.wakeup());
     }
 
     void openPeerPort() {
@@ -204,8 +226,12 @@ final class Listeners {
 
     /** Waits until the Redis commands in flight have their replies and their connections are closed. */
     void drainRedis() {
-        CompletableFuture<?>[] drained =
-                redisPorts.stream().map(RedisPort::drain).toArray(CompletableFuture<?>[]::new);
+        CompletableFuture<Void> messagesSent = new CompletableFuture<>();
+        ScheduledExecutorService loop = network.loop();
+        loop.execute(() -> awaitMessages(messagesSent, MESSAGES_DRAIN_MILLIS_MAX));
+        CompletableFuture<?>[] drained = Stream.concat(
+                        redisPorts.stream().map(RedisPort::drain), Stream.of(messagesSent))
+                .toArray(CompletableFuture<?>[]::new);
         try {
             CompletableFuture.allOf(drained).get(DRAIN_MILLIS_MAX, TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
@@ -213,6 +239,17 @@ final class Listeners {
                     "some Redis clients did not receive their replies within {} ms; stopping anyway", DRAIN_MILLIS_MAX);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** The other nodes keep their subscribers only if they get a former leader's last messages, and the end of its term. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The task throws nothing.
+    private void awaitMessages(CompletableFuture<Void> sent, int leftMillis) {
+        if (leftMillis == 0 || (pubSub.isIdle() && links.publications().isDrained())) {
+            sent.complete(null);
+        } else {
+            ScheduledExecutorService loop = network.loop();
+            loop.schedule(() -> awaitMessages(sent, leftMillis - 1), 1, TimeUnit.MILLISECONDS);
         }
     }
 

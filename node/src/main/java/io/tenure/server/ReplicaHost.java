@@ -152,6 +152,7 @@ final class ReplicaHost implements AutoCloseable {
             }
         }
         runners.startOnLoop(replica.gatewayStage());
+        runners.startOnLoop(listeners.pubSubStage());
     }
 
     private void logStart(NodeIdentity self, StateMachine store) {

@@ -16,6 +16,7 @@ import io.tenure.protocol.Frames;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.BackupRequest;
+import io.tenure.protocol.proto.ChannelMessage;
 import io.tenure.protocol.proto.CheckRequest;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -27,6 +28,7 @@ import io.tenure.protocol.proto.MemberUpdate;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.ScriptReply;
 import io.tenure.protocol.proto.ScriptRequest;
@@ -46,6 +48,7 @@ import io.tenure.security.Users;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -146,6 +149,7 @@ final class RequestGateTest {
                         request().setMembers(MembersRequest.newBuilder().addRemove(0)),
                         ADMINS + " node");
             case USERS -> Map.of(request().setUsers(UsersRequest.getDefaultInstance()), "root user:admin");
+            case PUBLISH -> Map.of(publish(APP.getStart()), WRITERS, publish(ByteString.EMPTY), ADMINS);
             case SCRIPT -> Map.of(request().setScript(ScriptRequest.getDefaultInstance()), ADMINS);
             case OPERATION_NOT_SET -> throw new AssertionError(operation);
         };
@@ -156,9 +160,32 @@ final class RequestGateTest {
                 .containsExactlyInAnyOrder(expected.split(" ")));
     }
 
+    private static ClientRequest.Builder publish(ByteString channel) {
+        ChannelMessage.Builder message = ChannelMessage.newBuilder().setChannel(channel);
+        return request().setPublish(PublishRequest.newBuilder().addMessages(message));
+    }
+
+    private static final class SilentHost implements PublishHost {
+        @Override
+        public boolean isOrdered() {
+            return true;
+        }
+
+        @Override
+        public boolean hasRoom() {
+            return true;
+        }
+
+        @Override
+        public ClientConnection begin(List<ChannelMessage> messages, Consumer<ClientReply> onReply) {
+            return onReply::accept;
+        }
+    }
+
     private boolean isAdmitted(Identity identity, ClientRequest request) {
         node = newNode();
         node.gateway.runScriptsWith((caller, script, onReply) -> onReply.accept(ScriptReply.getDefaultInstance()));
+        node.gateway.publishWith(new SilentHost());
         ask(identity, request.toBuilder());
         boolean isDenied = connection.sent.stream().anyMatch(reply -> reply.getOutcome() == Outcome.DENIED);
         assertThat(connection.sent).noneMatch(reply -> reply.getOutcome() == Outcome.INVALID);

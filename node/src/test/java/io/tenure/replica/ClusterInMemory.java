@@ -23,6 +23,7 @@ import io.tenure.raft.Input;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Role;
 import io.tenure.server.warmup.MemoryDisk;
+import io.tenure.stage.Clock;
 import io.tenure.stage.Stage;
 import io.tenure.storage.disk.ForwardingDisk;
 import io.tenure.storage.entry.Format;
@@ -30,7 +31,9 @@ import io.tenure.transport.client.MemoryClient;
 import io.tenure.transport.peer.MalformedFrameException;
 import io.tenure.transport.peer.PeerCodec;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -65,6 +68,7 @@ final class ClusterInMemory {
         final int id;
         final PeerCodec codec;
         final Replica node;
+        final List<Stage> moreStages = new ArrayList<>();
         PeerInbox inbox;
         MemberFormats formats;
         MemoryClient client;
@@ -167,6 +171,15 @@ final class ClusterInMemory {
         });
     }
 
+    Clock clock() {
+        return () -> now;
+    }
+
+    /** Gives turns to a further stage of a node, until that node stops. */
+    void addStage(int id, Stage stage) {
+        running.get(id).moreStages.add(stage);
+    }
+
     Replica node(int id) {
         return running.get(id).node;
     }
@@ -214,6 +227,10 @@ final class ClusterInMemory {
             for (Replica.Part part : each.node.stages()) {
                 work += part.stage().doWork();
                 next = Math.min(next, part.stage().wakeAtNanos());
+            }
+            for (Stage stage : each.moreStages) {
+                work += stage.doWork();
+                next = Math.min(next, stage.wakeAtNanos());
             }
         }
         if (work == 0 && wire.isEmpty()) {

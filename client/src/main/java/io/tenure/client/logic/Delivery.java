@@ -2,6 +2,7 @@ package io.tenure.client.logic;
 
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Operation.State;
+import io.tenure.protocol.PublishParts;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
@@ -125,7 +126,7 @@ final class Delivery {
 
     /** The attempt was refused for now. */
     void retryLater(long now, Operation operation) {
-        if (operation.kind == OperationCase.STATUS || (operation.script != null && operation.isOnce())) {
+        if (operation.kind == OperationCase.STATUS || (operation.isUnrepeatable && operation.isOnce())) {
             giveUp(now, operation);
             return;
         }
@@ -567,6 +568,9 @@ final class Delivery {
         String wrong = operation.script == null
                 ? Outcomes.tooLongAt(node, operation)
                 : Outcomes.whyNoScriptAt(node, operation);
+        if (operation.publish != null && !node.ordersMessages) {
+            wrong = PublishParts.NOT_ORDERED;
+        }
         if (wrong != null) {
             end(operation, Outcomes.invalid(operation, wrong));
             return;
@@ -578,7 +582,12 @@ final class Delivery {
             operation.sends++;
             operation.uncertain++;
             node.sent(attempt, Silence.ATTEMPTS_MAX * attemptTimeoutNanos);
-            actions.add(new Action.Send(node.connection, Outcomes.request(operation, attempt.requestId())));
+            ClientRequest request = Outcomes.request(operation, attempt.requestId());
+            if (request.hasPublish()) {
+                PublishParts.split(request).forEach(part -> actions.add(new Action.Send(node.connection, part)));
+            } else {
+                actions.add(new Action.Send(node.connection, request));
+            }
         }
         node.listen(now);
         operation.current = attempt;

@@ -102,6 +102,8 @@ final class Node {
     int valueBytesMax;
     boolean runsScripts;
 
+    boolean ordersMessages;
+
     /** Whether this connection has been kept open during its present silence, for the sake of scripts. */
     boolean isKeptForScripts;
 
@@ -187,6 +189,7 @@ final class Node {
         keyBytesMax = hello.getKeyBytesMax();
         valueBytesMax = hello.getValueBytesMax();
         runsScripts = hello.getRunsScripts();
+        ordersMessages = hello.getOrdersMessages();
         lastError = null;
         denial = null;
         hasFailedToConnect = false;

@@ -7,6 +7,7 @@ import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.ForwardedCaller;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.RoundTrip;
 import io.tenure.protocol.proto.ScriptRequest;
@@ -74,6 +75,12 @@ final class Operation {
     CheckRequest check;
     /** The request, if this operation hands a script to the leader. */
     ScriptRequest script;
+
+    /** The request, if this operation publishes messages. */
+    PublishRequest publish;
+
+    /** Whether it has an effect that the log does not record under a request ID, so that a retry would repeat it. */
+    boolean isUnrepeatable;
 
     /** Of a read of many. */
     List<ByteString> keys;
@@ -170,7 +177,7 @@ final class Operation {
     /** Whether an attempt that got no response may have changed something. */
     boolean mayHaveEffect() {
         return isWrite
-                || script != null
+                || isUnrepeatable
                 || kind == OperationCase.TRANSFER
                 || (users != null && (users.hasPut() || users.hasRemove()));
     }
@@ -217,16 +224,16 @@ final class Operation {
 
     /**
      * Whether it must not be tried again once an attempt has got lost: to have any other node lead, twice, would move leadership
-     * twice, and a script has no request ID that would keep it from running twice.
+     * twice, and a script or a message has no request ID that would keep it from taking effect twice.
      */
     boolean isOnce() {
         return kind == OperationCase.STATUS
-                || ((script != null || (kind == OperationCase.TRANSFER && target == ANY)) && uncertain > 0);
+                || ((isUnrepeatable || (kind == OperationCase.TRANSFER && target == ANY)) && uncertain > 0);
     }
 
     /** Whether an attempt may take as long as the operation. */
     boolean isPatient() {
-        return kind == OperationCase.STATUS || kind == OperationCase.TRANSFER || script != null;
+        return kind == OperationCase.STATUS || kind == OperationCase.TRANSFER || isUnrepeatable;
     }
 
     /** Every operation passes through sets, and the JVM is slow to give an object its identity hash. */

@@ -12,6 +12,7 @@ import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SetRequest;
+import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.proto.TransferRequest;
 import java.util.List;
 
@@ -36,12 +37,14 @@ final class Outcomes {
                         .setNumber(name.number())
                         .setKey(operation.key)
                         .setValue(operation.value));
-            case TRANSACTION ->
-                request.setTransaction(operation.transaction.toBuilder()
-                        .setSession(name.session())
-                        .setBirthIndex(name.birthIndex())
-                        .setNumber(name.number())
-                        .setResent(operation.uncertain > 1));
+            case TRANSACTION -> request.setTransaction(transactionOf(operation));
+            case PUBLISH ->
+                request.setPublish(
+                        operation.transaction == null
+                                ? operation.publish
+                                : operation.publish.toBuilder()
+                                        .setTransaction(transactionOf(operation))
+                                        .build());
             case GET_MANY ->
                 request.setGetMany(GetManyRequest.newBuilder()
                         .addAllKeys(operation.keys)
@@ -80,6 +83,14 @@ final class Outcomes {
         return request.build();
     }
 
+    private static TransactionRequest.Builder transactionOf(Operation operation) {
+        return operation.transaction.toBuilder()
+                .setSession(operation.writeId.session())
+                .setBirthIndex(operation.writeId.birthIndex())
+                .setNumber(operation.writeId.number())
+                .setResent(operation.uncertain > 1);
+    }
+
     static Result success(Operation operation, ClientReply reply) {
         return switch (operation.kind) {
             case SET -> new Result.Written(reply.getNodeId(), reply.getTerm(), reply.getIndex());
@@ -99,6 +110,7 @@ final class Outcomes {
             case MEMBERS -> new Result.Members(reply);
             case CHECK -> new Result.Check(reply);
             case USERS -> new Result.Users(reply);
+            case PUBLISH -> new Result.Published(reply);
             case SCRIPT -> new Result.Scripted(reply.getScript());
             case TRANSFER -> new Result.Transferred(reply.getLeaderId(), reply.getTerm());
             default -> throw new IllegalStateException("no result is defined for " + operation.kind);

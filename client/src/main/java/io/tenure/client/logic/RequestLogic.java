@@ -12,9 +12,11 @@ import io.tenure.protocol.proto.ForwardedCaller;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScriptRequest;
 import io.tenure.protocol.proto.StatusRequest;
+import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.proto.UsersRequest;
 import java.util.ArrayList;
@@ -232,6 +234,21 @@ public final class RequestLogic {
     public long script(long now, ScriptRequest request, long deadlineNanos) {
         Operation operation = delivery.operation(OperationCase.SCRIPT, now, deadlineNanos);
         operation.script = request;
+        operation.isUnrepeatable = true;
+        return submit(now, operation);
+    }
+
+    /**
+     * For a node's forwarder: has the leader publish messages. Unless its transaction writes, it is sent again only after a refusal. It
+     * fails as invalid without being sent if the leader does not order messages.
+     */
+    public long publish(long now, PublishRequest request, long deadlineNanos) {
+        Operation operation = delivery.operation(OperationCase.PUBLISH, now, deadlineNanos);
+        operation.publish = request;
+        operation.isWrite = request.hasTransaction();
+        operation.transaction = operation.isWrite ? request.getTransaction() : null;
+        operation.isUnrepeatable =
+                request.getTransaction().getStepsList().stream().allMatch(step -> step.getKind() == StepKind.GET);
         return submit(now, operation);
     }
 

@@ -53,6 +53,9 @@ public sealed interface Result {
     /** The leader has run a script, or has given up on it. */
     record Scripted(ScriptReply reply) implements Result {}
 
+    /** The leader has served a request to publish messages. */
+    record Published(ClientReply reply) implements Result {}
+
     /** The node leads. */
     record Transferred(int leader, long term) implements Result {}
 

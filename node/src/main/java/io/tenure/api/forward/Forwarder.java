@@ -9,11 +9,13 @@ import io.tenure.gateway.ClientGateway;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Link;
+import io.tenure.protocol.PublishParts;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ForwardedCaller;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScriptRequest;
 import io.tenure.protocol.proto.StatusRequest;
@@ -92,6 +94,7 @@ public final class Forwarder implements Stage {
                 .setNodeId(cluster.nodeId())
                 .setKeyBytesMax(Limits.KEY_BYTES_MAX)
                 .setValueBytesMax(valueBytesMax)
+                .setOrdersMessages(true)
                 .build();
         members = cluster.clientAddresses();
         logic = new RequestLogic(
@@ -166,6 +169,19 @@ public final class Forwarder implements Stage {
                     request.getSerializedSize(),
                     timeoutMillis,
                     (now, deadline) -> logic.readSpan(now, request, deadline));
+        }
+
+        /** Has the leader publish messages, whose channels the caller was found to have the rights for. It succeeds with {@link Result.Published}. */
+        public CompletableFuture<Result> publish(PublishRequest request, int timeoutMillis) {
+            TransactionRequest transaction = request.getTransaction();
+            return submit(
+                    "PUBLISH",
+                    Needs.of(transaction),
+                    PublishParts.bytesOf(request.getMessagesList())
+                            + transaction.getSerializedSize()
+                            + (long) KEY_BYTES * transaction.getStepsCount(),
+                    timeoutMillis,
+                    (now, deadline) -> logic.publish(now, request, deadline));
         }
 
         /** Hands a script to another node that leads. It succeeds with {@link Result.Scripted}. */

@@ -3,11 +3,12 @@ package io.tenure.api.redis;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.api.redis.command.Failures;
 import io.tenure.api.redis.command.Plan;
+import io.tenure.api.redis.command.RedisNode;
 import io.tenure.api.redis.command.Results;
 import io.tenure.api.redis.command.Session;
 import io.tenure.api.redis.command.TransactionSize;
-import io.tenure.api.redis.pubsub.Broker;
 import io.tenure.api.redis.pubsub.Message;
+import io.tenure.api.redis.pubsub.Publisher;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.Limits;
@@ -47,7 +48,9 @@ final class Batch {
     private int plansWithData;
     private boolean writes;
     private boolean needsTime;
-    private boolean publishes;
+
+    /** Null unless it publishes. */
+    private List<Message> messages;
 
     Batch(Session session) {
         this.session = session;
@@ -71,7 +74,10 @@ final class Batch {
         plansWithData += plan.needsData() ? 1 : 0;
         conditions = plan.conditions().isEmpty() ? conditions : plan.conditions();
         needsTime |= plan.needsTime();
-        publishes |= !plan.messages().isEmpty();
+        if (!plan.messages().isEmpty()) {
+            messages = messages == null ? new ArrayList<>() : messages;
+            messages.addAll(plan.messages());
+        }
         for (KeyStep step : plan.steps()) {
             steps.add(step);
             writes |= step.getKind() != StepKind.GET;
@@ -80,30 +86,16 @@ final class Batch {
 
     /** Messages are published even if the connection has closed meanwhile, because the commit stands. */
     CompletableFuture<Result> send() {
-        CompletableFuture<Result> sent = plansWithData == 0 ? CompletableFuture.completedFuture(NO_DATA) : sendSteps();
-        return publishes ? sent.thenCompose(result -> publish(result).thenApply(done -> result)) : sent;
-    }
-
-    /** A command without steps does not depend on the result of its neighbours. */
-    CompletableFuture<Void> publish(Result result) {
-        if (mustBeSplit(result)) {
-            return CompletableFuture.completedFuture(null);
+        if (messages != null) {
+            RedisNode node = session.port().node();
+            return new Publisher(
+                            node.broker(),
+                            node.forwarder(),
+                            session.caller(),
+                            session.port().timeoutMillis())
+                    .publish(transaction(), messages);
         }
-        boolean isCommitted = insteadOfResults(result) == null;
-        boolean isUnknown =
-                writes && result instanceof Result.Failed failed && failed.failure() == Result.Failure.UNKNOWN;
-        List<Message> due = new ArrayList<>();
-        List<Message> unknown = new ArrayList<>();
-        for (Plan plan : plans) {
-            if (isCommitted || !plan.needsData()) {
-                due.addAll(plan.messages());
-            } else if (isUnknown) {
-                unknown.addAll(plan.messages());
-            }
-        }
-        Broker broker = session.port().node().broker();
-        CompletableFuture<Void> published = broker.publish(due);
-        return unknown.isEmpty() ? published : broker.reportUnknown(unknown);
+        return plansWithData == 0 ? CompletableFuture.completedFuture(NO_DATA) : sendSteps();
     }
 
     private CompletableFuture<Result> sendSteps() {
@@ -164,7 +156,10 @@ final class Batch {
      * needs. So that is sent without asking for it, and as one that fails the transaction if there is no sum: the failure tells the value.
      */
     private boolean isLoneAddition() {
-        return steps.size() == 1 && conditions.isEmpty() && steps.get(0).getKind() == StepKind.ADD;
+        return steps.size() == 1
+                && conditions.isEmpty()
+                && messages == null
+                && steps.get(0).getKind() == StepKind.ADD;
     }
 
     private TransactionRequest transaction() {
@@ -216,7 +211,8 @@ final class Batch {
 
     private Reply insteadOfResults(Result result) {
         if (result instanceof Result.Failed failed) {
-            return (writes ? Failures.of(session, failed) : Failures.ofRead(session, failed)).reply();
+            return (writes || messages != null ? Failures.of(session, failed) : Failures.ofRead(session, failed))
+                    .reply();
         }
         boolean isAborted =
                 result instanceof Result.Judged evaluated && !evaluated.reply().getHeld() && !conditions.isEmpty();

@@ -197,7 +197,7 @@ final class CommandPipeline {
         Task task = next;
         if (task instanceof Task.Unfinished unfinished) {
             setNext(unfinished.planMore());
-        } else if (task instanceof Plan plan && (gathering != null || plan.needsBatch())) {
+        } else if (task instanceof Plan plan && (gathering != null || plan.needsData())) {
             gather(plan);
         } else if (gathering != null) {
             sendGathered();

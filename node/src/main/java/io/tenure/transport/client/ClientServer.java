@@ -153,6 +153,7 @@ public final class ClientServer {
         return validator.validateClient(hello, limits.keyBytesMax(), limits.valueBytesMax(), objection).toBuilder()
                 .mergeFrom(gateway.clusterIdentity().asHello())
                 .setRunsScripts(gateway.runsScripts())
+                .setOrdersMessages(true)
                 .addAllRedisDatabases(redisDatabases)
                 .build();
     }
@@ -166,7 +167,9 @@ public final class ClientServer {
     }
 
     private static int keysOf(ClientRequest request) {
-        return request.getTransaction().getStepsCount() + request.getGetMany().getKeysCount();
+        return request.getTransaction().getStepsCount()
+                + request.getPublish().getTransaction().getStepsCount()
+                + request.getGetMany().getKeysCount();
     }
 
     /** One connection of a client. */
@@ -317,7 +320,8 @@ public final class ClientServer {
 
         private void count() {
             long decodedBytes = decoded == null ? 0 : decoded.getSerializedSize() + DECODED_KEY_BYTES * keysOf(decoded);
-            memory.hold(reads.bytes() + decoder.bufferBytes() + decodedBytes);
+            memory.hold(
+                    reads.bytes() + decoder.bufferBytes() + decodedBytes + (client == null ? 0 : client.heldBytes()));
         }
 
         @Override

@@ -9,22 +9,30 @@ import java.util.Arrays;
  * message, so none is sent to it.
  *
  * @param messages bit N is set for the message in field N of {@code PeerFrame}
+ * @param takesNotes whether its publications may contain a {@code PubSubNote}
  */
-record Capabilities(long messages) {
-    static final Capabilities OWN = new Capabilities(Arrays.stream(PeerFrame.MessageCase.values())
-            .filter(message -> message != PeerFrame.MessageCase.MESSAGE_NOT_SET)
-            .mapToLong(message -> 1L << message.getNumber())
-            .sum());
+record Capabilities(long messages, boolean takesNotes) {
+    static final Capabilities OWN = new Capabilities(
+            Arrays.stream(PeerFrame.MessageCase.values())
+                    .filter(message -> message != PeerFrame.MessageCase.MESSAGE_NOT_SET)
+                    .mapToLong(message -> 1L << message.getNumber())
+                    .sum(),
+            true);
 
     /** Fields 1 to 12, which all versions know that announce nothing. */
-    static final Capabilities BASELINE = new Capabilities(0b1_1111_1111_1110);
+    static final Capabilities BASELINE = new Capabilities(0b1_1111_1111_1110, false);
 
     static Capabilities of(HelloReply hello) {
-        return hello.getPeerMessages() == 0 ? BASELINE : new Capabilities(hello.getPeerMessages());
+        return hello.getPeerMessages() == 0
+                ? BASELINE
+                : new Capabilities(hello.getPeerMessages(), hello.getOrdersMessages());
     }
 
     HelloReply addTo(HelloReply hello) {
-        return hello.toBuilder().setPeerMessages(messages).build();
+        return hello.toBuilder()
+                .setPeerMessages(messages)
+                .setOrdersMessages(takesNotes)
+                .build();
     }
 
     boolean canDecode(PeerFrame frame) {

@@ -263,6 +263,7 @@ final class PeerLink {
         Channel channel = established;
         established = null;
         if (channel != null) {
+            publications.onLinkLost(peer);
             close(channel);
         }
     }
@@ -360,9 +361,7 @@ final class PeerLink {
         upSinceNanos = network.clock().nanoTime();
         asksWhetherGone = false;
         linkEvents.accept(new Input.LinkUp(peer));
-        if (capabilities.canDecode(PeerFrame.MessageCase.PUBLICATIONS)) {
-            publications.onLinkUp(peer, channel);
-        }
+        publications.onLinkUp(peer, channel, capabilities);
     }
 
     private void broke(String problem) {

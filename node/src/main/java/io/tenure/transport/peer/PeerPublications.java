@@ -1,9 +1,12 @@
 package io.tenure.transport.peer;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.protocol.proto.PubSubNote;
 import io.tenure.protocol.proto.Publication;
 import io.tenure.protocol.proto.Publications;
 import io.tenure.transport.Network;
@@ -11,7 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Carries the messages that Redis clients publish to all peers that announce support. A message arrives at most once, and in the order in
+ * Carries the messages that Redis clients publish, and notes about them, to the peers that announce support. A message arrives at most once, and in the order in
  * which its node has sent it. Wherever one may be missing, the listener is told. Confined to the event loop.
  */
 public final class PeerPublications {
@@ -20,18 +23,34 @@ public final class PeerPublications {
     /** One peer's queue may use this share of the clients' memory budget. */
     private static final int QUEUE_SHARE = 16;
 
+    /** A note may have this much in addition to the longest message. */
+    private static final int NOTE_REST_BYTES_MAX = 64 << 10;
+
     /** Receives what peers publish. */
     public interface Listener {
         void onPublication(Publication publication);
 
         /** Publications may have been lost. {@code cause} is a clause for the log. */
         void onLoss(String cause);
+
+        default void onNote(int peer, PubSubNote note) {}
+
+        /** A part of a message has arrived, and more will follow. */
+        default void onProgress(int peer) {}
+
+        /** This node can send to the peer from now on. Versions up to 0.2.0 take no notes. */
+        default void onLinkUp(int peer, boolean takesNotes) {}
+
+        default void onLinkLost(int peer) {}
+
+        /** A connection on which the peer sends has closed. */
+        default void onClosed(int peer) {}
     }
 
     private final Network network;
     private final Map<Integer, Sender> senders = new HashMap<>();
 
-    /** Null on a node without Redis clients, which only acknowledges what it receives. */
+    /** Null on a node under repair, which only acknowledges what it receives. */
     private volatile Listener listener;
 
     PeerPublications(Network network) {
@@ -45,20 +64,40 @@ public final class PeerPublications {
 
     /** Never waits. A peer that is not connected is told of the loss when it is again. */
     public void send(Publication publication) {
-        for (Sender sender : senders.values()) {
-            if (sender.channel != null) {
-                sender.queue.add(publication);
-                sender.flushSoon();
-            }
-        }
+        senders.values().forEach(sender -> sender.send(publication));
+    }
+
+    /** Sends an encoded {@code PubSubNote} to a peer that takes notes. It never waits. */
+    public void sendNote(int peer, ByteString note) {
+        senderTo(peer)
+                .send(Publication.newBuilder().setIsNote(true).setMessage(note).build());
+    }
+
+    /** When more than this waits for one peer, all of it is dropped. */
+    public static long queueBytesMax(Network network) {
+        return Math.min(QUEUE_BYTES_MAX, network.memory().bytesMax() / QUEUE_SHARE);
+    }
+
+    /** Whether the connected peers have acknowledged all that was sent to them. */
+    public boolean isDrained() {
+        return senders.values().stream().allMatch(sender -> sender.channel == null || sender.queue.isDrained());
     }
 
     private Sender senderTo(int peer) {
         return senders.computeIfAbsent(peer, unused -> new Sender());
     }
 
-    /** The connection to a peer that announces support is established. */
-    void onLinkUp(int peer, Channel channel) {
+    /** The connection to a peer is established. */
+    void onLinkUp(int peer, Channel channel, Capabilities capabilities) {
+        if (capabilities.canDecode(PeerFrame.MessageCase.PUBLICATIONS)) {
+            beginSending(peer, channel);
+        }
+        if (listener != null) {
+            listener.onLinkUp(peer, capabilities.takesNotes());
+        }
+    }
+
+    private void beginSending(int peer, Channel channel) {
         Sender sender = senderTo(peer);
         sender.channel = channel;
         sender.queue.resetWindow();
@@ -79,6 +118,9 @@ public final class PeerPublications {
             }
             reportLoss("the connection to node " + peer + " was lost");
         }
+        if (listener != null) {
+            listener.onLinkLost(peer);
+        }
     }
 
     /** A peer has connected to this node. */
@@ -97,10 +139,16 @@ public final class PeerPublications {
 
     /** Writes one frame at a time, outside the queue of Raft's messages. */
     private final class Sender {
-        private final PublicationQueue queue = new PublicationQueue(
-                network.memory(), Math.min(QUEUE_BYTES_MAX, network.memory().bytesMax() / QUEUE_SHARE));
+        private final PublicationQueue queue = new PublicationQueue(network.memory(), queueBytesMax(network));
         private Channel channel;
         private boolean isBusy;
+
+        void send(Publication publication) {
+            if (channel != null) {
+                queue.add(publication);
+                flushSoon();
+            }
+        }
 
         void flushSoon() {
             if (!isBusy && channel != null) {
@@ -157,12 +205,28 @@ public final class PeerPublications {
                             .setContinued(part.getContinued())
                             .build();
             if (joined.getChannel().size() > Limits.KEY_BYTES_MAX
-                    || joined.getMessage().size() > Limits.VALUE_BYTES_MAX_HIGHEST) {
+                    || joined.getMessage().size()
+                            > Limits.VALUE_BYTES_MAX_HIGHEST + (joined.getIsNote() ? NOTE_REST_BYTES_MAX : 0)) {
                 throw new MalformedFrameException("a publication whose channel or message is too long");
             }
             setUnfinished(joined.getContinued() ? joined : null);
-            if (unfinished == null && listener != null) {
+            if (listener == null) {
+                return;
+            }
+            if (unfinished != null) {
+                listener.onProgress(peer);
+            } else if (joined.getIsNote()) {
+                listener.onNote(peer, parseNote(joined.getMessage()));
+            } else {
                 listener.onPublication(joined);
+            }
+        }
+
+        private static PubSubNote parseNote(ByteString encoded) throws MalformedFrameException {
+            try {
+                return PubSubNote.parseFrom(encoded);
+            } catch (InvalidProtocolBufferException e) {
+                throw new MalformedFrameException("a pub/sub note that cannot be decoded: " + e.getMessage());
             }
         }
 
@@ -176,6 +240,9 @@ public final class PeerPublications {
         void onClosed() {
             setUnfinished(null);
             reportLoss("node " + peer + " has disconnected");
+            if (listener != null) {
+                listener.onClosed(peer);
+            }
         }
     }
 }

@@ -64,6 +64,10 @@ final class PublicationQueue {
         unacknowledgedBytes = 0;
     }
 
+    boolean isDrained() {
+        return waiting.isEmpty() && unacknowledgedBytes == 0;
+    }
+
     /** Takes a frame from the peer. */
     void onReceived(Publications frame) {
         unacknowledgedBytes = Math.max(0, unacknowledgedBytes - Integer.toUnsignedLong(frame.getAcknowledgedBytes()));

@@ -92,7 +92,8 @@ final class BatchTest {
         network.turns().runLater(() -> {}); // Deliveries wait behind this.
         for (int i = 0; i < 2; i++) {
             Plan plan = (Plan) Planning.plan(session, publish);
-            assertThat(session.port().node().broker().publish(plan.messages())).isNotDone();
+            assertThat(session.port().node().broker().publishAfter(forgotten(true), plan.messages()))
+                    .isNotDone();
         }
 
         Reply refusal = ((Plan) Planning.plan(session, publish)).reply(Results.NONE);

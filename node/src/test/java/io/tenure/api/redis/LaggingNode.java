@@ -7,6 +7,7 @@ import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.RedisLimits;
 import io.tenure.api.redis.command.RedisNode;
 import io.tenure.api.redis.keys.Databases;
+import io.tenure.api.redis.pubsub.OtherNodes;
 import io.tenure.api.redis.script.LoadedScripts;
 import io.tenure.cluster.ClusterView;
 import io.tenure.cluster.RedisAddresses;
@@ -60,6 +61,7 @@ final class LaggingNode implements AutoCloseable {
                 Databases.ONLY_ZERO,
                 new StateMachine(),
                 Planning.broker(network),
+                OtherNodes.NONE,
                 () -> 1,
                 () -> 0,
                 new LoadedScripts(),

@@ -9,6 +9,7 @@ import io.tenure.api.redis.command.Session;
 import io.tenure.api.redis.command.Task;
 import io.tenure.api.redis.keys.Databases;
 import io.tenure.api.redis.pubsub.Broker;
+import io.tenure.api.redis.pubsub.OtherNodes;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
 import io.tenure.api.redis.script.LoadedScripts;
@@ -61,6 +62,7 @@ final class Planning {
                 Databases.ONLY_ZERO,
                 new StateMachine(),
                 broker(network),
+                OtherNodes.NONE,
                 () -> 1,
                 () -> 0,
                 new LoadedScripts(),

@@ -5,6 +5,7 @@ import static io.tenure.api.redis.Dialogue.playAtOnce;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.client.members.MemberChange;
 import io.tenure.server.ClusterWithPorts;
 import java.io.EOFException;
 import java.io.IOException;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Publications and keyspace notifications on real nodes. */
 @Tag("full")
 final class PubSubTest {
+    private static final int ROUNDS = Integer.getInteger("pubsub.rounds", 100);
+
     private final List<RespClient> clients = new ArrayList<>();
     private ClusterWithPorts cluster;
 
@@ -50,7 +53,7 @@ final class PubSubTest {
         return subscriber;
     }
 
-    /** Nodes that are still connecting to each other disconnect subscribers, so this waits until a message has come from each. */
+    /** A node may disconnect subscribers when it first hears from the leader, so this waits until a message has come from each. */
     private RespClient subscribeOnceConnected(int node, int nodes, String channel) throws Exception {
         RespClient[] subscriber = {null};
         ClusterWithPorts.await("a message from each node", () -> {
@@ -69,7 +72,7 @@ final class PubSubTest {
     }
 
     @Test
-    void messagesReachEveryNodeAndOnlyNotificationsOutliveTheLeader() throws Exception {
+    void messagesReachEveryNodeAndSubscribersOutliveOrderlyRestarts() throws Exception {
         cluster = new ClusterWithPorts(directory, 3, "");
         int leader = cluster.leader();
         int follower = cluster.follower();
@@ -77,11 +80,11 @@ final class PubSubTest {
         RespClient publisher = connect(leader);
         List<String> log = cluster.log(leader);
         String large = "0123456789".repeat(100_000);
-        assertThat(publisher.call("PUBLISH", "news", large)).isEqualTo(":0");
+        assertThat(publisher.call("PUBLISH", "news", large)).isEqualTo(":1");
         playAtOnce(
                 publisher,
                 IntStream.range(0, 5000)
-                        .mapToObj(i -> "PUBLISH news " + i + " | :0\n")
+                        .mapToObj(i -> "PUBLISH news " + i + " | :1\n")
                         .collect(Collectors.joining()));
         assertThat(subscriber.read()).isEqualTo(message("news", large));
         for (int i = 0; i < 5000; i++) {
@@ -92,13 +95,90 @@ final class PubSubTest {
         play(publisher, "SET k older | +OK");
         RespClient ofKey = subscribe(follower, "__keyspace@0__:k");
         play(publisher, "DEL k | :1");
+        int other = 3 - leader - follower;
+        cluster.stop(other);
+        cluster.start(other);
+        subscribeOnceConnected(other, 3, "other");
         cluster.stop(leader);
-        assertThatThrownBy(subscriber::read).isInstanceOf(EOFException.class);
+        play(connect(follower), "PUBLISH news after | :1");
+        assertThat(subscriber.read()).isEqualTo(message("news", "after"));
         cluster.client().set("k", "new");
         play(connect(follower), "PEXPIRE k 20 | :1");
         for (String event : List.of("del", "set", "expired")) {
             assertThat(ofKey.read()).isEqualTo(message("__keyspace@0__:k", event));
         }
+    }
+
+    @Test
+    void theLastMessageIsTheStoredValue() throws Exception {
+        cluster = new ClusterWithPorts(directory, 3, "", "scripts: true");
+        RespClient subscriber = subscribeOnceConnected(cluster.follower(), 3, "c");
+        List<RespClient> writers = List.of(connect(0), connect(1), connect(2));
+        String script = "redis.call('set', KEYS[1], ARGV[1]) redis.call('publish', 'c', ARGV[1])";
+        for (int round = 0; round < 2 * ROUNDS; round++) {
+            boolean isLua = round >= ROUNDS;
+            for (int node = 0; node < 3; node++) {
+                String value = round + "/" + node;
+                writers.get(node)
+                        .send(
+                                isLua
+                                        ? RespClient.encode("EVAL", script, "1", "v", value)
+                                        : "MULTI\r\nSET v %s\r\nPUBLISH c %s\r\nEXEC\r\n".formatted(value, value));
+            }
+            String last = null;
+            for (RespClient writer : writers) {
+                for (int replies = isLua ? 1 : 4; replies > 0; replies--) {
+                    assertThat(writer.read()).doesNotStartWith("-");
+                }
+                last = subscriber.read();
+            }
+            assertThat(last).as("round %d", round).endsWith(writers.get(0).call("GET", "v") + "]");
+        }
+    }
+
+    @Test
+    void countsCoverAllMembersAndARemovedNodeRefuses() throws Exception {
+        cluster = new ClusterWithPorts(directory, 4, "");
+        int follower = cluster.follower();
+        RespClient client = connect(follower);
+        for (int node = 0; node < 4; node++) {
+            RespClient subscriber = subscribeOnceConnected(node, 4, "own" + node);
+            // These overlap with the channels of the next node, and need several pages.
+            subscriber.send(IntStream.range(500 * node, 500 * node + 1000)
+                    .mapToObj(i -> " c" + i)
+                    .collect(Collectors.joining("", "SUBSCRIBE all", "\r\nPSUBSCRIBE a* p" + node + "\r\n")));
+            for (int i = 0; i < 1003; i++) {
+                assertThat(subscriber.read()).contains("subscribe");
+            }
+        }
+        ClusterWithPorts.await(
+                "connections to all peers",
+                () -> client.call("PUBSUB", "NUMPAT").equals(":5"));
+        play(client, "PUBSUB NUMSUB all c500 none | [\"all\", :4, \"c500\", :2, \"none\", :0]\nPUBLISH all x | :8");
+        assertThat(client.call("PUBSUB", "CHANNELS", "c*0").split(", "))
+                .hasSize(250)
+                .doesNotHaveDuplicates();
+        try (RespClient ofCluster = new RespClient(cluster.clusterPort(follower))) {
+            play(ofCluster, "PUBSUB NUMSUB all | [\"all\", :1]\nPUBLISH all x | :2");
+        }
+
+        RespClient subscriber = subscribe(follower, "large");
+        String large = "v".repeat(1 << 20);
+        client.call("MULTI");
+        client.call("SET", "k", large);
+        for (int i = 0; i < 6; i++) {
+            client.call("PUBLISH", "large", large);
+        }
+        assertThat(client.call("EXEC")).startsWith("[+OK, :");
+        for (int i = 0; i < 6; i++) {
+            assertThat(subscriber.read()).isEqualTo(message("large", large));
+        }
+
+        cluster.client().changeMembers(MemberChange.remove(follower));
+        assertThatThrownBy(subscriber::read).isInstanceOf(EOFException.class);
+        ClusterWithPorts.await(
+                "the refusal", () -> client.call("PUBLISH", "all", "x").contains("has been removed"));
+        assertThat(client.call("SUBSCRIBE", "all")).startsWith("-CLUSTERDOWN node " + follower + " has been removed");
     }
 
     @Test
@@ -144,6 +224,7 @@ final class PubSubTest {
         assertThatThrownBy(subscriber::read).isInstanceOf(EOFException.class);
         RespClient again = subscribeOnceConnected(leader, 0, "news");
         assertThat(publisher.read()).startsWith("-UNKNOWN ");
+        play(publisher, "PUBLISH news leaderless | -CLUSTERDOWN <text>");
         assertThatThrownBy(again::read).isInstanceOf(EOFException.class);
     }
 

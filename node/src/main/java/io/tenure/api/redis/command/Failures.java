@@ -45,6 +45,21 @@ public final class Failures {
         return failed.refusal() == Outcome.DENIED && failed.failure() != Result.Failure.UNKNOWN;
     }
 
+    /** Channels have no rights of their own, so their refusal says which right of a key to grant. */
+    static CommandException denied(String command, String reason) {
+        return switch (command) {
+            case "publish" -> deniedChannel(reason, "--write");
+            case "subscribe", "pubsub" -> deniedChannel(reason, "--read");
+            default -> denied(reason);
+        };
+    }
+
+    private static CommandException deniedChannel(String reason, String option) {
+        return new CommandException("NOPERM No permissions to access a channel: " + reason
+                + ". Channels are shared by all databases, so they get no database's key prefix. An administrator can repeat the"
+                + " user's rights with \"kv user set\", and add " + option + " with a prefix of that name");
+    }
+
     /** It begins with the words of Redis. */
     static CommandException denied(String reason) {
         return new CommandException("NOPERM No permissions to access a key: " + reason);

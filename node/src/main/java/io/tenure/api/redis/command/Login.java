@@ -168,6 +168,6 @@ public final class Login {
         }
         return refusal.isUnauthenticated()
                 ? new CommandException("NOAUTH Authentication required.")
-                : Failures.denied(refusal.reason());
+                : Failures.denied(command, refusal.reason());
     }
 }

@@ -58,13 +58,9 @@ public record Plan(
         return new Plan(conditions, steps, needsTime, wording, heldBytes, endsBatch, published);
     }
 
-    /** Whether its reply can be built only as part of a batch. */
-    public boolean needsBatch() {
-        return needsData() || !messages.isEmpty();
-    }
-
+    /** Whether its reply depends on the cluster, and so can be built only as part of a batch. */
     public boolean needsData() {
-        return !steps.isEmpty() || !conditions.isEmpty();
+        return !steps.isEmpty() || !conditions.isEmpty() || !messages.isEmpty();
     }
 
     public Reply reply(Results results) {

@@ -8,11 +8,9 @@ import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ScriptReply;
 import io.tenure.protocol.proto.ScriptRequest;
-import io.tenure.protocol.proto.ScriptResult;
 import io.tenure.security.Caller;
 import io.tenure.transport.client.ClientServerLimits;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -85,14 +83,9 @@ public final class PortState {
         return node.scriptRunner();
     }
 
-    /** Runs a script that another node has handed over. This node publishes its messages, because the reply may be lost. */
-    @SuppressWarnings("FutureReturnValueIgnored") // Publishing does not fail.
+    /** Runs a script that another node has handed over. */
     public void runForOtherNode(Caller caller, ScriptRequest request, Consumer<ScriptReply> onReply) {
-        node.scriptRunner().runForOtherNode(caller, request, scriptCommands(), reply -> {
-            ScriptReply.Builder published = reply.toBuilder();
-            published.getResultsBuilderList().forEach(ScriptResult.Builder::clearMessages);
-            ScriptJob.publish(node.broker(), List.of(), reply).thenRun(() -> onReply.accept(published.build()));
-        });
+        node.scriptRunner().runForOtherNode(caller, request, scriptCommands(), onReply);
     }
 
     /** The commands that scripts call. */

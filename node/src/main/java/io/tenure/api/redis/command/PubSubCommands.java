@@ -10,17 +10,14 @@ import io.tenure.api.redis.pubsub.Broker;
 import io.tenure.api.redis.pubsub.Interest;
 import io.tenure.api.redis.pubsub.Message;
 import io.tenure.api.redis.pubsub.Subscriber;
-import io.tenure.api.redis.pubsub.Subscriptions;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
+import io.tenure.cluster.ClusterView;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Spans;
-import io.tenure.protocol.proto.KeyStep;
-import io.tenure.protocol.proto.StepKind;
-import io.tenure.security.Identity;
+import io.tenure.protocol.proto.ChannelMessage;
 import io.tenure.security.Needs;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.PrimitiveIterator;
 import java.util.concurrent.CompletableFuture;
@@ -34,14 +31,12 @@ final class PubSubCommands {
     static final int SUBSCRIPTIONS_MAX = 10_000;
 
     /** The keyspace channel of the longest key. */
-    private static final int CHANNEL_BYTES_MAX = Limits.KEY_BYTES_MAX + "__keyspace@15__:".length();
+    static final int CHANNEL_BYTES_MAX = Limits.KEY_BYTES_MAX + "__keyspace@15__:".length();
 
     /** Matching it against the longest channel stays within the steps that {@link Glob} allows. */
     private static final int PATTERN_BYTES_MAX = 1000;
 
     private static final int NAMES_AT_ONCE_MAX = 16;
-
-    private static final int LISTED_CHANNELS_MAX = 100_000;
 
     /** The flags of the notifications that are sent: both kinds of channels, and the events del, set and expired. */
     private static final String EVENTS = "g$xKE";
@@ -51,6 +46,9 @@ final class PubSubCommands {
 
     /** The subscriber has been sent a confirmation for each name, and nothing else follows. */
     private static final Reply CONFIRMED = new Reply.Sequence(List.of());
+
+    private static final Reply MAYBE_PUBLISHED = new Reply.Failure(
+            "UNKNOWN the message may or may not have been published, because the leader's reply was lost");
 
     private PubSubCommands() {}
 
@@ -81,17 +79,25 @@ final class PubSubCommands {
         if (broker(session).isOverloaded()) {
             throw new CommandException("TRYAGAIN too many published messages are waiting for delivery on this node");
         }
-        Message message = new Message(channel, request.bytes(2));
-        List<KeyStep> steps =
-                session.caller().identity().kind() == Identity.Kind.USER ? List.of(rightsCheck(channel)) : List.of();
-        return Plan.of(steps, results -> Reply.of(message.receivers())).publishing(List.of(message));
+        requireMember(session);
+        ChannelMessage.Builder content =
+                ChannelMessage.newBuilder().setChannel(channel).setText(request.bytes(2));
+        if (session.port().isCluster()) {
+            content.setCountedNode(session.port().node().cluster().nodeId());
+        }
+        Message message = new Message(content.build());
+        return Plan.of(
+                        List.of(),
+                        results -> message.receivers == Message.UNKNOWN ? MAYBE_PUBLISHED : Reply.of(message.receivers))
+                .publishing(List.of(message));
     }
 
-    /** This node may not know of a revocation yet. The leader does, and checks this step although its condition never succeeds. */
-    private static KeyStep rightsCheck(ByteString channel) {
-        return Steps.of(StepKind.EXPIRE, channel)
-                .addConditions(Steps.when(channel).setRevision(-1))
-                .build();
+    private static void requireMember(Session session) {
+        ClusterView cluster = session.port().node().cluster();
+        if (cluster.members().isRemoved()) {
+            throw new CommandException("CLUSTERDOWN node " + cluster.nodeId()
+                    + " has been removed from the cluster; connect to another node");
+        }
     }
 
     private static void requireLength(String what, ByteString name, int bytesMax) {
@@ -137,6 +143,7 @@ final class PubSubCommands {
     private static Task.Job subscribe(Session session, Request request, boolean isPattern) {
         return () -> {
             Subscriber subscriber = session.subscriber();
+            requireMember(session);
             Admission admission = new Admission(session, isPattern);
             return forEachName(session, request, place -> admission.check(request.array(place)))
                     .thenCompose(checked -> admission.appliedIndex())
@@ -207,84 +214,31 @@ final class PubSubCommands {
         };
     }
 
-    /** PUBSUB reports on this node only, as in Redis Cluster. */
     private static Task inspect(Session session, Request request) {
-        Subscriptions all = broker(session).subscriptions();
+        requireMember(session);
         return switch (request.word(1)) {
             case "numpat" -> {
                 Command.requireCount(request, 2, 2);
                 require(session, "pubsub", Rights.TO_READ_ALL);
-                yield Task.inTurn(() -> Reply.of(all.patternCount()));
+                yield (Task.Job) () -> new SubscriptionReport(session).patternCount();
             }
             case "numsub" ->
-                (Task.Job) () -> {
-                    List<Reply> counts = new ArrayList<>();
-                    return forEachWord(session, request, 2, place -> {
-                                require(session, "pubsub", visitor -> visitor.reads(request.bytes(place)));
-                                counts.add(new Reply.Bulk(request.bytes(place)));
-                                counts.add(Reply.of(all.subscribersOf(request.array(place))));
-                            })
-                            .thenApply(done -> new Reply.Array(counts));
-                };
+                (Task.Job) () -> forEachWord(
+                                session,
+                                request,
+                                2,
+                                place -> require(session, "pubsub", visitor -> visitor.reads(request.bytes(place))))
+                        .thenCompose(checked -> new SubscriptionReport(session).subscribers(request));
             case "channels" -> {
                 Command.requireCount(request, 2, 3);
                 ByteString pattern = request.count() == 3 ? request.bytes(2) : ByteString.copyFromUtf8("*");
                 requireLength("pattern", pattern, PATTERN_BYTES_MAX);
                 Glob glob = new Glob(pattern);
                 require(session, "pubsub", visitor -> visitor.readsRange(Spans.ofPrefix(glob.prefix())));
-                yield (Task.Job) () -> new ChannelList(session, glob).run();
+                yield (Task.Job) () -> new SubscriptionReport(session).channels(glob);
             }
             default -> throw Command.unknownSubcommand(request);
         };
-    }
-
-    /** Collects the channels that match a pattern, in short steps. */
-    private static final class ChannelList {
-        private final Session session;
-        private final Glob glob;
-        private final ByteString prefix;
-        private final List<Reply> found = new ArrayList<>();
-
-        /** The channel that is being matched; null at the end. */
-        private ByteString channel;
-
-        ChannelList(Session session, Glob glob) {
-            this.session = session;
-            this.glob = glob;
-            prefix = glob.prefix();
-        }
-
-        CompletableFuture<Reply> run() {
-            moveTo(prefix);
-            return session.repeatInTurns(this::step).thenApply(done -> new Reply.Array(found));
-        }
-
-        private void moveTo(ByteString start) {
-            ByteString next = broker(session).subscriptions().channelFrom(start);
-            channel = next != null && next.startsWith(prefix) ? next : null;
-            if (channel != null) {
-                glob.begin(List.of(channel));
-            }
-        }
-
-        private boolean step() {
-            if (channel != null && glob.matchMore()) {
-                if (!glob.takeMatches().isEmpty()) {
-                    add(new Reply.Bulk(channel));
-                }
-                moveTo(Spans.behind(channel));
-            }
-            return channel == null;
-        }
-
-        private void add(Reply name) {
-            if (found.size() == LISTED_CHANNELS_MAX) {
-                throw new CommandException(
-                        "ERR more than " + LISTED_CHANNELS_MAX + " channels match; use a longer pattern");
-            }
-            found.add(name);
-            session.holdForJob(name.heldBytes());
-        }
     }
 
     /** The value of the parameter notify-keyspace-events. */

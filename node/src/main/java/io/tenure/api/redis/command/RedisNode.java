@@ -3,6 +3,7 @@ package io.tenure.api.redis.command;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.api.redis.keys.Databases;
 import io.tenure.api.redis.pubsub.Broker;
+import io.tenure.api.redis.pubsub.OtherNodes;
 import io.tenure.api.redis.script.LoadedScripts;
 import io.tenure.api.redis.script.ScriptRunner;
 import io.tenure.cluster.ClusterView;
@@ -36,6 +37,7 @@ public record RedisNode(
         Databases databases,
         DataMemory data,
         Broker broker,
+        OtherNodes otherNodes,
         LongSupplier keys,
         LongSupplier expiringKeys,
         LoadedScripts scripts,

@@ -42,8 +42,8 @@ final class ScriptCalls implements ScriptCommands {
                 planned.steps(),
                 planned.messages().stream()
                         .map(message -> ScriptMessage.newBuilder()
-                                .setChannel(message.channel())
-                                .setText(message.text())
+                                .setChannel(message.content().getChannel())
+                                .setText(message.content().getText())
                                 .build())
                         .toList(),
                 result -> ScriptJob.reply(planned, result));

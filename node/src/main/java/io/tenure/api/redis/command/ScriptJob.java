@@ -1,7 +1,6 @@
 package io.tenure.api.redis.command;
 
 import com.google.protobuf.ByteString;
-import io.tenure.api.redis.pubsub.Broker;
 import io.tenure.api.redis.pubsub.Message;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
@@ -49,19 +48,23 @@ final class ScriptJob implements Task.Job {
                 .addAllWatched(watched)
                 .setTimeoutMillis(session.port().timeoutMillis());
         expect(request, watched.stream().map(KeyCondition::getKey).distinct());
+        List<Message> messages = new ArrayList<>();
         for (Task task : tasks) {
             if (task instanceof ScriptJob job) {
                 request.addParts(ScriptPart.newBuilder().setScript(job.call));
                 expect(request, job.call.getKeysList().stream().map(job.call.getKeyPrefix()::concat));
             } else if (task instanceof Plan plan) {
-                request.addParts(ScriptPart.newBuilder().addAllSteps(plan.steps()));
+                request.addParts(ScriptPart.newBuilder()
+                        .addAllSteps(plan.steps())
+                        .addAllMessages(
+                                plan.messages().stream().map(Message::content).toList()));
+                messages.addAll(plan.messages());
                 expect(request, plan.steps().stream().map(KeyStep::getKey));
             }
         }
         CompletableFuture<ScriptReply> done = new CompletableFuture<>();
-        // The messages of ordinary commands stay on this node, and must keep their order with those of scripts.
-        boolean mayBeHandedOver = tasks.stream()
-                .noneMatch(task -> task instanceof Plan plan && !plan.messages().isEmpty());
+        // An older leader would ignore the messages of ordinary commands.
+        boolean mayBeHandedOver = messages.isEmpty();
         session.port()
                 .scriptRunner()
                 .run(
@@ -70,29 +73,13 @@ final class ScriptJob implements Task.Job {
                         session.port().scriptCommands(),
                         mayBeHandedOver,
                         done::complete);
-        return done.thenCompose(reply ->
-                        publish(session.port().node().broker(), tasks, reply).thenApply(published -> reply))
-                .thenCompose(reply -> {
-                    session.holdForJob(reply.getSerializedSize());
-                    return session.repeatInTurns(() -> true).thenApply(inTurn -> checked(session, reply));
-                });
-    }
-
-    /** Publishes the messages of a transaction that has committed. If that is unknown, their subscribers are disconnected instead. */
-    static CompletableFuture<Void> publish(Broker broker, List<Task> tasks, ScriptReply reply) {
-        List<Message> messages = new ArrayList<>();
-        for (int place = 0; place < reply.getResultsCount(); place++) {
-            if (place < tasks.size() && tasks.get(place) instanceof Plan plan) {
-                messages.addAll(plan.messages());
+        return done.thenCompose(reply -> {
+            for (int i = 0; i < reply.getReceiversCount(); i++) {
+                messages.get(i).receivers = reply.getReceivers(i);
             }
-            reply.getResults(place)
-                    .getMessagesList()
-                    .forEach(message -> messages.add(new Message(message.getChannel(), message.getText())));
-        }
-        if (messages.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        return reply.getOutcome() == Outcome.DONE ? broker.publish(messages) : broker.reportUnknown(messages);
+            session.holdForJob(reply.getSerializedSize());
+            return session.repeatInTurns(() -> true).thenApply(inTurn -> checked(session, reply));
+        });
     }
 
     private static void expect(ScriptRequest.Builder request, Stream<ByteString> keys) {

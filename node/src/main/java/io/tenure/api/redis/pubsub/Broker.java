@@ -3,15 +3,20 @@ package io.tenure.api.redis.pubsub;
 import com.google.protobuf.ByteString;
 import io.tenure.api.redis.keys.Databases;
 import io.tenure.api.redis.pubsub.Delivery.Action;
+import io.tenure.client.logic.Result;
 import io.tenure.gateway.ClientGateway;
 import io.tenure.protocol.Link;
+import io.tenure.protocol.PublishParts;
+import io.tenure.protocol.proto.ChannelMessage;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.KeyState;
+import io.tenure.protocol.proto.OrderedMessages;
+import io.tenure.protocol.proto.PubSubAnswer;
 import io.tenure.protocol.proto.Publication;
+import io.tenure.protocol.proto.SubscriptionQuery;
 import io.tenure.transport.ClientTurns;
 import io.tenure.transport.Network;
 import io.tenure.transport.RateLimitedLog;
-import io.tenure.transport.peer.PeerPublications;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
@@ -31,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * message is disconnected. All work passes through one queue in order, in short steps within the clients' time slices, and counts against
  * their memory budget. Confined to the network thread.
  */
-public final class Broker implements PeerPublications.Listener {
+public final class Broker {
     private static final Logger LOGGER = LoggerFactory.getLogger(Broker.class);
 
     /** The publications of peers may wait with this share of the clients' memory budget. */
@@ -45,7 +50,7 @@ public final class Broker implements PeerPublications.Listener {
     /**
      * The parts of a node that the broker needs.
      *
-     * @param peers sends a publication to the other nodes
+     * @param peers sends a publication to the other nodes while messages are not ordered
      * @param usersVersion the version of the users that this node has applied
      * @param appliedIndex negative while the node loads a snapshot
      * @param changes connects to this node's gateway; null if keyspace notifications are off
@@ -64,6 +69,7 @@ public final class Broker implements PeerPublications.Listener {
     private final Node node;
     private final ClientTurns turns;
     private final RateLimitedLog log;
+    private final RateLimitedLog unsentEvents;
     private final Subscriptions subscriptions;
     private final Notifications notifications;
     private final ChangeFeed feed;
@@ -71,6 +77,7 @@ public final class Broker implements PeerPublications.Listener {
     private final AtomicLong jobBytes = new AtomicLong();
     private boolean isWorking;
     private long lastSubscriberId;
+    private boolean isOrdered;
 
     /** Whether a loss of publications waits in the queue. Later publications are dropped then, as their subscribers will be gone. */
     private boolean isLossQueued;
@@ -79,6 +86,7 @@ public final class Broker implements PeerPublications.Listener {
         this.node = node;
         turns = node.network().turns();
         log = new RateLimitedLog(LOGGER, node.network().clock());
+        unsentEvents = new RateLimitedLog(LOGGER, node.network().clock());
         subscriptions = new Subscriptions(node.databases());
         notifications = new Notifications(subscriptions, node.databases());
         feed = new ChangeFeed(node.network(), node.changes(), new Changes());
@@ -120,34 +128,101 @@ public final class Broker implements PeerPublications.Listener {
         }
     }
 
-    /** Publishes on all nodes. The future completes when this node's subscribers have been sent the messages. */
-    public CompletableFuture<Void> publish(List<Message> messages) {
-        return publish(messages, false);
+    void warnIfNeverSent(byte[] name, boolean isPattern) {
+        String warning = UnsentEvents.warningFor(name, isPattern);
+        if (warning != null) {
+            unsentEvents.warn("{}", warning);
+        }
     }
 
-    /** The transaction of these messages may have committed. Their subscribers are disconnected on all nodes. */
-    public CompletableFuture<Void> reportUnknown(List<Message> messages) {
-        return publish(messages, true);
+    long usersVersion() {
+        return node.usersVersion().getAsLong();
+    }
+
+    /** Whether messages pass through the leader. Otherwise each node publishes by itself, as in version 0.2.0. */
+    boolean isOrdered() {
+        return isOrdered;
+    }
+
+    /** The two paths have no common order, so no subscriber may receive messages from both. */
+    void setOrdered(boolean next) {
+        if (isOrdered != next) {
+            isOrdered = next;
+            onLoss(
+                    next
+                            ? "the last node of an older version has disconnected"
+                            : "a node of an older version has connected");
+        }
+    }
+
+    /** A leader takes no more messages well before it would have to drop them for its own subscribers. */
+    boolean hasRoomForLeader() {
+        return jobBytes.get() <= backlogBytesMax() / 2;
+    }
+
+    private long backlogBytesMax() {
+        return node.network().memory().bytesMax() / BACKLOG_SHARE;
+    }
+
+    /** Delivers what the leader has sent, and then responds with the number of receivers of each message. */
+    @SuppressWarnings("FutureReturnValueIgnored") // Publishing does not fail.
+    void deliver(OrderedMessages ordered, Consumer<PubSubAnswer> respond) {
+        if (!isOrdered) {
+            // An older node has connected while these were on their way, and its subscribers will not get them.
+            publish(ordered.getMessagesList().stream().map(Message::new).toList(), true);
+        }
+        if (!isOrdered || !admitFromPeer()) {
+            respond.accept(PubSubAnswer.getDefaultInstance());
+            return;
+        }
+        PubSubAnswer.Builder answer = PubSubAnswer.newBuilder();
+        BooleanSupplier step = inOrder(ordered.getMessagesList(), message -> {
+            Delivery delivery = deliveryOf(publicationOf(message, false, ordered.getUsersVersion()), false);
+            return then(delivery::step, () -> answer.addCounts(delivery.receivers()));
+        });
+        submitLater(PublishParts.bytesOf(ordered.getMessagesList()), then(step, () -> respond.accept(answer.build())));
+    }
+
+    /** Answers another node's PUBSUB command, unless this node is too far behind to do so in time. */
+    void answer(SubscriptionQuery query, Consumer<PubSubAnswer> respond) {
+        if (jobBytes.get() <= backlogBytesMax()) {
+            submitLater(query.getSerializedSize(), then(() -> true, () -> respond.accept(subscriptions.answer(query))));
+        }
+    }
+
+    /**
+     * Publishes on all nodes without the leader, if the messages' transaction has committed. If that is unknown, their subscribers are
+     * disconnected instead. The future completes when this node's subscribers have been served.
+     */
+    public CompletableFuture<Void> publishAfter(Result result, List<Message> messages) {
+        boolean isCommitted =
+                result instanceof Result.Judged judged && judged.reply().getHeld();
+        boolean isUnknown = result instanceof Result.Failed failed && failed.failure() == Result.Failure.UNKNOWN;
+        return isCommitted || isUnknown ? publish(messages, isUnknown) : CompletableFuture.completedFuture(null);
     }
 
     private CompletableFuture<Void> publish(List<Message> messages, boolean isLost) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         BooleanSupplier step = inOrder(messages, message -> {
-            Publication publication = Publication.newBuilder()
-                    .setChannel(message.channel)
-                    .setMessage(isLost ? ByteString.EMPTY : message.text)
-                    .setLost(isLost)
-                    .setUsersVersion(node.usersVersion().getAsLong())
-                    .build();
+            Publication publication = publicationOf(message.content(), isLost, usersVersion());
             node.peers().accept(publication);
-            Delivery delivery = deliveryOf(publication);
+            Delivery delivery = deliveryOf(publication, isOrdered);
             return then(delivery::step, () -> message.receivers = delivery.receivers());
         });
         submit(messages.stream().mapToLong(Message::heldBytes).sum(), then(step, () -> done.complete(null)));
         return done;
     }
 
-    private Delivery deliveryOf(Publication publication) {
+    private static Publication publicationOf(ChannelMessage message, boolean isLost, long usersVersion) {
+        return Publication.newBuilder()
+                .setChannel(message.getChannel())
+                .setMessage(isLost ? ByteString.EMPTY : message.getText())
+                .setLost(isLost)
+                .setUsersVersion(usersVersion)
+                .build();
+    }
+
+    private Delivery deliveryOf(Publication publication, boolean breaksOrder) {
         // A node that lags may not know of a revocation that preceded the publication.
         boolean knowsRights = node.usersVersion().getAsLong() >= publication.getUsersVersion();
         return new Delivery(
@@ -155,26 +230,32 @@ public final class Broker implements PeerPublications.Listener {
                 publication.getChannel(),
                 publication.getMessage(),
                 subscription -> publication.getLost()
+                                || breaksOrder
                                 || (!knowsRights
                                         && subscription.subscriber().connection.isUser())
                         ? Action.DISCONNECT
                         : Action.SEND);
     }
 
-    @Override
-    public void onPublication(Publication publication) {
-        if (isLossQueued || subscriptions.subscribers.isEmpty()) {
-            return;
-        }
-        if (jobBytes.get() > node.network().memory().bytesMax() / BACKLOG_SHARE) {
-            onLoss("messages arrive faster than this node can deliver them");
-        } else {
-            submitLater(publication.getSerializedSize(), inOrder(List.of(publication), each -> deliveryOf(each)::step));
+    /** A peer has published without the leader. */
+    void onPublication(Publication publication) {
+        if (admitFromPeer()) {
+            submitLater(
+                    publication.getSerializedSize(),
+                    inOrder(List.of(publication), each -> deliveryOf(each, isOrdered)::step));
         }
     }
 
-    @Override
-    public void onLoss(String cause) {
+    /** Returns false if a message is to be dropped, because it has no subscribers or they are being disconnected. */
+    private boolean admitFromPeer() {
+        if (jobBytes.get() > backlogBytesMax()) {
+            onLoss("messages arrive faster than this node can deliver them");
+        }
+        return !isLossQueued && !subscriptions.subscribers.isEmpty();
+    }
+
+    /** Disconnects the subscribers of publications before any later one is delivered. {@code cause} is a clause for the log. */
+    void onLoss(String cause) {
         if (!isLossQueued && !subscriptions.subscribers.isEmpty()) {
             isLossQueued = true;
             submitLater(0, () -> {

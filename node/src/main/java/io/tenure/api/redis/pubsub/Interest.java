@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.api.redis.keys.Database;
 import io.tenure.api.redis.keys.Databases;
 import io.tenure.api.redis.keys.Glob;
+import io.tenure.protocol.PublishParts;
 import io.tenure.protocol.Spans;
 import io.tenure.security.Needs;
 import io.tenure.security.Privilege;
@@ -14,7 +15,7 @@ import io.tenure.security.Privilege;
  */
 public record Interest(boolean inPublications, boolean inNotifications, Needs needs) {
     /** Only keyspace notifications are sent on the channels that start with this. */
-    public static final ByteString RESERVED = ByteString.copyFromUtf8("__key");
+    public static final ByteString RESERVED = PublishParts.RESERVED_PREFIX;
 
     public static Interest of(ByteString name, boolean isPattern, Databases databases) {
         ByteString start = isPattern ? new Glob(name).prefix() : name;

@@ -1,34 +1,27 @@
 package io.tenure.api.redis.pubsub;
 
-import com.google.protobuf.ByteString;
+import io.tenure.protocol.PublishParts;
+import io.tenure.protocol.proto.ChannelMessage;
 
-/** What one PUBLISH sends. It waits for the outcome of its transaction, if it has one. Confined to the network thread. */
+/** What one PUBLISH sends, and then its result. Once it is sent, only the network thread uses it. */
 public final class Message {
-    private static final int OVERHEAD_BYTES = 128;
+    /** In place of the number of receivers: its transaction has committed, but the message may or may not have been published. */
+    public static final int UNKNOWN = -1;
 
-    final ByteString channel;
-    final ByteString text;
-    int receivers;
+    private final ChannelMessage content;
 
-    public Message(ByteString channel, ByteString text) {
-        this.channel = channel;
-        this.text = text;
+    /** How many subscriptions have received it, once it is published. */
+    public int receivers;
+
+    public Message(ChannelMessage content) {
+        this.content = content;
     }
 
-    public ByteString channel() {
-        return channel;
-    }
-
-    public ByteString text() {
-        return text;
-    }
-
-    /** How many subscriptions on this node have received it, once it is published. */
-    public int receivers() {
-        return receivers;
+    public ChannelMessage content() {
+        return content;
     }
 
     public long heldBytes() {
-        return (long) OVERHEAD_BYTES + channel.size() + text.size();
+        return PublishParts.bytesOf(content);
     }
 }

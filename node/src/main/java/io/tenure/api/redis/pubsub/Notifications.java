@@ -16,6 +16,8 @@ final class Notifications {
     private static final ByteString DEL = ByteString.copyFromUtf8("del");
     private static final ByteString EXPIRED = ByteString.copyFromUtf8("expired");
 
+    static final List<ByteString> EVENTS = List.of(SET, DEL, EXPIRED);
+
     private record Channels(Database database, ByteString ofKeys, ByteString ofEvents) {}
 
     private final Subscriptions subscriptions;

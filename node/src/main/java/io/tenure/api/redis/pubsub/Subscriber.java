@@ -51,6 +51,7 @@ public final class Subscriber {
             account(added, 1);
             if (added.topic().interest.inNotifications()) {
                 broker.startNotifications(appliedIndex);
+                broker.warnIfNeverSent(name, isPattern);
             }
         }
         confirm(isPattern ? "psubscribe" : "subscribe", name);

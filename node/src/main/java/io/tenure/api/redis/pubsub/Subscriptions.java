@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.api.redis.keys.Databases;
 import io.tenure.api.redis.pubsub.Topic.Subscription;
+import io.tenure.protocol.proto.PubSubAnswer;
+import io.tenure.protocol.proto.SubscriptionQuery;
 import java.util.Arrays;
 import java.util.TreeMap;
 
@@ -12,6 +14,12 @@ import java.util.TreeMap;
  * names whose hash codes collide. Confined to the network thread.
  */
 public final class Subscriptions {
+    /** A query or an answer ends with the name that brings it to this size. */
+    public static final int PAGE_BYTES = 32 << 10;
+
+    public static final int NAME_OVERHEAD_BYTES = 64;
+    private static final int QUERY_BYTES = 512;
+
     final TreeMap<byte[], Topic> channels = new TreeMap<>(Arrays::compareUnsigned);
     final TreeMap<byte[], Topic> patterns = new TreeMap<>(Arrays::compareUnsigned);
 
@@ -51,20 +59,36 @@ public final class Subscriptions {
         return notificationTopics > 0;
     }
 
-    /** The number of connections that have subscribed to this channel by its name. */
-    public int subscribersOf(byte[] channel) {
-        Topic topic = channels.get(channel);
-        return topic == null ? 0 : topic.subscriptions.size();
+    /** About how much memory a query and one node's answer use. */
+    public static long bytesOfAnswerTo(SubscriptionQuery query) {
+        return (long) QUERY_BYTES
+                + query.getSerializedSize()
+                + (query.getKind() == SubscriptionQuery.Kind.SUBSCRIBERS ? 0 : PAGE_BYTES);
     }
 
-    /** The number of different patterns. */
-    public int patternCount() {
-        return patterns.size();
-    }
-
-    /** The first channel with a subscriber whose name is this one or comes after it; null if there is none. */
-    public ByteString channelFrom(ByteString name) {
-        byte[] found = channels.ceilingKey(name.toByteArray());
-        return found == null ? null : UnsafeByteOperations.unsafeWrap(found);
+    /** This node's share of one page of a PUBSUB command. */
+    public PubSubAnswer answer(SubscriptionQuery query) {
+        PubSubAnswer.Builder answer = PubSubAnswer.newBuilder();
+        if (query.getKind() == SubscriptionQuery.Kind.SUBSCRIBERS) {
+            for (ByteString channel : query.getChannelsList()) {
+                Topic topic = channels.get(channel.toByteArray());
+                answer.addCounts(topic == null ? 0 : topic.subscriptions.size());
+            }
+            return answer.build();
+        }
+        TreeMap<byte[], Topic> topics = query.getKind() == SubscriptionQuery.Kind.PATTERNS ? patterns : channels;
+        int bytes = 0;
+        for (byte[] each : topics.tailMap(query.getStart().toByteArray()).keySet()) {
+            ByteString name = UnsafeByteOperations.unsafeWrap(each);
+            if (!name.startsWith(query.getPrefix())) {
+                break;
+            }
+            if (bytes >= PAGE_BYTES) {
+                return answer.setNext(name).build();
+            }
+            answer.addNames(name);
+            bytes += NAME_OVERHEAD_BYTES + name.size();
+        }
+        return answer.build();
     }
 }

@@ -22,24 +22,8 @@ import java.util.function.Predicate;
 
 /** Runs the submissions of one round against its private keys. Nothing takes effect before the round's commit. Script thread only. */
 final class RoundExecution {
-    /**
-     * What a submission has come to, provided that the commit succeeds.
-     *
-     * @param wasAborted whether one of its scripts was stopped, perhaps after a long time
-     */
-    record Draft(ScriptReply reply, boolean wasAborted) {
-        /** It keeps its results, because they say which messages may be lost. */
-        Draft asUnknown(String reason) {
-            return reply.getOutcome() == Outcome.DONE
-                    ? new Draft(
-                            reply.toBuilder()
-                                    .setOutcome(Outcome.UNKNOWN)
-                                    .setReason(reason)
-                                    .build(),
-                            wasAborted)
-                    : this;
-        }
-    }
+    /** A round takes no more submissions once it publishes this much. */
+    private static final int MESSAGE_BYTES_MAX = 1 << 20;
 
     /** The submission might fit a round of its own. */
     private static final class RoundFullException extends Exception {
@@ -57,6 +41,7 @@ final class RoundExecution {
     private final OptimisticTransaction transaction;
     private final List<Draft> drafts = new ArrayList<>();
     private long replyBytes;
+    private long messageBytes;
     private boolean wasAborted;
 
     RoundExecution(ScriptEngine engine, Access access, ScriptLimits limits, RoundKeys keys) {
@@ -70,7 +55,9 @@ final class RoundExecution {
     /** Returns the drafts of the first submissions, and of at least one. The others did not fit, and have had no effect. */
     List<Draft> run(List<Submission> submissions, Predicate<Submission> isLate) throws ReadFailedException {
         BatchExecution batches = new BatchExecution(engine, limits, keys);
-        while (drafts.size() < submissions.size() && replyBytes <= Limits.ANSWER_BYTES_MAX) {
+        while (drafts.size() < submissions.size()
+                && replyBytes <= Limits.ANSWER_BYTES_MAX
+                && messageBytes < MESSAGE_BYTES_MAX) {
             List<Submission> waiting = submissions.subList(drafts.size(), submissions.size());
             List<ByteString> values = batches.run(waiting, isLate);
             for (ByteString value : values) {
@@ -104,13 +91,14 @@ final class RoundExecution {
         } else {
             transaction.rollBack(false);
         }
-        add(new Draft(reply, wasAborted));
+        add(Draft.of(submission.request, reply, wasAborted));
         return true;
     }
 
     private void add(Draft draft) {
         drafts.add(draft);
         keys.onShared();
+        messageBytes += draft.messageBytes();
         replyBytes += draft.reply().getSerializedSize();
     }
 

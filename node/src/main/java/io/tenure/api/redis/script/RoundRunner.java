@@ -1,7 +1,7 @@
 package io.tenure.api.redis.script;
 
 import com.google.protobuf.ByteString;
-import io.tenure.api.redis.script.RoundExecution.Draft;
+import io.tenure.api.redis.pubsub.Message;
 import io.tenure.api.redis.script.RoundKeys.ReadFailedException;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.proto.Outcome;
@@ -122,10 +122,14 @@ final class RoundRunner {
                 }
                 List<Draft> drafts =
                         new RoundExecution(engine, access, limits, keys).run(round.submissions, clock::isLate);
-                TransactionRequest commit = keys.needsCommit()
+                List<Message> messages = drafts.stream()
+                        .flatMap(draft -> draft.messages().stream())
+                        .toList();
+                // A script that publishes what it has read is validated too, or its message could follow a newer one.
+                TransactionRequest commit = keys.needsCommit() || !messages.isEmpty()
                         ? keys.transaction().commit().setForScript(true).build()
                         : null;
-                next = () -> commit(round, drafts, commit);
+                next = () -> commit(round, drafts, commit, messages);
             } catch (ReadFailedException e) {
                 next = () -> fail(round, e.failed);
             } catch (RuntimeException | Error e) {
@@ -156,7 +160,7 @@ final class RoundRunner {
         }
     }
 
-    private void commit(Round round, List<Draft> drafts, TransactionRequest commit) {
+    private void commit(Round round, List<Draft> drafts, TransactionRequest commit, List<Message> messages) {
         if (commit == null) {
             reply(round, drafts, 0);
             return;
@@ -167,7 +171,7 @@ final class RoundRunner {
             return;
         }
         long replyBytes = drafts.stream()
-                .mapToLong(draft -> draft.reply().getSerializedSize())
+                .mapToLong(draft -> draft.reply().getSerializedSize() + draft.messageBytes())
                 .sum();
         if (replyBytes > (long) ScriptMemory.SUBMISSION_BYTES * drafts.size()
                 && memory.isExhaustedWithout(round.heldBytes)) {
@@ -179,8 +183,12 @@ final class RoundRunner {
         commits++;
         boolean writes = commit.getStepsCount() > 0;
         int timeoutMillis = Math.max(clock.millisUntil(round.firstDeadlineNanos()), limits.commitMillisMin());
-        whenDone(cluster.transact(round.caller(), round.releasing(commit), timeoutMillis), result -> {
-            if (result instanceof Result.Failed failed && writes && failed.failure() == Result.Failure.UNKNOWN) {
+        boolean hasEffects = writes || !messages.isEmpty();
+        CompletableFuture<Result> committed = messages.isEmpty()
+                ? cluster.transact(round.caller(), round.releasing(commit), timeoutMillis)
+                : cluster.publish(round.caller(), round.releasing(commit), messages, timeoutMillis);
+        whenDone(committed, result -> {
+            if (result instanceof Result.Failed failed && hasEffects && failed.failure() == Result.Failure.UNKNOWN) {
                 reply(
                         round,
                         drafts.stream()
@@ -200,7 +208,8 @@ final class RoundRunner {
     private void reply(Round round, List<Draft> drafts, long index) {
         end(round, (submission, place) -> {
             if (place < drafts.size()) {
-                submission.reply(drafts.get(place).reply().toBuilder()
+                submission.reply(drafts.get(place)
+                        .finalReply()
                         .setIndex(index)
                         .setSharedCommit(drafts.size() > 1)
                         .build());

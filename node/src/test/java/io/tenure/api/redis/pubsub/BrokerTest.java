@@ -6,14 +6,17 @@ import com.google.protobuf.ByteString;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.tenure.api.redis.keys.Databases;
 import io.tenure.api.redis.resp.Reply;
+import io.tenure.client.logic.Result;
 import io.tenure.protocol.Link;
 import io.tenure.protocol.Transport;
+import io.tenure.protocol.proto.ChannelMessage;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.Publication;
+import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.WatchReply;
 import io.tenure.security.Needs;
 import io.tenure.stage.Clock;
@@ -128,6 +131,37 @@ final class BrokerTest {
         assertThat(polledAfter)
                 .as("no watch without a subscriber to notifications")
                 .isEmpty();
+    }
+
+    @Test
+    void withoutTheLeaderOnlyACommitPublishesAndAnUnknownOutcomeDisconnects() {
+        Client client = subscribe("news", false, 0);
+        List<Message> messages = List.of(new Message(
+                ChannelMessage.newBuilder().setChannel(news().getChannel()).build()));
+        for (Result result : List.of(
+                new Result.Judged(0, 0, 0, TransactionReply.getDefaultInstance()),
+                new Result.Failed(Result.Failure.NOT_DONE, 0, 0, "", null),
+                new Result.Judged(
+                        0, 0, 0, TransactionReply.newBuilder().setHeld(true).build()),
+                new Result.Failed(Result.Failure.UNKNOWN, 0, 0, "", null))) {
+            assertThat(client.hasEnded).isFalse();
+            assertThat(broker.publishAfter(result, messages)).isDone();
+        }
+        assertThat(client.messages).isOne();
+        assertThat(client.hasEnded).isTrue();
+    }
+
+    @Test
+    void anEventThatIsNeverSentGetsAWarningThatNamesTheOneToUse() {
+        assertThat(warningFor("__keyevent@0__:incrby", false)).contains("__keyevent@0__:incrby", "the event \"set\",");
+        assertThat(warningFor("__keyevent@*__:rename_from", true)).contains("the event \"del\"");
+        assertThat(warningFor("__keyevent@0__:h*", true)).contains("\"set\", \"del\" or \"expired\"");
+        assertThat(List.of(EVENTS, "__keyevent@*__:exp*", "__keyevent@0__:*", "__keyspace@0__:incrby", "*"))
+                .allMatch(pattern -> warningFor(pattern, true) == null);
+    }
+
+    private static String warningFor(String name, boolean isPattern) {
+        return UnsentEvents.warningFor(name.getBytes(StandardCharsets.UTF_8), isPattern);
     }
 
     @Test

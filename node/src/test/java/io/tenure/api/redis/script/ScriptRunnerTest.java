@@ -3,6 +3,7 @@ package io.tenure.api.redis.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tenure.api.redis.pubsub.Message;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
 import io.tenure.client.logic.Result;
@@ -421,6 +422,12 @@ final class ScriptRunnerTest {
         @Override
         public CompletableFuture<Result> handOver(Caller caller, ScriptRequest script, int timeoutMillis) {
             return transact(caller, null, timeoutMillis);
+        }
+
+        @Override
+        public CompletableFuture<Result> publish(
+                Caller caller, TransactionRequest transaction, List<Message> messages, int timeoutMillis) {
+            return transact(caller, transaction, timeoutMillis);
         }
 
         @Override

@@ -1,0 +1,21 @@
+package io.tenure.gateway;
+
+import io.tenure.protocol.proto.ChannelMessage;
+import io.tenure.protocol.proto.ClientReply;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Gives the messages of Redis clients their order at the leader. It is called on the network thread. */
+public interface PublishHost {
+    /** False while a member runs a version in which each node publishes by itself. */
+    boolean isOrdered();
+
+    /** Whether there is memory for another request. */
+    boolean hasRoom();
+
+    /**
+     * Takes the messages of one request. The gateway runs their transaction, or else an empty linearizable read, as a request of the returned
+     * connection. The host later calls {@code onReply} once, and then wakes the gateway's stage.
+     */
+    ClientConnection begin(List<ChannelMessage> messages, Consumer<ClientReply> onReply);
+}
