@@ -50,6 +50,14 @@ final class Backpressure {
         }
     }
 
+    /** If a stand-in for a client was paused, pauses the client's own connection instead. */
+    void movePause(GatewayClient standIn, GatewayClient client) {
+        if (standIn.isPaused) {
+            paused.removeLastOccurrence(standIn);
+            pause(client);
+        }
+    }
+
     private void refuseBusy(GatewayClient client, long id, String reason) {
         sender.sendDirect(client, responses.busy(id, reason));
         pause(client);

@@ -10,13 +10,16 @@ import io.tenure.kv.watch.Watches;
 import io.tenure.model.BackupRead;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.PublishParts;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.proto.BackupRequest;
+import io.tenure.protocol.proto.ChannelMessage;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.NodeReport;
+import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.ScriptRequest;
@@ -74,6 +77,9 @@ public final class ClientGateway implements Stage {
     /** Null unless this node runs scripts. */
     private ScriptHost scripts;
 
+    /** Null in a replica without ports. */
+    private PublishHost publications;
+
     public ClientGateway(
             ClusterView cluster,
             Clock clock,
@@ -88,7 +94,7 @@ public final class ClientGateway implements Stage {
         this.queues = queues;
         this.replica = replica;
         this.ring = queues.requests();
-        this.reservations = new KeyReservations(queues, clock, limits, this::refuseAfterWaiting);
+        this.reservations = new KeyReservations(queues, clock, limits, this::refuseAfterWaiting, this::onQueued);
         this.validator = new RequestValidator(limits);
         this.localRead =
                 new LocalRead(replica.published().freshness::get, replica.store(), clock, replica.clockDriftMax());
@@ -113,6 +119,7 @@ public final class ClientGateway implements Stage {
     /** Discards further responses to this client. Its queued requests may still take effect, and keep their tickets until they end. */
     public void disconnect(GatewayClient client) {
         client.closed = true;
+        client.upload = null;
         backpressure.onDisconnect(client);
     }
 
@@ -140,6 +147,7 @@ public final class ClientGateway implements Stage {
             case BACKUP -> onBackup(client, id, request.getBackup());
             case MEMBERS, USERS, CHECK -> onAdmin(client, request);
             case SCRIPT -> onScript(client, id, request.getScript());
+            case PUBLISH -> onPublishPart(client, request);
             case STATUS -> onStatus(client, id, request.getStatus());
             default -> onWrite(client, id, Objects.requireNonNull(validator.write(), "neither a write nor known here"));
         }
@@ -475,9 +483,59 @@ public final class ClientGateway implements Stage {
         }
     }
 
+    /** Accepts messages for Redis subscribers. Call it before the client port opens. */
+    public void publishWith(PublishHost host) {
+        publications = host;
+    }
+
+    private void onPublishPart(GatewayClient client, ClientRequest request) {
+        long id = request.getId();
+        PublishRequest part = request.getPublish();
+        PublishUpload upload = part.getPart() == 0 ? new PublishUpload(id, gate.usersVersion()) : client.upload;
+        client.upload = null;
+        if (!leads()) {
+            sender.sendDirect(client, responses.notLeader(id));
+        } else if (upload == null || !upload.expects(request, gate.usersVersion())) {
+            sender.sendDirect(
+                    client,
+                    responses.busy(id, "an earlier part of the request was refused, or the users have changed since"));
+        } else if (publications == null || !publications.isOrdered()) {
+            sender.sendDirect(client, responses.invalid(id, PublishParts.NOT_ORDERED));
+        } else if (!publications.hasRoom()) {
+            sender.sendDirect(client, responses.busy(id, "too many published messages are waiting for delivery"));
+        } else if (!refuse(client, id, upload.add(part))) {
+            if (part.getMore()) {
+                client.upload = upload;
+            } else {
+                publish(client, upload.messages(), PublishUpload.decidingRequest(request));
+            }
+        }
+    }
+
+    /** The host stands in for the client, so it sees every response to the deciding request, and no other request pays for that. */
+    private void publish(GatewayClient client, List<ChannelMessage> messages, ClientRequest deciding) {
+        GatewayClient host = new GatewayClient(client.caller, publications.begin(messages, reply -> {
+            if (!client.closed) {
+                client.connection.send(reply);
+                sender.scheduleFlush(client);
+            }
+        }));
+        if (deciding.hasTransaction()) {
+            onTransaction(host, deciding);
+        } else {
+            host.connection.onQueued();
+            onGetMany(host, deciding);
+        }
+        backpressure.movePause(host, client);
+    }
+
     /** Whether this node is the leader, as far as it knows. */
     public boolean leads() {
         return responses.status().role() == Role.LEADER;
+    }
+
+    private void onQueued(long ticket) {
+        tickets.find(ticket).client.connection.onQueued();
     }
 
     private void refuseAfterWaiting(long ticket) {

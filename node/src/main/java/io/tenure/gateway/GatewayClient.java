@@ -17,8 +17,16 @@ public final class GatewayClient {
     long reads;
     long writes;
 
+    /** Null unless it is between the parts of a request to publish. */
+    PublishUpload upload;
+
     GatewayClient(Caller caller, ClientConnection connection) {
         this.caller = caller;
         this.connection = connection;
+    }
+
+    /** The memory of a request that has partly arrived. */
+    public long heldBytes() {
+        return upload == null ? 0 : upload.heldBytes();
     }
 }

@@ -206,7 +206,7 @@ final class ResponseSender {
                 + response.getTransaction().getStepsCount();
     }
 
-    private void scheduleFlush(GatewayClient client) {
+    void scheduleFlush(GatewayClient client) {
         if (!client.needsFlush) {
             client.needsFlush = true;
             unflushed.add(client);

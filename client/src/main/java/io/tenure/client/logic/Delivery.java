@@ -2,6 +2,7 @@ package io.tenure.client.logic;
 
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Operation.State;
+import io.tenure.protocol.PublishParts;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
@@ -122,7 +123,7 @@ final class Delivery {
 
     /** Retries a refused attempt after a backoff, unless the operation must not be repeated. */
     void retryLater(long now, Operation operation) {
-        if (operation.kind == OperationCase.STATUS || (operation.script != null && operation.mustNotRetry())) {
+        if (operation.kind == OperationCase.STATUS || (operation.isUnrepeatable && operation.mustNotRetry())) {
             giveUp(now, operation);
             return;
         }
@@ -561,6 +562,9 @@ final class Delivery {
         String wrong = operation.script == null
                 ? Outcomes.tooLongAt(node, operation)
                 : Outcomes.whyNoScriptAt(node, operation);
+        if (operation.publish != null && !node.ordersMessages) {
+            wrong = PublishParts.NOT_ORDERED;
+        }
         if (wrong != null) {
             end(operation, Outcomes.invalid(operation, wrong));
             return;
@@ -572,7 +576,12 @@ final class Delivery {
             operation.sends++;
             operation.uncertain++;
             node.sent(attempt, Silence.ATTEMPTS_MAX * attemptTimeoutNanos);
-            actions.add(new Action.Send(node.connection, Outcomes.request(operation, attempt.requestId())));
+            ClientRequest request = Outcomes.request(operation, attempt.requestId());
+            if (request.hasPublish()) {
+                PublishParts.split(request).forEach(part -> actions.add(new Action.Send(node.connection, part)));
+            } else {
+                actions.add(new Action.Send(node.connection, request));
+            }
         }
         node.listen(now);
         operation.current = attempt;

@@ -7,6 +7,7 @@ import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.ForwardedCaller;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.RoundTrip;
 import io.tenure.protocol.proto.ScriptRequest;
@@ -73,6 +74,12 @@ final class Operation {
     CheckRequest check;
     /** The request, if this operation hands a script to the leader. */
     ScriptRequest script;
+
+    /** The request, if this operation publishes messages. */
+    PublishRequest publish;
+
+    /** Whether it has an effect that the log does not record under a request ID, so that a retry would repeat it. */
+    boolean isUnrepeatable;
 
     /** The keys, if this is a read of several keys. */
     List<ByteString> keys;
@@ -169,7 +176,7 @@ final class Operation {
     /** Whether an attempt that got no response may have changed something. */
     boolean mayHaveEffect() {
         return isWrite
-                || script != null
+                || isUnrepeatable
                 || kind == OperationCase.TRANSFER
                 || (users != null && (users.hasPut() || users.hasRemove()));
     }
@@ -216,16 +223,16 @@ final class Operation {
 
     /**
      * Whether the operation must not be retried after a lost attempt. A transfer without a target would move leadership twice, and a script
-     * has no request ID to keep it from running twice.
+     * or a message has no request ID to keep it from taking effect twice.
      */
     boolean mustNotRetry() {
         return kind == OperationCase.STATUS
-                || ((script != null || (kind == OperationCase.TRANSFER && target == ANY)) && uncertain > 0);
+                || ((isUnrepeatable || (kind == OperationCase.TRANSFER && target == ANY)) && uncertain > 0);
     }
 
     /** Whether an attempt may take as long as the operation. */
     boolean hasNoAttemptTimeout() {
-        return kind == OperationCase.STATUS || kind == OperationCase.TRANSFER || script != null;
+        return kind == OperationCase.STATUS || kind == OperationCase.TRANSFER || isUnrepeatable;
     }
 
     /** Every operation passes through sets, and the JVM is slow to give an object its identity hash. */
