@@ -142,7 +142,7 @@ describe("an open cluster", () => {
       await click(page, "Change TTL");
       await cluster.transact({ op: "persist", key: "ttl/a" });
       assert.ok(await isDisabled(page, "Save"), "an untouched TTL");
-      await field.fill("1");
+      await page.keyboard.type("1");
       await sees(dialog(page), "and a unit");
       assert.ok(await isDisabled(page, "Save"), "a TTL without a unit");
       await field.press("h");
@@ -410,7 +410,7 @@ describe("an open cluster", () => {
       await sees(page.getByRole("region", { name: "Health" }), /majority/);
       const failures = async () => (await cluster.call(own, "GET", "/cluster/traffic?seconds=600")).failed.reduce((sum, each) => sum + each, 0);
       const earlier = await failures();
-      await assert.rejects(cluster.kv("--timeout", "2s", "set", "refused", "v"));
+      await assert.rejects(cluster.kv("set", "refused", "v"));
       await until("the write of kv to count as one failure", async () => (await failures()) === earlier + 1);
       await cluster.kill(own);
       await sees(page.getByRole("alert"), /does not respond.*What you see is old/);

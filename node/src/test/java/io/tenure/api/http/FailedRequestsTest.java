@@ -37,6 +37,8 @@ final class FailedRequestsTest {
             try (RawHttp read = new RawHttp(httpPort).send("GET /keys/a HTTP/1.0\r\n\r\n");
                     RawHttp write = new RawHttp(httpPort).send("DELETE /keys/a HTTP/1.0\r\n\r\n");
                     RawHttp redis = new RawHttp(cluster.redisPort(survivor)).send("SET a 1\r\nQUIT\r\n");
+                    RawHttp script = new RawHttp(cluster.redisPort(survivor))
+                            .send("EVAL \"return redis.call('INCR','a')\" 1 a\r\nQUIT\r\n");
                     TenureClient sdk =
                             TenureClient.connect(ClientOptions.of(address).withTimeout(Duration.ofSeconds(3)))) {
                 assertThat(List.of(sdk.setAsync("a", "1"), sdk.getAsync("a")))
@@ -44,6 +46,7 @@ final class FailedRequestsTest {
                 assertThat(read.readToEnd()).startsWith("HTTP/1.1 503");
                 assertThat(write.readToEnd()).startsWith("HTTP/1.1 503");
                 assertThat(redis.readToEnd()).startsWith("-");
+                assertThat(script.readToEnd()).startsWith("-");
             }
             // Health checks and invalid requests are not failures of the cluster.
             assertThat(RawHttp.exchange(httpPort, "GET /readyz HTTP/1.1\r\n\r\n"))
@@ -54,8 +57,8 @@ final class FailedRequestsTest {
             ClusterWithPorts.await(
                     "the last sample",
                     () -> get("/cluster/traffic?seconds=1").at("/seconds/0").asLong() > second);
-            ClusterWithPorts.await("all failures", () -> failures() >= 5);
-            assertThat(failures()).isEqualTo(5);
+            ClusterWithPorts.await("all failures", () -> failures() >= 6);
+            assertThat(failures()).isEqualTo(6);
         }
     }
 

@@ -126,6 +126,7 @@ export function TtlField({ text, hint, onChange }) {
         spellcheck=${false}
         placeholder="For example 30s, 15m, 12h or 7d"
         value=${text}
+        onFocus=${(/** @type {{target: HTMLInputElement}} */ event) => event.target.select()}
         onInput=${(/** @type {{target: HTMLInputElement}} */ event) => onChange(event.target.value)}
       />
       <p id="ttl-hint" class=${problem ? "hint invalid" : "hint"}>${problem ?? (hint || meaning)}</p>

@@ -64,7 +64,7 @@ function Rows({ rows, prefix, selected, linkWith }) {
   /** @param {import("./store.js").FolderRow} row */
   const folderRow = ({ key, keyCount }) => html`
     <tr key=${key} class="folder">
-      <th scope="row"><a href=${linkWith({ prefix: key, start: undefined })}><${Icon} name="folder" /><${KeyName} name=${key} prefix=${prefix} /></a></th>
+      <th scope="row"><a href=${linkWith({ prefix: key, start: undefined, key: undefined })}><${Icon} name="folder" /><${KeyName} name=${key} prefix=${prefix} /></a></th>
       <td class="hint">${keyCount === undefined ? "Folder" : plural(keyCount, "key")}</td>
       <td></td>
     </tr>

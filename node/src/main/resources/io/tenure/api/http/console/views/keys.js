@@ -55,7 +55,7 @@ function Breadcrumbs({ prefix, granted, linkWith }) {
   const crumbs = names.map((name, index) => {
     const folder = names.slice(0, index + 1).join("");
     const label = name ? html`<bdi class="key-name">${toName(name)}</bdi>` : "All keys";
-    return html`<li>${folder !== prefix && covers(granted, folder) ? html`<a href=${linkWith({ prefix: folder, start: undefined })}>${label}</a>` : label}</li>`;
+    return html`<li>${folder !== prefix && covers(granted, folder) ? html`<a href=${linkWith({ prefix: folder, start: undefined, key: undefined })}>${label}</a>` : label}</li>`;
   });
   return html`<ul class="breadcrumbs" aria-label="Path">${crumbs}</ul>`;
 }
