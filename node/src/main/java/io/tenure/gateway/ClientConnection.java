@@ -27,7 +27,7 @@ public interface ClientConnection {
         send(Responses.evaluated(requestId, nodeId, evaluated));
     }
 
-    /** Its transaction has entered the ring, whose order is that of the log. */
+    /** Called when this client's transaction enters the ring. These calls therefore come in log order. */
     default void onQueued() {}
 
     /** Whether the client has read most earlier responses, so that a watch may send more. */

@@ -512,7 +512,7 @@ public final class ClientGateway implements Stage {
         }
     }
 
-    /** The host stands in for the client, so it sees every response to the deciding request, and no other request pays for that. */
+    /** Submits the request that decides whether the messages are published. A stand-in client lets the {@link PublishHost} see its response. */
     private void publish(GatewayClient client, List<ChannelMessage> messages, ClientRequest deciding) {
         GatewayClient host = new GatewayClient(client.caller, publications.begin(messages, reply -> {
             if (!client.closed) {

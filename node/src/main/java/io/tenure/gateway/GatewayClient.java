@@ -17,7 +17,7 @@ public final class GatewayClient {
     long reads;
     long writes;
 
-    /** Null unless it is between the parts of a request to publish. */
+    /** A request to publish of which only some parts have arrived, or null. */
     PublishUpload upload;
 
     GatewayClient(Caller caller, ClientConnection connection) {

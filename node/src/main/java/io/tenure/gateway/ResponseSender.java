@@ -138,7 +138,7 @@ final class ResponseSender {
         GatewayClient client = slot.client;
         long requestId = slot.requestId;
         releaseDone(slot);
-        if (!evaluated.verdict().isOneSet()) {
+        if (!evaluated.result().isOneSet()) {
             send(client, Responses.evaluated(requestId, responses.nodeId(), evaluated));
         } else if (!client.closed) {
             meter.onDone();

@@ -240,7 +240,7 @@ final class Responses {
                 .setTerm(evaluated.term())
                 .setLeaderId(evaluated.leader())
                 .setIndex(evaluated.index())
-                .setTransaction(TxnResultCodec.encode(evaluated.verdict(), evaluated.index()))
+                .setTransaction(TxnResultCodec.encode(evaluated.result(), evaluated.index()))
                 .build();
     }
 

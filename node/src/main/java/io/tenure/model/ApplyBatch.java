@@ -15,7 +15,7 @@ import java.util.List;
  * @param install the last entry of a snapshot that replaces all earlier state, or null
  * @param snapshot a snapshot to start after {@code entries}, or null
  * @param writes the writes to acknowledge; their entries are in this batch or an earlier one
- * @param verdicts the same for transactions
+ * @param results the same for transactions
  * @param reads the reads to serve from the state after {@code entries}
  */
 public record ApplyBatch(
@@ -27,7 +27,7 @@ public record ApplyBatch(
         List<Entry> entries,
         SnapshotRequest snapshot,
         List<Output.Ready> writes,
-        List<Response> verdicts,
+        List<Response> results,
         List<Read> reads) {
     /** A read that ReadIndex has confirmed. It is served once {@code index} is applied. */
     public record Read(long ticket, Query query, long index) {}

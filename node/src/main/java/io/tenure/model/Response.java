@@ -16,7 +16,7 @@ public sealed interface Response
      *
      * @param index its log index; if it has no entry, the result reflects nothing after this index
      */
-    record Evaluated(long ticket, long term, int leader, long index, TxnResult verdict) implements Response {}
+    record Evaluated(long ticket, long term, int leader, long index, TxnResult result) implements Response {}
 
     /**
      * One page of a scan of the state at {@code index}.

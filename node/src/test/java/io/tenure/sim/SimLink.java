@@ -231,7 +231,7 @@ final class SimLink implements ClientConnection {
                         evaluated.term(),
                         evaluated.leader(),
                         evaluated.index(),
-                        evaluated.verdict().timeMillis());
+                        evaluated.result().timeMillis());
     }
 
     private Asked answer(long requestId, Outcome outcome, long index) {

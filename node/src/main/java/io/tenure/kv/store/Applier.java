@@ -262,7 +262,7 @@ public final class Applier implements Stage {
         if (!batch.writes().isEmpty()) {
             respond(new WritesDone(batch.term(), batch.leaderId(), batch.writes()));
         }
-        for (Response response : batch.verdicts()) {
+        for (Response response : batch.results()) {
             respond(response);
         }
     }

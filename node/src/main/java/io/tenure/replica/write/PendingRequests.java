@@ -83,10 +83,10 @@ public final class PendingRequests {
         if (request instanceof Query query) {
             batch.reads().add(new ApplyBatch.Read(ticket, query, ready.index()));
         } else if (request instanceof TxnResult result) {
-            batch.verdicts()
+            batch.results()
                     .add(new Response.Evaluated(ticket, raft.currentTerm(), raft.leader(), ready.index(), result));
         } else if (request instanceof PendingRequest.RetryAfterUpgrade) {
-            batch.verdicts().add(refusal(ticket, Outcome.BUSY));
+            batch.results().add(refusal(ticket, Outcome.BUSY));
         } else {
             batch.writes().add(ready);
         }

@@ -345,7 +345,7 @@ public final class ClientServer {
                     evaluated.term(),
                     evaluated.leader(),
                     evaluated.index(),
-                    evaluated.verdict().timeMillis());
+                    evaluated.result().timeMillis());
             closeIfUnread();
         }
 
