@@ -35,7 +35,6 @@ import java.util.function.Function;
  * gives up for good on any status but 200, so a temporary problem is reported as an event. Confined to the HTTP thread.
  */
 final class EventStream {
-    static final String CONTENT_TYPE = "text/event-stream";
 
     private static final int RETRY_MILLIS = 1000;
 
@@ -82,7 +81,7 @@ final class EventStream {
 
     /** The last header keeps nginx from buffering the stream. */
     private static Response response(ByteString events) {
-        return new Response(HttpResponseStatus.OK, CONTENT_TYPE, events, Map.of("x-accel-buffering", "no"));
+        return new Response(HttpResponseStatus.OK, Response.EVENT_STREAM, events, Map.of("x-accel-buffering", "no"));
     }
 
     /** Empty if the watch begins now. A browser reconnects to the same address, so Last-Event-ID overrides the parameters. */

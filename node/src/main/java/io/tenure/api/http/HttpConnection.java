@@ -129,7 +129,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private void readHead() {
         state = State.READING_HEAD;
         if (reader == null && input.isReadable()) {
-            reader = new RequestReader(port.bodyBytesMax());
+            reader = new RequestReader(port.bodyBytesMax(), head -> Route.of(head) == Route.KEY);
             isLargeUpload = false;
         }
         if (reader == null || !reader.readHead(input)) {

@@ -22,6 +22,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +42,7 @@ final class RequestReader {
     private static final int HEAD_COPIES = 3;
 
     private final int bodyBytesMax;
+    private final Predicate<Request> takesValue;
     private final Decoder decoder = new Decoder();
     private final List<Object> decoded = new ArrayList<>(2);
     private final ByteString.Output body = ByteString.newOutput();
@@ -55,7 +57,9 @@ final class RequestReader {
     private long trailerBytes;
     private boolean isComplete;
 
-    RequestReader(int bodyBytesMax) {
+    /** {@code takesValue} tells whether the body of a PUT is the value of a key. */
+    RequestReader(int bodyBytesMax, Predicate<Request> takesValue) {
+        this.takesValue = takesValue;
         this.bodyBytesMax = bodyBytesMax;
     }
 
@@ -215,7 +219,7 @@ final class RequestReader {
     /** In HTTP/1.1, a request without a length has no body. A client of HTTP/1.0 may send one, which must not be taken for empty. */
     private void checkLengthIsKnown() {
         boolean needsBody = head.method().equals(HttpMethod.POST)
-                || (head.method().equals(HttpMethod.PUT) && Route.of(request) == Route.KEY);
+                || (head.method().equals(HttpMethod.PUT) && takesValue.test(request));
         if (needsBody && request.isHttp10() && !head.headers().contains(HttpHeaderNames.CONTENT_LENGTH)) {
             throw HttpException.of(
                     HttpResponseStatus.LENGTH_REQUIRED,

@@ -19,6 +19,7 @@ import java.util.Map;
 
 /** A complete HTTP response. No header contains anything that a user has stored or sent. */
 record Response(HttpResponseStatus status, String contentType, ByteString body, Map<String, String> headers) {
+    static final String EVENT_STREAM = "text/event-stream";
     private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
                     "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
             .withZone(ZoneOffset.UTC);
@@ -54,7 +55,7 @@ record Response(HttpResponseStatus status, String contentType, ByteString body, 
         if (status.equals(HttpResponseStatus.NOT_MODIFIED)) {
             // A cache would copy it to the response that it has stored.
             head.headers().remove(HttpHeaderNames.CONTENT_TYPE);
-        } else if (!contentType.equals(EventStream.CONTENT_TYPE) || !body.isEmpty()) {
+        } else if (!contentType.equals(EVENT_STREAM) || !body.isEmpty()) {
             HttpUtil.setContentLength(head, body.size());
         }
         return head;

@@ -42,14 +42,14 @@ public final class HttpPortTarget {
 
     private static List<String> read(byte[] sent, int pieceBytes) {
         List<String> requests = new ArrayList<>();
-        RequestReader reader = new RequestReader(BODY_BYTES_MAX);
+        RequestReader reader = new RequestReader(BODY_BYTES_MAX, head -> Route.of(head) == Route.KEY);
         ByteBuf in = Unpooled.buffer();
         try {
             for (int from = 0; from < sent.length; from += pieceBytes) {
                 in.writeBytes(sent, from, Math.min(pieceBytes, sent.length - from));
                 while (reader.readHead(in) && reader.readBody(in)) {
                     requests.add(describe(reader.request()));
-                    reader = new RequestReader(BODY_BYTES_MAX);
+                    reader = new RequestReader(BODY_BYTES_MAX, head -> Route.of(head) == Route.KEY);
                 }
             }
         } catch (HttpException e) {
