@@ -121,24 +121,21 @@ final class Listeners {
         links.publications().deliverTo(pubSub);
         RedisNode node = new RedisNode(
                 network,
-                replica.cluster(),
                 replica.gateway(),
                 replica.access(),
                 forwarder,
-                replica.published().status::get,
-                links::redisAddresses,
                 databases,
-                replica.store(),
-                broker,
-                pubSub,
-                replica.store()::size,
-                replica.store().deadlines()::size,
-                new LoadedScripts(),
-                redis.scripts()
-                                && (redis.bind().isPresent()
-                                        || redis.clusterBind().isPresent())
-                        ? newScriptRunner(replica, forwarder, broker, limits)
-                        : null);
+                new RedisNode.Cluster(replica.cluster(), replica.published().status::get, links::redisAddresses),
+                new RedisNode.Store(
+                        replica.store(), replica.store()::size, replica.store().deadlines()::size),
+                new RedisNode.PubSub(broker, pubSub),
+                new RedisNode.Scripting(
+                        new LoadedScripts(),
+                        redis.scripts()
+                                        && (redis.bind().isPresent()
+                                                || redis.clusterBind().isPresent())
+                                ? newScriptRunner(replica, forwarder, broker, limits)
+                                : null));
         peers.announce(new RedisAddresses(
                 redis.bind()
                         .map(bind -> openRedis(node, redisLimits, false, bind))

@@ -89,7 +89,7 @@ final class Batch {
         if (messages != null) {
             RedisNode node = session.port().node();
             return new Publisher(
-                            node.broker(),
+                            node.pubSub().broker(),
                             node.forwarder(),
                             session.caller(),
                             session.port().timeoutMillis())

@@ -92,7 +92,7 @@ final class BatchTest {
         network.turns().runLater(() -> {}); // Deliveries wait behind this.
         for (int i = 0; i < 2; i++) {
             Plan plan = (Plan) Planning.plan(session, publish);
-            assertThat(session.port().node().broker().publishAfter(forgotten(true), plan.messages()))
+            assertThat(session.port().node().pubSub().broker().publishAfter(forgotten(true), plan.messages()))
                     .isNotDone();
         }
 

@@ -52,20 +52,14 @@ final class LaggingNode implements AutoCloseable {
         runner.start(forwarder);
         RedisNode node = new RedisNode(
                 network,
-                cluster,
                 follower.gateway,
                 follower.gateway.access(),
                 forwarder,
-                follower.status::get,
-                member -> RedisAddresses.NONE,
                 Databases.ONLY_ZERO,
-                new StateMachine(),
-                Planning.broker(network),
-                OtherNodes.NONE,
-                () -> 1,
-                () -> 0,
-                new LoadedScripts(),
-                null);
+                new RedisNode.Cluster(cluster, follower.status::get, member -> RedisAddresses.NONE),
+                new RedisNode.Store(new StateMachine(), () -> 1, () -> 0),
+                new RedisNode.PubSub(Planning.broker(network), OtherNodes.NONE),
+                new RedisNode.Scripting(new LoadedScripts(), null));
         RedisLimits limits = new RedisLimits(ClientServerLimits.of(10_000, VALUE_BYTES_MAX), PATIENCE_MILLIS, 1000);
         port = new RedisPort(new PortState(node, limits, false, bind));
         port.open(bind);

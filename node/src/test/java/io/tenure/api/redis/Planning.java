@@ -53,20 +53,17 @@ final class Planning {
                 new NodeStatus(Role.LEADER, 1, leader, true, 0, 0, 0, DiskSpace.UNKNOWN, MemoryUse.UNKNOWN, null);
         RedisNode node = new RedisNode(
                 network,
-                new ClusterView("test", 0, new TreeMap<>(Map.of(0, address, 1, address, 2, address))),
                 null,
                 Access.WITHOUT_USERS,
                 null,
-                () -> status,
-                member -> RedisAddresses.NONE,
                 Databases.ONLY_ZERO,
-                new StateMachine(),
-                broker(network),
-                OtherNodes.NONE,
-                () -> 1,
-                () -> 0,
-                new LoadedScripts(),
-                null);
+                new RedisNode.Cluster(
+                        new ClusterView("test", 0, new TreeMap<>(Map.of(0, address, 1, address, 2, address))),
+                        () -> status,
+                        member -> RedisAddresses.NONE),
+                new RedisNode.Store(new StateMachine(), () -> 1, () -> 0),
+                new RedisNode.PubSub(broker(network), OtherNodes.NONE),
+                new RedisNode.Scripting(new LoadedScripts(), null));
         RedisLimits limits = new RedisLimits(ClientServerLimits.of(10_000, VALUE_BYTES_MAX), 1000, 0);
         return new PortState(node, limits, isCluster, address);
     }

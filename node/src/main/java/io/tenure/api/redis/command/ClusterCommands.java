@@ -67,7 +67,7 @@ final class ClusterCommands {
     }
 
     private static Reply shards(PortState port) {
-        Reply offset = Reply.of(port.node().status().get().commitIndex());
+        Reply offset = Reply.of(port.node().cluster().status().get().commitIndex());
         List<Reply> nodes = port.topology().members().stream()
                 .map(member -> Reply.map(
                         Reply.of("id"), Reply.of(member.name()),

@@ -73,7 +73,7 @@ final class KeyCommands {
             throw CommandException.syntax();
         }
         ByteString key = request.bytes(2);
-        DataMemory memory = session.port().node().data();
+        DataMemory memory = session.port().node().store().memory();
         return Plan.of(Steps.of(StepKind.GET, key), results -> {
             StepReply found = results.step(0);
             long ttlBytes = found.getDeadlineMillis() == 0 ? 0 : memory.deadlineBytes(key.size());

@@ -75,17 +75,17 @@ public final class PortState {
     }
 
     public LoadedScripts scripts() {
-        return node.scripts();
+        return node.scripting().loaded();
     }
 
     /** Returns null if Lua scripts are turned off. */
     ScriptRunner scriptRunner() {
-        return node.scriptRunner();
+        return node.scripting().runner();
     }
 
     /** Runs a script that another node has handed over. */
     public void runForOtherNode(Caller caller, ScriptRequest request, Consumer<ScriptReply> onReply) {
-        node.scriptRunner().runForOtherNode(caller, request, scriptCommands(), onReply);
+        node.scripting().runner().runForOtherNode(caller, request, scriptCommands(), onReply);
     }
 
     /** The commands that scripts call. */
@@ -94,7 +94,7 @@ public final class PortState {
     }
 
     public boolean knowsLeader() {
-        return node.status().get().leader() >= 0;
+        return node.cluster().status().get().leader() >= 0;
     }
 
     public boolean isCluster() {

@@ -67,7 +67,7 @@ final class PubSubCommands {
     }
 
     private static Broker broker(Session session) {
-        return session.port().node().broker();
+        return session.port().node().pubSub().broker();
     }
 
     private static Plan publish(Session session, Request request) {
@@ -83,7 +83,7 @@ final class PubSubCommands {
         ChannelMessage.Builder content =
                 ChannelMessage.newBuilder().setChannel(channel).setText(request.bytes(2));
         if (session.port().isCluster()) {
-            content.setCountedNode(session.port().node().cluster().nodeId());
+            content.setCountedNode(session.port().node().cluster().view().nodeId());
         }
         Message message = new Message(content.build());
         return Plan.of(
@@ -93,7 +93,7 @@ final class PubSubCommands {
     }
 
     private static void requireMember(Session session) {
-        ClusterView cluster = session.port().node().cluster();
+        ClusterView cluster = session.port().node().cluster().view();
         if (cluster.members().isRemoved()) {
             throw new CommandException("CLUSTERDOWN node " + cluster.nodeId()
                     + " has been removed from the cluster; connect to another node");

@@ -17,28 +17,25 @@ import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/**
- * The parts of a node that a Redis listener needs. All are used on the network thread.
- *
- * @param peers returns the Redis addresses of another member
- * @param databases the databases that clients can select
- * @param data says how much memory a key uses
- * @param keys returns the number of keys on this node
- * @param scriptRunner null if Lua scripts are turned off
- */
+/** The parts of a node that a Redis listener needs. All are used on the network thread. */
 public record RedisNode(
         Network network,
-        ClusterView cluster,
         ClientGateway gateway,
         Access access,
         Forwarder forwarder,
-        Supplier<NodeStatus> status,
-        IntFunction<RedisAddresses> peers,
         Databases databases,
-        DataMemory data,
-        Broker broker,
-        OtherNodes otherNodes,
-        LongSupplier keys,
-        LongSupplier expiringKeys,
-        LoadedScripts scripts,
-        ScriptRunner scriptRunner) {}
+        Cluster cluster,
+        Store store,
+        PubSub pubSub,
+        Scripting scripting) {
+    /** {@code peers} returns the Redis addresses of another member. */
+    public record Cluster(ClusterView view, Supplier<NodeStatus> status, IntFunction<RedisAddresses> peers) {}
+
+    /** The memory and the number of the keys on this node. */
+    public record Store(DataMemory memory, LongSupplier keys, LongSupplier expiringKeys) {}
+
+    public record PubSub(Broker broker, OtherNodes otherNodes) {}
+
+    /** {@code runner} is null if Lua scripts are turned off. */
+    public record Scripting(LoadedScripts loaded, ScriptRunner runner) {}
+}

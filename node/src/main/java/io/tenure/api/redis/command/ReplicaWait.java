@@ -52,7 +52,7 @@ final class ReplicaWait {
 
     /** A write is on a majority of each half of a joint configuration, so it is enough to count the new one. */
     private static List<Integer> voters(RedisNode node) {
-        return node.cluster().members().current().idsOf(io.tenure.raft.Member::isInNewHalf);
+        return node.cluster().view().members().current().idsOf(io.tenure.raft.Member::isInNewHalf);
     }
 
     private CompletableFuture<Reply> run() {

@@ -52,7 +52,7 @@ final class ServerCommands {
     }
 
     private static Reply role(PortState port) {
-        Reply offset = Reply.of(port.node().status().get().commitIndex());
+        Reply offset = Reply.of(port.node().cluster().status().get().commitIndex());
         if (port.isMaster()) {
             return Reply.array(Reply.of("master"), offset, Reply.array());
         }
@@ -76,8 +76,13 @@ final class ServerCommands {
                 "databases", Long.toString(session.port().node().databases().count()),
                 "timeout", "0",
                 "maxmemory",
-                        Long.toString(
-                                session.port().node().status().get().memory().dataBytesMax()),
+                        Long.toString(session.port()
+                                .node()
+                                .cluster()
+                                .status()
+                                .get()
+                                .memory()
+                                .dataBytesMax()),
                 "maxmemory-policy", "noeviction",
                 "notify-keyspace-events", PubSubCommands.notifiedEvents(session),
                 "replica-read-only", "yes",
@@ -114,8 +119,8 @@ final class ServerCommands {
 
     private static Map<String, List<String>> sections(PortState port) {
         RedisNode node = port.node();
-        MemoryUse memory = node.status().get().memory();
-        long keys = node.keys().getAsLong();
+        MemoryUse memory = node.cluster().status().get().memory();
+        long keys = node.store().keys().getAsLong();
         Map<String, List<String>> sections = new LinkedHashMap<>();
         sections.put(
                 "Server",
@@ -145,7 +150,7 @@ final class ServerCommands {
                 keys == 0
                         ? List.of()
                         : List.of("db0:keys=" + keys + ",expires="
-                                + node.expiringKeys().getAsLong() + ",avg_ttl=0"));
+                                + node.store().expiringKeys().getAsLong() + ",avg_ttl=0"));
         return sections;
     }
 
@@ -160,7 +165,8 @@ final class ServerCommands {
     }
 
     private static List<String> replication(PortState port) {
-        String offset = "master_repl_offset:" + port.node().status().get().commitIndex();
+        String offset =
+                "master_repl_offset:" + port.node().cluster().status().get().commitIndex();
         if (port.isMaster()) {
             return List.of("role:master", "connected_slaves:0", offset);
         }

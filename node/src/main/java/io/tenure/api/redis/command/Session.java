@@ -98,7 +98,7 @@ public final class Session {
 
     Subscriber subscriber() {
         if (subscriber == null) {
-            subscriber = port.node().broker().newSubscriber(connection);
+            subscriber = port.node().pubSub().broker().newSubscriber(connection);
         }
         return subscriber;
     }

@@ -141,14 +141,15 @@ final class SubscriptionReport {
     /** Completes in a turn of the connection, with the answers of this node and the others. */
     private CompletableFuture<List<PubSubAnswer>> ask(SubscriptionQuery query) {
         RedisNode node = session.port().node();
-        OtherNodes others = session.port().isCluster() ? OtherNodes.NONE : node.otherNodes();
+        OtherNodes others =
+                session.port().isCluster() ? OtherNodes.NONE : node.pubSub().otherNodes();
         return others.ask(query).thenCompose(answers -> {
             long bytes = Subscriptions.bytesOfAnswerTo(query) * (1 + answers.size());
             session.holdForJob(bytes - pageBytes);
             pageBytes = bytes;
             List<PubSubAnswer> all = new ArrayList<>(answers);
             return session.repeatInTurns(
-                            () -> all.add(node.broker().subscriptions().answer(query)))
+                            () -> all.add(node.pubSub().broker().subscriptions().answer(query)))
                     .thenApply(inTurn -> all);
         });
     }

@@ -33,7 +33,7 @@ public final class Topology {
 
     private String nameOf(int member) {
         return names.computeIfAbsent(
-                member, id -> Sha1.of((node.cluster().clusterId() + "/" + id).getBytes(StandardCharsets.UTF_8)));
+                member, id -> Sha1.of((node.cluster().view().clusterId() + "/" + id).getBytes(StandardCharsets.UTF_8)));
     }
 
     HostPort ownAddress() {
@@ -41,29 +41,30 @@ public final class Topology {
     }
 
     String ownName() {
-        return nameOf(node.cluster().nodeId());
+        return nameOf(node.cluster().view().nodeId());
     }
 
     /** Null if this node is to be taken for the master. */
     public HostPort leaderElsewhere() {
-        return elsewhere(node.status().get().leader());
+        return elsewhere(node.cluster().status().get().leader());
     }
 
     private HostPort elsewhere(int member) {
-        if (member == node.cluster().nodeId()) {
+        if (member == node.cluster().view().nodeId()) {
             return null;
         }
-        RedisAddresses told = node.peers().apply(member);
+        RedisAddresses told = node.cluster().peers().apply(member);
         return isCluster ? told.cluster() : told.plain();
     }
 
     /** The master first. */
     List<Member> members() {
-        int self = node.cluster().nodeId();
-        int leader = node.status().get().leader();
+        int self = node.cluster().view().nodeId();
+        int leader = node.cluster().status().get().leader();
         int master = elsewhere(leader) == null ? self : leader;
         List<Member> members = new ArrayList<>();
-        SortedSet<Integer> ids = new TreeSet<>(node.cluster().clientAddresses().keySet());
+        SortedSet<Integer> ids =
+                new TreeSet<>(node.cluster().view().clientAddresses().keySet());
         ids.add(self);
         ids.add(master);
         ids.forEach(id -> {
@@ -78,6 +79,6 @@ public final class Topology {
 
     /** Grows with every election. */
     long epoch() {
-        return node.status().get().term() + 1;
+        return node.cluster().status().get().term() + 1;
     }
 }
