@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Runs the documented jobs of lock, rate-limit and cache libraries against a cluster of three of its own, through a kill -9 of the leader.
+# Runs the documented jobs of lock, rate-limit, cache and messaging libraries against a cluster of three of its own, through a kill -9 of the leader.
 #
 #   bench/redis-libraries.sh [--jar FILE] [LIBRARY...]
 #
-# The libraries are redlock, rate-limiter-flexible, spring-lock, bucket4j, django-redis, laravel, celery and traefik; all by default.
+# The libraries are redlock, rate-limiter-flexible, socket.io, spring-lock, bucket4j, django-redis, laravel, celery and traefik; all by default.
 # Each job connects to the two followers, works until the leader is killed, works on, and checks the outcome: a lock has one holder at a
-# time, and a count lies between what was acknowledged and that plus the requests that ended with an error.
+# time, and a count lies between what was acknowledged and that plus the requests that ended with an error. Socket.IO also has a server on the leader.
 #
 # npm and Maven fetch their libraries into bench/target. The others must be installed: traefik, and Debian's python3-django-redis,
 # python3-celery, php-cli, php-redis and php-laravel-framework.
@@ -24,17 +24,17 @@ while [ $# -gt 0 ]; do
   case "$1" in
     --help | -h) usage; exit 0 ;;
     --jar) [ $# -gt 1 ] || give_up "$1 needs a file"; jar="$2"; shift ;;
-    redlock | rate-limiter-flexible | spring-lock | bucket4j | django-redis | laravel | celery | traefik) libraries+=("$1") ;;
+    redlock | rate-limiter-flexible | socket.io | spring-lock | bucket4j | django-redis | laravel | celery | traefik) libraries+=("$1") ;;
     *) give_up "what is $1? See --help" ;;
   esac
   shift
 done
-[ "${#libraries[@]}" -gt 0 ] || libraries=(redlock rate-limiter-flexible spring-lock bucket4j django-redis laravel celery traefik)
+[ "${#libraries[@]}" -gt 0 ] || libraries=(redlock rate-limiter-flexible socket.io spring-lock bucket4j django-redis laravel celery traefik)
 
 fetch() { # LIBRARY
   mkdir -p "$built"
   case "$1" in
-    redlock | rate-limiter-flexible)
+    redlock | rate-limiter-flexible | socket.io)
       cmp -s "$programs/package.json" "$built/npm.done" && return
       cp "$programs/package.json" "$built" && (cd "$built" && npm install --silent --ignore-scripts --no-audit --no-fund) \
         && cp "$programs/package.json" "$built/npm.done"
@@ -51,6 +51,7 @@ fetch() { # LIBRARY
 run_job() { # LIBRARY ARGUMENT...
   case "$1" in
     redlock | rate-limiter-flexible) NODE_PATH="$built/node_modules" exec timeout 150 node "$programs/jobs.js" "$@" ;;
+    socket.io) NODE_PATH="$built/node_modules" exec timeout 150 node "$programs/socket-io.js" "$@" "${plain_ports[leader]}" ;;
     spring-lock | bucket4j) exec timeout 150 "$java" "${small_jvm[@]}" -cp "$(cat "$built/class.path")" "$programs/Jobs.java" "$@" ;;
     laravel) exec timeout 150 php "$programs/laravel.php" "$@" ;;
     *) exec timeout 150 /usr/bin/python3 "$programs/jobs.py" "$@" ;;
