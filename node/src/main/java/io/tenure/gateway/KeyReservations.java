@@ -30,7 +30,7 @@ import java.util.function.LongConsumer;
  * then the next reservations begin. So no write waits longer than {@link #NANOS_MAX}. Confined to the network thread.
  */
 final class KeyReservations {
-    /** Shorter than the time after which a forwarding node retries a write. */
+    /** Long enough for a read across regions and a script, and a third of the default timeout of a Redis command. */
     static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int RESERVATIONS_MAX = 64;
