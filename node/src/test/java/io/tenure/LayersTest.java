@@ -69,6 +69,7 @@ final class LayersTest {
             .that(not(resideInAPackage("io.tenure.bench..")));
 
     private static final String RAFT = "io.tenure.raft..";
+    private static final String LUA = "api.redis.script.lua";
     private static final String LEASE = "io.tenure.raft.lease..";
 
     /** A row of the table of packages in ARCHITECTURE.md: the package, its job, and the packages that it may import. */
@@ -217,25 +218,24 @@ final class LayersTest {
 
     @Test
     void librariesStayInTheirPackages() {
-        onlyThese(in("transport..", "api.."), resideInAPackage("io.netty.."));
+        onlyThese(in("transport..", "api..").and(not(in(LUA))), resideInAPackage("io.netty.."));
         onlyThese(in("config"), resideInAPackage("org.snakeyaml.."));
         onlyThese(in("server.cli", "server.demo"), resideInAPackage("picocli.."));
         onlyThese(
-                not(in("raft..", "stage", "model", "cluster", "storage.entry", "kv.txn", "kv.watch")),
+                not(in("raft..", "stage", "model..", "cluster", "storage.entry", "kv.txn", "kv.watch")),
                 resideInAPackage("org.slf4j.."));
         onlyThese(in("storage.entry"), resideInAPackage("net.openhft.."));
         onlyThese(
-                in("storage.disk", "config", "server.certs", "server.demo", "server.lua")
-                        .or(simpleName("CompilerDirectives")),
+                in("storage.disk", "config", "server.certs", "server.demo", LUA).or(simpleName("CompilerDirectives")),
                 FILES);
-        onlyThese(in("server.lua"), resideInAPackage("party.iroiro.."));
-        onlyThese(not(in("raft..", "stage", "model", "storage..")), in("protocol.."));
+        onlyThese(in(LUA), resideInAPackage("party.iroiro.."));
+        onlyThese(not(in("raft..", "stage", "model..", "storage..")), in("protocol.."));
     }
 
     /** Of the client module, node.jar contains only the request logic and its driver. */
     @Test
     void onlyTheRedisAndHttpPortsUseTheRequestLogicOfTheSdk() {
-        onlyThese(in("api..", "server.demo"), in("client..", "cli.."));
+        onlyThese(in("api..", "server.demo").and(not(in(LUA))), in("client..", "cli.."));
         check(noClasses()
                 .that(NODE)
                 .should()
@@ -245,7 +245,7 @@ final class LayersTest {
     @Test
     void onlyTheProcessStartsThreads() {
         check(noClasses()
-                .that(NODE.and(not(in("server.."))))
+                .that(NODE.and(not(in("server..", LUA))))
                 .and()
                 .doNotHaveSimpleName("StageThread")
                 .should()
@@ -260,7 +260,7 @@ final class LayersTest {
         check(fields().that()
                 .areStatic()
                 .and()
-                .areDeclaredInClassesThat(NODE.and(not(in("server.."))))
+                .areDeclaredInClassesThat(NODE.and(not(in("server..", LUA))))
                 .should()
                 .beFinal()
                 .andShould()

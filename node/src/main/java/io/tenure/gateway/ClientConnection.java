@@ -1,7 +1,7 @@
 package io.tenure.gateway;
 
-import io.tenure.model.Response;
-import io.tenure.model.TxnResult;
+import io.tenure.model.request.Response;
+import io.tenure.model.request.TxnResult;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
 

@@ -7,7 +7,7 @@ import io.tenure.gateway.Tickets.Shape;
 import io.tenure.gateway.Tickets.Slot;
 import io.tenure.kv.watch.Watcher;
 import io.tenure.kv.watch.Watches;
-import io.tenure.model.BackupRead;
+import io.tenure.model.request.BackupRead;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.PublishParts;

@@ -1,6 +1,6 @@
 package io.tenure.gateway;
 
-import io.tenure.model.ClientGroup;
+import io.tenure.model.status.ClientGroup;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.RoundTrip;
 import java.util.ArrayList;

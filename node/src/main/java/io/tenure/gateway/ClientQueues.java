@@ -1,9 +1,9 @@
 package io.tenure.gateway;
 
-import io.tenure.model.BackupRead;
-import io.tenure.model.CommitTimes;
 import io.tenure.model.HistoryFeed;
-import io.tenure.model.Response;
+import io.tenure.model.request.BackupRead;
+import io.tenure.model.request.Response;
+import io.tenure.model.status.CommitTimes;
 import io.tenure.raft.Input;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Wakeable;

@@ -1,7 +1,7 @@
 package io.tenure.gateway;
 
 import io.tenure.model.ByteStrings;
-import io.tenure.model.Query;
+import io.tenure.model.request.Query;
 import io.tenure.protocol.Folders;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.ClientRequest;

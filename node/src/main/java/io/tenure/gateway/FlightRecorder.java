@@ -1,7 +1,7 @@
 package io.tenure.gateway;
 
-import io.tenure.model.CommitTimes;
-import io.tenure.model.CountsByNode;
+import io.tenure.model.status.CommitTimes;
+import io.tenure.model.status.CountsByNode;
 import io.tenure.protocol.proto.SlowWrite;
 import io.tenure.stage.LatencyHistogram;
 import java.util.ArrayDeque;

@@ -1,6 +1,6 @@
 package io.tenure.gateway;
 
-import io.tenure.model.Reply;
+import io.tenure.model.request.Reply;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.stage.TurnBudget;

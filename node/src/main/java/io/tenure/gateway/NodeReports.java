@@ -1,10 +1,10 @@
 package io.tenure.gateway;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.tenure.model.DiskSpace;
-import io.tenure.model.LeadershipHistory;
-import io.tenure.model.NodeStatus;
-import io.tenure.model.Published;
+import io.tenure.model.status.DiskSpace;
+import io.tenure.model.status.LeadershipHistory;
+import io.tenure.model.status.NodeStatus;
+import io.tenure.model.status.Published;
 import io.tenure.protocol.proto.NodeReport;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ReportRequest;

@@ -1,6 +1,6 @@
 package io.tenure.gateway;
 
-import io.tenure.model.Placement;
+import io.tenure.model.status.Placement;
 import io.tenure.protocol.proto.Outlook;
 import io.tenure.protocol.proto.Waits;
 

@@ -1,7 +1,7 @@
 package io.tenure.gateway;
 
-import io.tenure.model.Published;
 import io.tenure.model.StoreReader;
+import io.tenure.model.status.Published;
 import io.tenure.protocol.proto.PeerRecord;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.tenure.gateway;
 
 import com.google.protobuf.ByteString;
 import io.tenure.model.ByteStrings;
-import io.tenure.model.KeyInterval;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.Folders;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.SetFrame;

@@ -1,9 +1,9 @@
 package io.tenure.gateway;
 
-import io.tenure.model.CommitTimes;
-import io.tenure.model.Reply;
-import io.tenure.model.Response;
-import io.tenure.model.WritesDone;
+import io.tenure.model.request.Reply;
+import io.tenure.model.request.Response;
+import io.tenure.model.request.WritesDone;
+import io.tenure.model.status.CommitTimes;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.raft.Outcome;
 import io.tenure.raft.Output;

@@ -1,6 +1,6 @@
 package io.tenure.gateway;
 
-import io.tenure.model.CommitTimes;
+import io.tenure.model.status.CommitTimes;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.stage.Clock;
 import java.util.Arrays;

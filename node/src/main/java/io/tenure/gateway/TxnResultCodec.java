@@ -2,9 +2,9 @@ package io.tenure.gateway;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.tenure.model.Response;
-import io.tenure.model.TxnResult;
-import io.tenure.model.VersionedValue;
+import io.tenure.model.request.Response;
+import io.tenure.model.request.TxnResult;
+import io.tenure.model.request.VersionedValue;
 import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.ScanReply;

@@ -1,5 +1,8 @@
 package io.tenure.model;
 
+import io.tenure.model.request.Query;
+import io.tenure.model.request.Response;
+import io.tenure.model.snapshot.SnapshotRequest;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Output;

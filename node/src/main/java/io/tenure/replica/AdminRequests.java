@@ -1,8 +1,8 @@
 package io.tenure.replica;
 
 import io.tenure.gateway.AdminCall;
-import io.tenure.model.Reply;
-import io.tenure.model.Response;
+import io.tenure.model.request.Reply;
+import io.tenure.model.request.Response;
 import io.tenure.raft.Input;
 import io.tenure.raft.Outcome;
 import io.tenure.raft.Raft;

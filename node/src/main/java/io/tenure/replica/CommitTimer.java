@@ -1,6 +1,6 @@
 package io.tenure.replica;
 
-import io.tenure.model.CommitTimes;
+import io.tenure.model.status.CommitTimes;
 import io.tenure.raft.Input;
 import io.tenure.raft.Output;
 import io.tenure.stage.Clock;

@@ -1,9 +1,9 @@
 package io.tenure.replica;
 
 import io.tenure.cluster.PeerRepairs;
-import io.tenure.model.DiskSpace;
 import io.tenure.model.PendingClusterTime;
-import io.tenure.model.ReceivedSnapshot;
+import io.tenure.model.snapshot.ReceivedSnapshot;
+import io.tenure.model.status.DiskSpace;
 import io.tenure.raft.Output;
 import io.tenure.raft.Persist;
 import io.tenure.raft.TimeReading;

@@ -1,6 +1,6 @@
 package io.tenure.replica;
 
-import io.tenure.model.CountsByNode;
+import io.tenure.model.status.CountsByNode;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Event;
 import io.tenure.raft.Input;

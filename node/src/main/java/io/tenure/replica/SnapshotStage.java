@@ -1,11 +1,11 @@
 package io.tenure.replica;
 
 import io.tenure.kv.store.StateMachine;
-import io.tenure.model.SessionRecord;
-import io.tenure.model.SnapshotHeader;
-import io.tenure.model.SnapshotTask;
-import io.tenure.model.SnapshotVisitor;
-import io.tenure.model.WrittenSnapshot;
+import io.tenure.model.snapshot.SessionRecord;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.SnapshotTask;
+import io.tenure.model.snapshot.SnapshotVisitor;
+import io.tenure.model.snapshot.WrittenSnapshot;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;

@@ -1,7 +1,7 @@
 package io.tenure.server;
 
 import io.tenure.api.forward.Forwarder;
-import io.tenure.api.http.ReplicaBridge;
+import io.tenure.api.http.route.ReplicaBridge;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsLimits;

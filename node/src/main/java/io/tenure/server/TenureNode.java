@@ -1,8 +1,8 @@
 package io.tenure.server;
 
 import io.tenure.api.http.HttpPort;
-import io.tenure.api.http.NodeView;
-import io.tenure.api.http.ReplicaBridge;
+import io.tenure.api.http.route.NodeView;
+import io.tenure.api.http.route.ReplicaBridge;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
 import io.tenure.config.SettingsSecurity;

@@ -3,7 +3,7 @@ package io.tenure.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.tenure.model.ClientGroup;
+import io.tenure.model.status.ClientGroup;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.Outcome;

@@ -2,7 +2,7 @@ package io.tenure.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.model.CommitTimes;
+import io.tenure.model.status.CommitTimes;
 import io.tenure.protocol.proto.SlowWrite;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;

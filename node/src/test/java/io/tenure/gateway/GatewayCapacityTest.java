@@ -2,7 +2,7 @@ package io.tenure.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.model.Reply;
+import io.tenure.model.request.Reply;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;

@@ -1,16 +1,16 @@
 package io.tenure.gateway;
 
 import io.tenure.cluster.ClusterView;
-import io.tenure.model.BackupRead;
-import io.tenure.model.DiskSpace;
 import io.tenure.model.HistoryFeed;
-import io.tenure.model.NodeStatus;
-import io.tenure.model.PlacementState;
-import io.tenure.model.Published;
-import io.tenure.model.Query;
-import io.tenure.model.Reply;
-import io.tenure.model.Response;
 import io.tenure.model.StoreReader;
+import io.tenure.model.request.BackupRead;
+import io.tenure.model.request.Query;
+import io.tenure.model.request.Reply;
+import io.tenure.model.request.Response;
+import io.tenure.model.status.DiskSpace;
+import io.tenure.model.status.NodeStatus;
+import io.tenure.model.status.PlacementState;
+import io.tenure.model.status.Published;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ReadMode;

@@ -2,8 +2,8 @@ package io.tenure.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.model.DiskSpace;
-import io.tenure.model.NodeStatus;
+import io.tenure.model.status.DiskSpace;
+import io.tenure.model.status.NodeStatus;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.Outcome;

@@ -2,7 +2,7 @@ package io.tenure.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.model.CommitTimes;
+import io.tenure.model.status.CommitTimes;
 import io.tenure.raft.Input;
 import io.tenure.raft.Output;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.tenure.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.kv.store.StateMachine;
-import io.tenure.model.SnapshotHeader;
-import io.tenure.model.SnapshotTask;
-import io.tenure.model.SnapshotValues;
-import io.tenure.model.WrittenSnapshot;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.SnapshotTask;
+import io.tenure.model.snapshot.SnapshotValues;
+import io.tenure.model.snapshot.WrittenSnapshot;
 import io.tenure.raft.EntryId;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;

@@ -3,9 +3,9 @@ package io.tenure.server;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.model.SessionRecord;
-import io.tenure.model.SnapshotHeader;
-import io.tenure.model.SnapshotVisitor;
+import io.tenure.model.snapshot.SessionRecord;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.SnapshotVisitor;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.StorageException;

@@ -3,7 +3,7 @@ package io.tenure.sim;
 import io.tenure.gateway.ClientConnection;
 import io.tenure.gateway.GatewayClient;
 import io.tenure.gateway.GatewayFixture;
-import io.tenure.model.Response;
+import io.tenure.model.request.Response;
 import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.proto.ClientReply;

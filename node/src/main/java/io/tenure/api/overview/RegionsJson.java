@@ -1,7 +1,7 @@
 package io.tenure.api.overview;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.tenure.model.Placement;
+import io.tenure.model.status.Placement;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Outlook;
 import io.tenure.protocol.proto.Waits;

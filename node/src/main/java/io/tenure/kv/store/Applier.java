@@ -1,10 +1,10 @@
 package io.tenure.kv.store;
 
 import io.tenure.model.ApplyBatch;
-import io.tenure.model.Response;
-import io.tenure.model.SnapshotHeader;
-import io.tenure.model.SnapshotTask;
-import io.tenure.model.WritesDone;
+import io.tenure.model.request.Response;
+import io.tenure.model.request.WritesDone;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.SnapshotTask;
 import io.tenure.raft.Entry;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Inbox;

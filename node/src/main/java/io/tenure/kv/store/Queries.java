@@ -2,9 +2,9 @@ package io.tenure.kv.store;
 
 import com.google.protobuf.ByteString;
 import io.tenure.model.ApplyBatch;
-import io.tenure.model.Query;
-import io.tenure.model.Reply;
-import io.tenure.model.Response;
+import io.tenure.model.request.Query;
+import io.tenure.model.request.Reply;
+import io.tenure.model.request.Response;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.KeySpan;

@@ -1,8 +1,8 @@
 package io.tenure.kv.store;
 
-import io.tenure.model.Receipt;
-import io.tenure.model.Receipts;
-import io.tenure.model.SessionRecord;
+import io.tenure.model.request.Receipt;
+import io.tenure.model.request.Receipts;
+import io.tenure.model.snapshot.SessionRecord;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package io.tenure.kv.store;
 
-import io.tenure.model.ClusterState;
-import io.tenure.model.SnapshotHeader;
-import io.tenure.model.SnapshotValues;
 import io.tenure.model.StoreReader;
+import io.tenure.model.snapshot.ClusterState;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.SnapshotValues;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.entry.ConfigurationText;

@@ -2,8 +2,8 @@ package io.tenure.kv.txn;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.tenure.model.TxnResult;
-import io.tenure.model.VersionedValue;
+import io.tenure.model.request.TxnResult;
+import io.tenure.model.request.VersionedValue;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.KeyCondition;

@@ -1,8 +1,8 @@
 package io.tenure.kv.txn;
 
-import io.tenure.model.Receipt;
-import io.tenure.model.TxnResult;
-import io.tenure.model.VersionedValue;
+import io.tenure.model.request.Receipt;
+import io.tenure.model.request.TxnResult;
+import io.tenure.model.request.VersionedValue;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.TransactionRequest;
 import java.util.List;

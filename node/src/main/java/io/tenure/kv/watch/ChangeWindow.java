@@ -1,7 +1,7 @@
 package io.tenure.kv.watch;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.tenure.model.KeyInterval;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.WatchReply;

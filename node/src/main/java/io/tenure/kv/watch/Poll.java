@@ -1,6 +1,6 @@
 package io.tenure.kv.watch;
 
-import io.tenure.model.KeyInterval;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.proto.WatchRequest;
 import java.util.concurrent.TimeUnit;
 

@@ -1,8 +1,8 @@
 package io.tenure.kv.watch;
 
 import io.tenure.model.HistoryFeed;
-import io.tenure.model.KeyInterval;
 import io.tenure.model.StoreReader;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.proto.WatchReply;
 import io.tenure.protocol.proto.WatchRequest;
 import io.tenure.raft.Entry;

@@ -1,8 +1,8 @@
 package io.tenure.replica.backup;
 
 import io.tenure.kv.store.MemoryBounds;
-import io.tenure.model.SnapshotHeader;
-import io.tenure.model.SnapshotVisitor;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.SnapshotVisitor;
 import io.tenure.protocol.BackupHeader;
 import io.tenure.protocol.FileKind;
 import io.tenure.storage.disk.Disk;

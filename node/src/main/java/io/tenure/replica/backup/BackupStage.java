@@ -1,7 +1,7 @@
 package io.tenure.replica.backup;
 
-import io.tenure.model.BackupRead;
-import io.tenure.model.Response;
+import io.tenure.model.request.BackupRead;
+import io.tenure.model.request.Response;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;

@@ -2,9 +2,9 @@ package io.tenure.replica.backup;
 
 import io.tenure.config.Settings;
 import io.tenure.kv.store.StateMachine;
-import io.tenure.model.ClusterState;
-import io.tenure.model.SnapshotHeader;
-import io.tenure.model.SnapshotValues;
+import io.tenure.model.snapshot.ClusterState;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.SnapshotValues;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.TimeReading;
 import io.tenure.security.User;

@@ -1,7 +1,7 @@
 package io.tenure.replica.backup;
 
 import io.tenure.kv.store.MemoryBounds;
-import io.tenure.model.SnapshotHeader;
+import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.TimeReading;

@@ -1,7 +1,7 @@
 package io.tenure.replica.members;
 
 import io.tenure.cluster.PeerSender;
-import io.tenure.model.Published;
+import io.tenure.model.status.Published;
 import io.tenure.raft.Member;
 import io.tenure.raft.MemberView;
 import io.tenure.stage.Wakeable;

@@ -2,8 +2,8 @@ package io.tenure.replica.members;
 
 import io.tenure.cluster.MemberCodec;
 import io.tenure.config.Settings;
-import io.tenure.model.PlacementState;
-import io.tenure.model.Response;
+import io.tenure.model.request.Response;
+import io.tenure.model.status.PlacementState;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
 import io.tenure.protocol.proto.ClientReply;

@@ -1,7 +1,7 @@
 package io.tenure.replica.placement;
 
-import io.tenure.model.ClientGroup;
-import io.tenure.model.Placement;
+import io.tenure.model.status.ClientGroup;
+import io.tenure.model.status.Placement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

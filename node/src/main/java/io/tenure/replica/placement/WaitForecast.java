@@ -1,8 +1,8 @@
 package io.tenure.replica.placement;
 
-import io.tenure.model.ClientGroup;
-import io.tenure.model.Placement.ReadLeaseEffect;
-import io.tenure.model.Placement.Waits;
+import io.tenure.model.status.ClientGroup;
+import io.tenure.model.status.Placement.ReadLeaseEffect;
+import io.tenure.model.status.Placement.Waits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

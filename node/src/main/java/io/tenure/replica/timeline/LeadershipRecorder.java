@@ -1,6 +1,6 @@
 package io.tenure.replica.timeline;
 
-import io.tenure.model.LeadershipHistory;
+import io.tenure.model.status.LeadershipHistory;
 import io.tenure.protocol.proto.NodeReport;
 import io.tenure.protocol.proto.TermRecord;
 import io.tenure.protocol.proto.TermRecord.End;

@@ -1,7 +1,7 @@
 package io.tenure.replica.users;
 
-import io.tenure.model.Published;
 import io.tenure.model.StoreReader;
+import io.tenure.model.status.Published;
 import io.tenure.raft.Entry;
 import io.tenure.security.Users;
 import io.tenure.storage.entry.Operation;

@@ -1,6 +1,6 @@
 package io.tenure.replica.users;
 
-import io.tenure.model.Response;
+import io.tenure.model.request.Response;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.UserRecord;
 import io.tenure.protocol.proto.UsersReply;

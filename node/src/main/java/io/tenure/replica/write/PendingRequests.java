@@ -1,11 +1,11 @@
 package io.tenure.replica.write;
 
 import io.tenure.model.ApplyBatch;
-import io.tenure.model.PendingRequest;
-import io.tenure.model.Query;
-import io.tenure.model.Reply;
-import io.tenure.model.Response;
-import io.tenure.model.TxnResult;
+import io.tenure.model.request.PendingRequest;
+import io.tenure.model.request.Query;
+import io.tenure.model.request.Reply;
+import io.tenure.model.request.Response;
+import io.tenure.model.request.TxnResult;
 import io.tenure.raft.Outcome;
 import io.tenure.raft.Output;
 import io.tenure.raft.Raft;

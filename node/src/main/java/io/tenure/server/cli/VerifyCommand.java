@@ -1,6 +1,6 @@
 package io.tenure.server.cli;
 
-import io.tenure.model.SnapshotHeader;
+import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.EntryId;
 import io.tenure.replica.backup.BackupFile;
 import io.tenure.storage.disk.Disk;

@@ -5,7 +5,7 @@ import io.tenure.config.Settings;
 import io.tenure.gateway.FlightRecorder;
 import io.tenure.gateway.GatewayMeter;
 import io.tenure.kv.store.StateMachine;
-import io.tenure.model.NodeStatus;
+import io.tenure.model.status.NodeStatus;
 import io.tenure.protocol.TenureVersion;
 import io.tenure.protocol.proto.MemberCheck;
 import io.tenure.protocol.proto.Outcome;

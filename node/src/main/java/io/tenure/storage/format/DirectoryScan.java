@@ -1,7 +1,7 @@
 package io.tenure.storage.format;
 
-import io.tenure.model.SnapshotHeader;
-import io.tenure.model.SnapshotVisitor;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.SnapshotVisitor;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;

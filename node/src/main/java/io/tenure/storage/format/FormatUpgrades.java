@@ -1,6 +1,6 @@
 package io.tenure.storage.format;
 
-import io.tenure.model.SnapshotHeader;
+import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.Entry;
 import io.tenure.storage.entry.Format;
 

@@ -1,8 +1,8 @@
 package io.tenure.storage.repair;
 
 import io.tenure.cluster.RepairMessage;
-import io.tenure.model.ReceivedSnapshot;
-import io.tenure.model.SnapshotHeader;
+import io.tenure.model.snapshot.ReceivedSnapshot;
+import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.SnapshotChunk;

@@ -1,6 +1,6 @@
 package io.tenure.storage.snapshot;
 
-import io.tenure.model.Receipt;
+import io.tenure.model.request.Receipt;
 
 /**
  * Formats and parses receipts, the results that a snapshot keeps for retried writes: {@code 17:n5}, {@code 18:l120},

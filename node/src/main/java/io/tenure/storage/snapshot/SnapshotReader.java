@@ -1,11 +1,11 @@
 package io.tenure.storage.snapshot;
 
-import io.tenure.model.ClusterState;
-import io.tenure.model.Receipt;
-import io.tenure.model.Receipts;
-import io.tenure.model.SessionRecord;
-import io.tenure.model.SnapshotHeader;
-import io.tenure.model.SnapshotVisitor;
+import io.tenure.model.request.Receipt;
+import io.tenure.model.request.Receipts;
+import io.tenure.model.snapshot.ClusterState;
+import io.tenure.model.snapshot.SessionRecord;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.SnapshotVisitor;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.TimeReading;
 import io.tenure.storage.disk.Disk;

@@ -1,7 +1,7 @@
 package io.tenure.storage.snapshot;
 
-import io.tenure.model.SessionRecord;
-import io.tenure.model.SnapshotHeader;
+import io.tenure.model.snapshot.SessionRecord;
+import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
 import io.tenure.storage.entry.Format;

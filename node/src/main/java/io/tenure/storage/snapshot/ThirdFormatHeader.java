@@ -1,7 +1,7 @@
 package io.tenure.storage.snapshot;
 
-import io.tenure.model.ClusterState;
-import io.tenure.model.SnapshotHeader;
+import io.tenure.model.snapshot.ClusterState;
+import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.Configuration;
 import io.tenure.storage.entry.ConfigurationText;
 import io.tenure.storage.entry.LineParser;

@@ -1,6 +1,6 @@
 package io.tenure.storage.wal;
 
-import io.tenure.model.DiskSpace;
+import io.tenure.model.status.DiskSpace;
 import io.tenure.raft.DiskRoom;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Stage;

@@ -1,7 +1,7 @@
 package io.tenure.storage.wal;
 
-import io.tenure.model.ReceivedSnapshot;
-import io.tenure.model.SessionRecord;
+import io.tenure.model.snapshot.ReceivedSnapshot;
+import io.tenure.model.snapshot.SessionRecord;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.snapshot.CorruptSnapshotException;
 import io.tenure.storage.snapshot.SnapshotReader;

@@ -1,7 +1,7 @@
 package io.tenure.storage.wal;
 
 import io.tenure.cluster.KnownPeer;
-import io.tenure.model.ReceivedSnapshot;
+import io.tenure.model.snapshot.ReceivedSnapshot;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.MemberView;

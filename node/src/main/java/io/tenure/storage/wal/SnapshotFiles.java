@@ -1,6 +1,6 @@
 package io.tenure.storage.wal;
 
-import io.tenure.model.ReceivedSnapshot;
+import io.tenure.model.snapshot.ReceivedSnapshot;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.SnapshotChunk;
 import io.tenure.storage.disk.Disk;

@@ -1,7 +1,7 @@
 package io.tenure.storage.wal;
 
-import io.tenure.model.ReceivedSnapshot;
-import io.tenure.model.WrittenSnapshot;
+import io.tenure.model.snapshot.ReceivedSnapshot;
+import io.tenure.model.snapshot.WrittenSnapshot;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Input;
 import io.tenure.raft.Output;

@@ -1,7 +1,7 @@
 package io.tenure.storage.wal;
 
-import io.tenure.model.SnapshotHeader;
-import io.tenure.model.SnapshotVisitor;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.SnapshotVisitor;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.LogDirectory;

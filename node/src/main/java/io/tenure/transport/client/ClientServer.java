@@ -12,7 +12,7 @@ import io.tenure.cluster.NodeIdentity;
 import io.tenure.gateway.ClientConnection;
 import io.tenure.gateway.ClientGateway;
 import io.tenure.gateway.GatewayClient;
-import io.tenure.model.Response;
+import io.tenure.model.request.Response;
 import io.tenure.protocol.AcceptHandshake;
 import io.tenure.protocol.FrameDecoder;
 import io.tenure.protocol.FrameEncoder;

@@ -2,6 +2,8 @@ package io.tenure.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.api.http.route.NodeView;
+import io.tenure.api.http.route.ReplicaBridge;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Transport;
 import io.tenure.server.ClusterWithPorts;
@@ -19,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A port for two connections, at a node that never finishes starting. */
-final class HttpAvailabilityTest {
+public final class HttpAvailabilityTest {
     private final Network network = HttpPort.openNetwork(
             Thread::new,
             new Network(
@@ -32,7 +34,7 @@ final class HttpAvailabilityTest {
     private HttpPort http;
     private int port;
 
-    static final class Starting implements NodeView {
+    public static final class Starting implements NodeView {
         @Override
         public Optional<ReplicaBridge> serving() {
             return Optional.empty();

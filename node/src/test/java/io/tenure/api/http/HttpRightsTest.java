@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.api.SecuredPorts;
 import io.tenure.api.SecuredPorts.Need;
 import io.tenure.api.SecuredPorts.Visitor;
+import io.tenure.api.http.route.Route;
 import io.tenure.client.logic.PositionToken;
 import io.tenure.protocol.tls.Tokens;
 import io.tenure.server.ClusterWithPorts;

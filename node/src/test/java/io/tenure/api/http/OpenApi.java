@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.api.http.route.Route;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -29,7 +30,7 @@ final class OpenApi {
     final JsonNode document;
 
     OpenApi() throws IOException {
-        try (InputStream in = Route.class.getResourceAsStream("openapi.json")) {
+        try (InputStream in = Route.class.getResourceAsStream("/io/tenure/api/http/openapi.json")) {
             document = new ObjectMapper().readTree(in);
         }
     }

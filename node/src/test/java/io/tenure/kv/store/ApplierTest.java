@@ -3,10 +3,10 @@ package io.tenure.kv.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.model.ApplyBatch;
-import io.tenure.model.SnapshotHeader;
-import io.tenure.model.SnapshotRequest;
-import io.tenure.model.SnapshotTask;
-import io.tenure.model.SnapshotValues;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.SnapshotRequest;
+import io.tenure.model.snapshot.SnapshotTask;
+import io.tenure.model.snapshot.SnapshotValues;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.stage.Inbox;

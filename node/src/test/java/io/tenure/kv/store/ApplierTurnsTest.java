@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.model.ApplyBatch;
-import io.tenure.model.KeyInterval;
-import io.tenure.model.Query;
-import io.tenure.model.Reply;
-import io.tenure.model.Response;
-import io.tenure.model.WritesDone;
+import io.tenure.model.request.KeyInterval;
+import io.tenure.model.request.Query;
+import io.tenure.model.request.Reply;
+import io.tenure.model.request.Response;
+import io.tenure.model.request.WritesDone;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Outcome;
 import io.tenure.raft.Output;

@@ -2,8 +2,8 @@ package io.tenure.kv.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.model.ClusterState;
-import io.tenure.model.SnapshotHeader;
+import io.tenure.model.snapshot.ClusterState;
+import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.entry.KeyValue;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.tenure.kv.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.model.SnapshotValues;
+import io.tenure.model.snapshot.SnapshotValues;
 import io.tenure.storage.entry.KeyValue;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.IntStream;

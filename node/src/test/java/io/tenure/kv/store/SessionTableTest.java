@@ -3,8 +3,8 @@ package io.tenure.kv.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.kv.store.SessionTable.Answer;
-import io.tenure.model.SessionRecord;
-import io.tenure.model.SnapshotHeader;
+import io.tenure.model.snapshot.SessionRecord;
+import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.entry.Format;

@@ -1,6 +1,6 @@
 package io.tenure.kv.store;
 
-import io.tenure.model.SnapshotValues;
+import io.tenure.model.snapshot.SnapshotValues;
 import io.tenure.storage.entry.KeyValue;
 import java.util.ArrayList;
 import java.util.List;

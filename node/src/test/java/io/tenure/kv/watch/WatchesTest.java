@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.HistoryFeed;
-import io.tenure.model.KeyInterval;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.proto.WatchReply;
 import io.tenure.protocol.proto.WatchRequest;
 import io.tenure.raft.Entry;

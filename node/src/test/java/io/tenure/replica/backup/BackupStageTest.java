@@ -2,9 +2,9 @@ package io.tenure.replica.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.model.BackupRead;
-import io.tenure.model.Response;
-import io.tenure.model.SnapshotHeader;
+import io.tenure.model.request.BackupRead;
+import io.tenure.model.request.Response;
+import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.EntryId;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;

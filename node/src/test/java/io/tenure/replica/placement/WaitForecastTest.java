@@ -2,9 +2,9 @@ package io.tenure.replica.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.model.ClientGroup;
-import io.tenure.model.Placement.ReadLeaseEffect;
-import io.tenure.model.Placement.Waits;
+import io.tenure.model.status.ClientGroup;
+import io.tenure.model.status.Placement.ReadLeaseEffect;
+import io.tenure.model.status.Placement.Waits;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;

@@ -1,8 +1,8 @@
 package io.tenure.storage.snapshot;
 
-import io.tenure.model.SessionRecord;
-import io.tenure.model.SnapshotHeader;
-import io.tenure.model.SnapshotVisitor;
+import io.tenure.model.snapshot.SessionRecord;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.SnapshotVisitor;
 import io.tenure.storage.disk.CrashDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;

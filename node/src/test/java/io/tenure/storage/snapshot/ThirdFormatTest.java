@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.kv.store.Applier;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.ApplyBatch;
-import io.tenure.model.SnapshotHeader;
+import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;

@@ -13,11 +13,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.cluster.MemberFormats;
 import io.tenure.cluster.PeerRepairs;
-import io.tenure.model.DiskSpace;
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.PendingClusterTime;
-import io.tenure.model.SnapshotHeader;
-import io.tenure.model.WrittenSnapshot;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.WrittenSnapshot;
+import io.tenure.model.status.DiskSpace;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;

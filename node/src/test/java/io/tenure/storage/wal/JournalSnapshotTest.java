@@ -9,11 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.tenure.model.ClusterState;
-import io.tenure.model.ReceivedSnapshot;
-import io.tenure.model.SessionRecord;
-import io.tenure.model.SnapshotHeader;
-import io.tenure.model.WrittenSnapshot;
+import io.tenure.model.snapshot.ClusterState;
+import io.tenure.model.snapshot.ReceivedSnapshot;
+import io.tenure.model.snapshot.SessionRecord;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.WrittenSnapshot;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Input;
 import io.tenure.raft.Persist;

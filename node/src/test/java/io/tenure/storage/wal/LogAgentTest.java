@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.cluster.MemberFormats;
 import io.tenure.cluster.PeerRepairs;
-import io.tenure.model.DiskSpace;
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.PendingClusterTime;
+import io.tenure.model.status.DiskSpace;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Input;
 import io.tenure.raft.MemberView;

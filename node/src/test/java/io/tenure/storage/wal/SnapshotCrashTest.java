@@ -6,8 +6,8 @@ import static io.tenure.storage.wal.JournalFixture.replace;
 import static io.tenure.storage.wal.JournalFixture.set;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.model.SessionRecord;
-import io.tenure.model.SnapshotHeader;
+import io.tenure.model.snapshot.SessionRecord;
+import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Persist;

@@ -3,9 +3,9 @@ package io.tenure.storage.wal;
 import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.model.ReceivedSnapshot;
-import io.tenure.model.SessionRecord;
-import io.tenure.model.SnapshotHeader;
+import io.tenure.model.snapshot.ReceivedSnapshot;
+import io.tenure.model.snapshot.SessionRecord;
+import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Input;
 import io.tenure.raft.SnapshotChunk;

@@ -5,7 +5,7 @@ import io.tenure.fuzz.Choices;
 import io.tenure.fuzz.FramedBytes;
 import io.tenure.gateway.GatewayFixture;
 import io.tenure.gateway.GatewayLimits;
-import io.tenure.model.Response;
+import io.tenure.model.request.Response;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Transport;
 import io.tenure.protocol.proto.ClientReply;

@@ -10,7 +10,7 @@ import io.tenure.cluster.ClusterView;
 import io.tenure.cluster.RedisAddresses;
 import io.tenure.gateway.ClientGateway;
 import io.tenure.kv.store.DataMemory;
-import io.tenure.model.NodeStatus;
+import io.tenure.model.status.NodeStatus;
 import io.tenure.security.Access;
 import io.tenure.transport.Network;
 import java.util.function.IntFunction;

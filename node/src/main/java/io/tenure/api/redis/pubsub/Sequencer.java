@@ -1,7 +1,7 @@
 package io.tenure.api.redis.pubsub;
 
 import io.tenure.gateway.ClientConnection;
-import io.tenure.model.LedTerm;
+import io.tenure.model.status.LedTerm;
 import io.tenure.protocol.PublishParts;
 import io.tenure.protocol.proto.ChannelMessage;
 import io.tenure.protocol.proto.ClientReply;

@@ -1,0 +1,57 @@
+package io.tenure.api.http.connection;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.KeyVersion;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** Writes JSON. User data becomes a string, or Base64 under another field name if it is not valid UTF-8. */
+public final class Json {
+    private static final JsonFactory FACTORY = new JsonFactory();
+
+    @FunctionalInterface
+    public interface Fields {
+        void write(JsonGenerator json) throws IOException;
+    }
+
+    private Json() {}
+
+    /** One line, with its end. */
+    public static ByteString object(Fields fields) {
+        ByteString.Output bytes = ByteString.newOutput();
+        try (JsonGenerator json = FACTORY.createGenerator(bytes)) {
+            json.writeStartObject();
+            fields.write(json);
+            json.writeEndObject();
+            json.writeRaw('\n');
+        } catch (IOException e) {
+            throw new UncheckedIOException("memory takes all that is written", e);
+        }
+        return bytes.toByteString();
+    }
+
+    public static void writeBytes(JsonGenerator json, String name, ByteString bytes) throws IOException {
+        if (bytes.isValidUtf8()) {
+            json.writeStringField(name, bytes.toStringUtf8());
+        } else {
+            json.writeBinaryField(name + "Base64", bytes.toByteArray());
+        }
+    }
+
+    /** Key, value if it is wanted and there, and revision. */
+    public static void writeKey(JsonGenerator json, ByteString key, KeyVersion version, boolean withValue)
+            throws IOException {
+        writeBytes(json, "key", key);
+        if (withValue && version.hasValue()) {
+            writeBytes(json, "value", version.getValue());
+        }
+        json.writeNumberField("revision", revision(version));
+    }
+
+    /** As the SDK tells it: -1 in a cluster that has no revisions yet, as 0 means absent. */
+    public static long revision(KeyVersion version) {
+        return version.hasValue() && version.getRevision() == 0 ? -1 : version.getRevision();
+    }
+}

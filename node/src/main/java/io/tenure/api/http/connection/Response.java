@@ -1,0 +1,72 @@
+package io.tenure.api.http.connection;
+
+import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.tenure.protocol.tls.Tokens;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/** A complete HTTP response. No header contains anything that a user has stored or sent. */
+public record Response(HttpResponseStatus status, String contentType, ByteString body, Map<String, String> headers) {
+    public static final String EVENT_STREAM = "text/event-stream";
+    private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
+                    "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
+            .withZone(ZoneOffset.UTC);
+
+    public static Response notModified() {
+        return text(HttpResponseStatus.NOT_MODIFIED, "");
+    }
+
+    public static Response json(HttpResponseStatus status, Json.Fields fields) {
+        return new Response(status, "application/json", Json.object(fields), Map.of());
+    }
+
+    public static Response text(HttpResponseStatus status, String lines) {
+        return new Response(status, "text/plain; charset=utf-8", ByteString.copyFromUtf8(lines), Map.of());
+    }
+
+    /** Errors quote the request and end up in the logs of clients, so a misplaced token is hidden. */
+    public static Response error(HttpResponseStatus status, String why) {
+        Response response = json(status, json -> json.writeStringField("error", Tokens.redact(why)));
+        return status.equals(HttpResponseStatus.SERVICE_UNAVAILABLE) ? response.with("retry-after", "1") : response;
+    }
+
+    public Response with(String name, String value) {
+        Map<String, String> more = new LinkedHashMap<>(headers);
+        more.put(name, value);
+        return new Response(status, contentType, body, more);
+    }
+
+    public HttpResponse head() {
+        HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
+        describe(head.headers(), contentType);
+        headers.forEach(head.headers()::set);
+        if (status.equals(HttpResponseStatus.NOT_MODIFIED)) {
+            // A cache would copy it to the response that it has stored.
+            head.headers().remove(HttpHeaderNames.CONTENT_TYPE);
+        } else if (!contentType.equals(EVENT_STREAM) || !body.isEmpty()) {
+            HttpUtil.setContentLength(head, body.size());
+        }
+        return head;
+    }
+
+    /** So that no browser takes a value for a page, and no cache gives an old one without asking. */
+    private static void describe(HttpHeaders headers, String contentType) {
+        headers.set(HttpHeaderNames.CONTENT_TYPE, contentType)
+                .set(HttpHeaderNames.DATE, DATE.format(Instant.now()))
+                .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_CACHE)
+                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, "default-src 'none'")
+                .set("x-content-type-options", "nosniff");
+    }
+}

@@ -1,0 +1,244 @@
+package io.tenure.api.http.route;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.tenure.api.forward.Forwarder;
+import io.tenure.api.http.connection.HttpException;
+import io.tenure.api.http.connection.Json;
+import io.tenure.api.http.connection.Request;
+import io.tenure.api.http.connection.Response;
+import io.tenure.client.logic.PositionToken;
+import io.tenure.client.logic.Result;
+import io.tenure.client.logic.WatchLogic;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.KeyState;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.security.Access;
+import io.tenure.security.Refusal;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * {@code /watch}: changes as server-sent events. The next changes are requested when the last event has been sent, so a slow reader
+ * holds one event. The id of an event is the position after it, which a browser sends back when it reconnects to any node. A browser
+ * gives up for good on any status but 200, so a temporary problem is reported as an event. Confined to the HTTP thread.
+ */
+final class EventStream {
+
+    private static final int RETRY_MILLIS = 1000;
+
+    private final NodeView observed;
+    private final Health health;
+    private final Client client;
+    private final KeySpan span;
+
+    /** Completes with null when the head of the response has been written. */
+    private final CompletableFuture<Response> opened = new CompletableFuture<>();
+
+    /** Null until the first position is known, and after the connection has closed. */
+    private WatchLogic logic;
+
+    /** Of the last page of a listing, which the logic keeps until the keys before it have caught up. */
+    private long pageBytes;
+
+    private EventStream(NodeView observed, Health health, Client client, KeySpan span) {
+        this.observed = observed;
+        this.health = health;
+        this.client = client;
+        this.span = span;
+        client.channel().closeFuture().addListener(closed -> logic = null);
+    }
+
+    /** Completes with null once the stream has begun; the connection belongs to the stream from then on. */
+    static CompletableFuture<Response> open(NodeView observed, Health health, Request request, Client client) {
+        request.allow("key", "prefix", "start", "end", "after", "list");
+        KeySpan span = request.span();
+        Optional<Long> index = firstIndex(request);
+        if (request.method().equals(HttpMethod.HEAD)) {
+            return CompletableFuture.completedFuture(response(ByteString.EMPTY));
+        }
+        EventStream stream = new EventStream(observed, health, client, span);
+        index.ifPresentOrElse(stream::beginAfter, stream::ask);
+        return stream.opened;
+    }
+
+    /** A stream that reports a problem and ends, which makes a browser reconnect. */
+    static Response retryLater(String why) {
+        return response(
+                event("event: trouble\nretry: " + RETRY_MILLIS + "\n", json -> json.writeStringField("error", why)));
+    }
+
+    /** The last header keeps nginx from buffering the stream. */
+    private static Response response(ByteString events) {
+        return new Response(HttpResponseStatus.OK, Response.EVENT_STREAM, events, Map.of("x-accel-buffering", "no"));
+    }
+
+    /** Empty if the watch begins now. A browser reconnects to the same address, so Last-Event-ID overrides the parameters. */
+    private static Optional<Long> firstIndex(Request request) {
+        boolean lists = request.flag("list");
+        Optional<Long> after = request.text("after").map(EventStream::parsePosition);
+        if (lists && after.isPresent()) {
+            throw HttpException.badRequest("the parameters list and after can't be combined: list starts"
+                    + " with all keys, and after resumes at a position");
+        }
+        return request.header("Last-Event-ID")
+                .filter(id -> !id.isEmpty())
+                .map(EventStream::parsePosition)
+                .or(() -> lists ? Optional.of(WatchLogic.UNLISTED) : after);
+    }
+
+    private static long parsePosition(String token) {
+        try {
+            return PositionToken.parse(Request.shown(token));
+        } catch (IllegalArgumentException e) {
+            throw HttpException.badRequest(e.getMessage());
+        }
+    }
+
+    private void beginAfter(long index) {
+        logic = new WatchLogic(span, index, false, Limits.KEYS_A_REQUEST_MAX, Limits.WATCH_WAIT_MILLIS_MAX);
+        tell(new WatchLogic.Update(List.of(), false, false, index));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // Every failure is handled.
+    private void ask() {
+        if (client.memory().isClosed()) {
+            return;
+        }
+        Optional<ReplicaBridge> node = observed.serving();
+        if (node.isEmpty()) {
+            sendTrouble(health.notServing());
+            return;
+        }
+        ClientRequest request = logic != null
+                ? logic.request()
+                : ClientRequest.newBuilder()
+                        .setScan(ScanRequest.newBuilder().setSpan(span).setMode(ReadMode.FOLLOWER))
+                        .build();
+        // Only while the logic keeps a page does it ask for changes up to an index.
+        client.memory()
+                .holdWatch(2L * span.getSerializedSize() + (request.getWatch().getUntilIndex() == 0 ? 0 : pageBytes));
+        Function<Forwarder.Proxy, CompletableFuture<Result>> call =
+                forwarder -> forwarder.readSpan(request, Keys.TIMEOUT_MILLIS);
+        CompletableFuture<Result> result = request.getScan().getLimit() > 0
+                ? client.calls().read(node.get(), call)
+                : client.calls().poll(node.get(), call);
+        result.thenAccept(found -> onResult(node.get().access(), found)).exceptionally(thrown -> {
+            onFailure(thrown);
+            return null;
+        });
+    }
+
+    private void onResult(Access access, Result result) {
+        // A listing asks for parts of the range, so only this check sees all of it.
+        Refusal refusal =
+                access.check(client.calls().caller(), Route.WATCH.path(), visitor -> visitor.readsRange(span));
+        if (refusal != null) {
+            throw HttpException.of(refusal);
+        }
+        ClientReply reply = HttpException.expect(Result.RangeRead.class, result).reply();
+        if (logic == null) {
+            beginAfter(reply.getIndex());
+            return;
+        }
+        pageBytes = reply.hasScan() ? NodeCalls.bytesOf(result) : pageBytes;
+        WatchLogic.Update told = logic.onReply(reply);
+        if (told == null) {
+            ask();
+        } else {
+            tell(told);
+        }
+    }
+
+    private void onFailure(Throwable thrown) {
+        if (client.memory().isClosed()) {
+            return;
+        }
+        HttpException refusal = HttpException.causeOf(thrown);
+        if (refusal == null) {
+            client.channel().pipeline().fireExceptionCaught(thrown);
+        } else if (!refusal.isDenial()) {
+            sendTrouble(refusal.getMessage());
+        } else if (!opened.complete(refusal.response())) {
+            ByteString last = event("event: denied\n", json -> json.writeStringField("error", refusal.getMessage()));
+            client.writer()
+                    .sendEvent(
+                            last,
+                            () -> client.channel()
+                                    .close()
+                                    .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE));
+        }
+    }
+
+    /** Nothing is lost, and the stream continues when it can. */
+    private void sendTrouble(String why) {
+        send(event("event: trouble\n", json -> json.writeStringField("error", why)), RETRY_MILLIS);
+    }
+
+    private void tell(WatchLogic.Update told) {
+        boolean isNews = !told.changes().isEmpty() || told.startsOver() || told.isResync();
+        String position = PositionToken.of(told.index());
+        Json.Fields data = json -> {
+            json.writeStringField("position", position);
+            if (isNews) {
+                json.writeBooleanField("startsOver", told.startsOver());
+                json.writeBooleanField("resync", told.isResync());
+                writeChanges(json, told.changes());
+            }
+        };
+        send(event("event: " + (isNews ? "changes" : "progress") + "\nid: " + position + "\n", data), 0);
+    }
+
+    private static void writeChanges(JsonGenerator json, List<KeyState> changes) throws IOException {
+        json.writeArrayFieldStart("changes");
+        for (KeyState change : changes) {
+            json.writeStartObject();
+            Json.writeKey(json, change.getKey(), change.getVersion(), true);
+            if (!change.getVersion().hasValue()) {
+                json.writeBooleanField("deleted", true);
+            }
+            if (change.getExpired()) {
+                json.writeBooleanField("expired", true);
+            }
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    /** JSON has no line break in it, so no value can end the event or begin a field. */
+    private static ByteString event(String fields, Json.Fields data) {
+        return ByteString.copyFromUtf8(fields + "data: ")
+                .concat(Json.object(data))
+                .concat(ByteString.copyFromUtf8("\n"));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The next request handles its own failures.
+    private void send(ByteString event, int pauseMillis) {
+        if (!opened.isDone()) {
+            HttpResponse head = response(ByteString.EMPTY).head();
+            // The stream ends with the connection, which every version of HTTP understands.
+            head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+            client.writer().beginStream(head);
+            opened.complete(null);
+        }
+        client.writer()
+                .sendEvent(
+                        event,
+                        () -> client.channel().eventLoop().schedule(this::ask, pauseMillis, TimeUnit.MILLISECONDS));
+    }
+}

@@ -1,0 +1,194 @@
+package io.tenure.api.http.route;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.io.JsonEOFException;
+import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.tenure.api.http.connection.HttpException;
+import io.tenure.api.http.connection.Request;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.OneLine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** An object in the JSON body of a request. Each method throws an {@link HttpException} that names the field at fault. */
+public final class JsonObject {
+    /** Room for the largest transaction. It keeps a body of tiny values from growing into a huge tree. */
+    private static final int TOKENS_MAX = 25 * Limits.KEYS_A_REQUEST_MAX;
+
+    private static final int DEPTH_MAX = 8;
+    private static final int SHOWN_CHARS_MAX = 100;
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(DEPTH_MAX)
+                    .maxTokenCount(TOKENS_MAX)
+                    .build())
+            .build();
+
+    /** Where it is in the body, such as {@code steps[2]}; empty for the body itself. */
+    private final String place;
+
+    private final Map<?, ?> fields;
+
+    private JsonObject(String place, Object value) {
+        this.place = place;
+        if (!(value instanceof Map<?, ?> map)) {
+            throw wrong("must be a JSON object");
+        }
+        fields = map;
+    }
+
+    /** A form on another site cannot send this content type. */
+    static JsonObject bodyOf(Request request) {
+        String type =
+                request.header("Content-Type").orElse("").split(";", -1)[0].strip();
+        if (!type.equalsIgnoreCase("application/json")
+                || !request.header("Content-Encoding").orElse("identity").equalsIgnoreCase("identity")) {
+            throw HttpException.of(
+                    HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE,
+                    "send the body uncompressed, with the header Content-Type: application/json");
+        }
+        return parse(request.body());
+    }
+
+    public static JsonObject parse(ByteString body) {
+        if (!body.isValidUtf8()) {
+            throw HttpException.badRequest("the body is not UTF-8; send binary data in keyBase64 or valueBase64");
+        }
+        try (JsonParser parser = FACTORY.createParser(body.toStringUtf8())) {
+            JsonObject object = new JsonObject("", parser.nextToken() == null ? null : read(parser));
+            if (parser.nextToken() != null) {
+                throw HttpException.badRequest("the body continues after its JSON object");
+            }
+            return object;
+        } catch (StreamConstraintsException e) {
+            throw HttpException.badRequest("the JSON is too large or too deeply nested; a transaction may have up to "
+                    + Limits.KEYS_A_REQUEST_MAX + " conditions and as many steps");
+        } catch (JsonEOFException e) {
+            throw HttpException.badRequest("the body ends before its JSON is complete");
+        } catch (JsonProcessingException e) {
+            JsonLocation at = e.getLocation();
+            throw HttpException.badRequest("the body is not valid JSON"
+                    + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr()) + ": "
+                    + OneLine.of(e.getOriginalMessage(), SHOWN_CHARS_MAX));
+        } catch (IOException e) {
+            throw new UncheckedIOException("reading from memory cannot fail", e);
+        }
+    }
+
+    /** A value that no field accepts, such as null or a fraction, becomes its token. */
+    private static Object read(JsonParser parser) throws IOException {
+        JsonToken token = parser.currentToken();
+        if (token == JsonToken.START_OBJECT) {
+            Map<String, Object> map = new LinkedHashMap<>();
+            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                parser.nextToken();
+                map.put(name, read(parser));
+            }
+            return map;
+        }
+        if (token == JsonToken.START_ARRAY) {
+            List<Object> list = new ArrayList<>();
+            while (parser.nextToken() != JsonToken.END_ARRAY) {
+                list.add(read(parser));
+            }
+            return list;
+        }
+        return switch (token) {
+            case VALUE_STRING -> parser.getText();
+            case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
+            case VALUE_NUMBER_INT ->
+                parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+                        ? token
+                        : Long.valueOf(parser.getLongValue());
+            default -> token;
+        };
+    }
+
+    /** A misspelled field must not drop a condition or a TTL. */
+    void allow(String... names) {
+        List<String> allowed = List.of(names);
+        for (Object name : fields.keySet()) {
+            if (!allowed.contains(name)) {
+                throw wrong("has the unknown field '" + OneLine.of(name.toString(), SHOWN_CHARS_MAX) + "'; allowed: "
+                        + String.join(", ", allowed));
+            }
+        }
+    }
+
+    Optional<String> text(String name) {
+        return field(name, String.class, "a string");
+    }
+
+    Optional<Boolean> flag(String name) {
+        return field(name, Boolean.class, "true or false");
+    }
+
+    Optional<Long> number(String name, long min, long max) {
+        String expected = "an integer from " + min + " to " + max;
+        Optional<Long> number = field(name, Long.class, expected);
+        if (number.isPresent() && (number.get() < min || number.get() > max)) {
+            throw wrongField(name, expected);
+        }
+        return number;
+    }
+
+    /** The text in the field {@code name}, or the bytes in {@code nameBase64}. */
+    Optional<ByteString> bytes(String name) {
+        Optional<String> text = text(name);
+        Optional<String> encoded = text(name + "Base64");
+        if (text.isPresent() && encoded.isPresent()) {
+            throw wrong("has both " + name + " and " + name + "Base64; send one of them");
+        }
+        if (text.isPresent() && !StandardCharsets.UTF_8.newEncoder().canEncode(text.get())) {
+            throw wrongField(name, "Unicode text without unpaired surrogates");
+        }
+        try {
+            return text.map(ByteString::copyFromUtf8)
+                    .or(() -> encoded.map(Base64.getDecoder()::decode).map(ByteString::copyFrom));
+        } catch (IllegalArgumentException e) {
+            throw wrongField(name + "Base64", "Base64");
+        }
+    }
+
+    /** Empty if the field is absent. */
+    List<JsonObject> objects(String name) {
+        List<?> elements = field(name, List.class, "an array").orElse(List.of());
+        List<JsonObject> objects = new ArrayList<>();
+        elements.forEach(element -> objects.add(new JsonObject(name + "[" + objects.size() + "]", element)));
+        return objects;
+    }
+
+    private <T> Optional<T> field(String name, Class<T> type, String expected) {
+        Object value = fields.get(name);
+        if (value != null && !type.isInstance(value)) {
+            throw wrongField(name, expected);
+        }
+        return Optional.ofNullable(type.cast(value));
+    }
+
+    private HttpException wrongField(String name, String expected) {
+        return HttpException.badRequest((place.isEmpty() ? "" : place + ".") + name + " must be " + expected);
+    }
+
+    /** {@code what} continues a sentence whose subject is this object. */
+    HttpException wrong(String what) {
+        return HttpException.badRequest((place.isEmpty() ? "the body" : place) + " " + what);
+    }
+}

@@ -1,0 +1,127 @@
+package io.tenure.api.http.route;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.tenure.api.http.connection.HttpException;
+import io.tenure.api.http.connection.Json;
+import io.tenure.api.http.connection.Request;
+import io.tenure.api.http.connection.Response;
+import io.tenure.client.logic.PositionToken;
+import io.tenure.client.logic.Result;
+import io.tenure.protocol.Folders;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.Spans;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeyGrouping;
+import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.KeyState;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScanReply;
+import io.tenure.protocol.proto.ScanRequest;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Serves {@code GET /keys}: one page of keys and folders. It is linearizable, on any node. */
+public final class KeyListing {
+    private static final long LIMIT_DEFAULT = 250;
+    private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
+
+    private KeyListing() {}
+
+    static CompletableFuture<Response> serve(ReplicaBridge node, Request request, NodeCalls calls) {
+        request.allow("prefix", "start", "end", "limit", "reverse", "keysOnly", "delimiters");
+        ScanRequest.Builder scan = ScanRequest.newBuilder()
+                .setSpan(request.span())
+                .setLimit(request.number("limit", 0, Limits.KEYS_A_REQUEST_MAX)
+                        .orElse(LIMIT_DEFAULT)
+                        .intValue())
+                .setReverse(request.flag("reverse"))
+                .setKeysOnly(request.flag("keysOnly"))
+                .setMode(ReadMode.FOLLOWER);
+        request.text("delimiters").ifPresent(delimiters -> scan.setGrouping(grouping(request, delimiters)));
+        ClientRequest read = ClientRequest.newBuilder().setScan(scan).build();
+        return calls.read(node, forwarder -> forwarder.readSpan(read, Keys.TIMEOUT_MILLIS))
+                .thenApply(result -> HttpException.expect(Result.RangeRead.class, result))
+                .thenApply(spanned -> page(request, read.getScan(), spanned.reply()));
+    }
+
+    private static KeyGrouping.Builder grouping(Request request, String delimiters) {
+        if (!delimiters.matches("\\p{ASCII}{1," + Folders.DELIMITERS_MAX + "}")) {
+            throw HttpException.badRequest("delimiters is '" + Request.shown(delimiters) + "'; allowed: 1 to "
+                    + Folders.DELIMITERS_MAX + " ASCII characters, such as /:");
+        }
+        return KeyGrouping.newBuilder()
+                .setDelimiters(Request.bytes(delimiters))
+                .setPrefixLength(request.text("prefix").orElse("").length());
+    }
+
+    /** A node of version 0.2.0 returns every key of a folder, and no count. Its page is shorter, but as correct. */
+    public static Response page(Request request, ScanRequest asked, ClientReply reply) {
+        Folders folders = new Folders(asked.getGrouping());
+        return Response.json(HttpResponseStatus.OK, json -> {
+            Map<ByteString, Integer> countByFolder = new LinkedHashMap<>();
+            json.writeArrayFieldStart("keys");
+            for (KeyState each : reply.getScan().getKeysList()) {
+                ByteString folder = folders.folderOf(each.getKey());
+                if (folder == null) {
+                    json.writeStartObject();
+                    Json.writeKey(json, each.getKey(), each.getVersion(), !asked.getKeysOnly());
+                    json.writeEndObject();
+                } else {
+                    countByFolder.put(folder, each.getFolderCount());
+                }
+            }
+            json.writeEndArray();
+            if (asked.hasGrouping()) {
+                writeFolders(json, countByFolder);
+            }
+            json.writeNumberField("count", reply.getScan().getCount());
+            json.writeStringField("position", PositionToken.of(reply.getIndex()));
+            ByteString bound = nextBound(asked, reply.getScan(), folders);
+            if (bound != null) {
+                String name = asked.getReverse() ? "end" : "start";
+                json.writeStringField("next", request.targetWith(name, bound.toString(StandardCharsets.ISO_8859_1)));
+            }
+        });
+    }
+
+    private static void writeFolders(JsonGenerator json, Map<ByteString, Integer> countByFolder) throws IOException {
+        json.writeArrayFieldStart("prefixes");
+        for (Map.Entry<ByteString, Integer> folder : countByFolder.entrySet()) {
+            json.writeStartObject();
+            Json.writeBytes(json, "prefix", folder.getKey());
+            if (folder.getValue() > 0) {
+                json.writeNumberField("count", folder.getValue());
+            }
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    /** Returns the start of the next page, or its end in reverse order, or null if this page is the last. */
+    private static ByteString nextBound(ScanRequest asked, ScanReply page, Folders folders) {
+        long listed = page.getKeysList().stream()
+                .mapToLong(each -> Math.max(1, each.getFolderCount()))
+                .sum();
+        if (listed == 0 || listed >= page.getCount()) {
+            return null;
+        }
+        ByteString last = page.getKeys(page.getKeysCount() - 1).getKey();
+        ByteString folder = folders.folderOf(last);
+        if (folder == null) {
+            return asked.getReverse() ? last : Spans.behind(last);
+        }
+        KeySpan range = asked.getSpan();
+        if (asked.getReverse()) {
+            return ORDER.compare(folder, range.getStart()) > 0 ? folder : null;
+        }
+        ByteString after = Spans.ofPrefix(folder).getEnd();
+        return !range.hasEnd() || ORDER.compare(after, range.getEnd()) < 0 ? after : null;
+    }
+}

@@ -1,0 +1,162 @@
+package io.tenure.api.http.route;
+
+import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.tenure.api.http.connection.HttpException;
+import io.tenure.api.http.connection.Json;
+import io.tenure.api.http.connection.Request;
+import io.tenure.api.http.connection.RequestReader;
+import io.tenure.api.http.connection.Response;
+import io.tenure.client.logic.Result;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionReply;
+import io.tenure.protocol.proto.TransactionRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Serves {@code /keys/KEY}: reads, writes and deletes. All are linearizable, on any node. */
+final class Keys {
+    /** Long enough for a change of leader between regions. */
+    static final int TIMEOUT_MILLIS = 5_000;
+
+    /** A hundred years. */
+    static final long TTL_MILLIS_MAX = TimeUnit.DAYS.toMillis(36_525);
+
+    /** A value can be anything, so no browser may run it as a page, or embed it in a page of another site. */
+    private static final Map<String, String> RAW_HEADERS = Map.of(
+            "content-security-policy", "default-src 'none'; sandbox", "cross-origin-resource-policy", "same-origin");
+
+    private Keys() {}
+
+    static CompletableFuture<Response> get(ReplicaBridge node, Request request, ByteString key, NodeCalls calls) {
+        request.allow("raw");
+        boolean isRaw = request.flag("raw");
+        Preconditions preconditions = new Preconditions(request);
+        return calls.read(node, forwarder -> forwarder.read(List.of(key), TIMEOUT_MILLIS))
+                .thenApply(result -> HttpException.expect(Result.FoundMany.class, result))
+                .thenApply(found -> found(preconditions, key, found.versions().get(0), isRaw));
+    }
+
+    private static Response found(Preconditions preconditions, ByteString key, KeyVersion version, boolean isRaw) {
+        if (!version.hasValue()) {
+            return absent(key);
+        }
+        long revision = Json.revision(version);
+        if (preconditions.wantsOther(revision)) {
+            return notHeld(key, version);
+        }
+        if (preconditions.isKnown(revision)) {
+            return tagged(Response.notModified(), revision);
+        }
+        return tagged(
+                isRaw
+                        ? new Response(
+                                HttpResponseStatus.OK, "application/octet-stream", version.getValue(), RAW_HEADERS)
+                        : Response.json(HttpResponseStatus.OK, json -> Json.writeKey(json, key, version, true)),
+                revision);
+    }
+
+    static CompletableFuture<Response> put(ReplicaBridge node, Request request, ByteString key, NodeCalls calls) {
+        request.allow("ttlMillis");
+        checkBodyIsValue(request);
+        ByteString value = request.body();
+        KeyStep.Builder step =
+                KeyStep.newBuilder().setKind(StepKind.SET).setKey(key).setValue(value);
+        request.number("ttlMillis", 1, TTL_MILLIS_MAX).ifPresent(step::setMillisFromNow);
+        List<List<KeyCondition>> alternatives = new Preconditions(request).alternatives(key);
+        if (alternatives.get(0).isEmpty() && !step.hasMillisFromNow() && key.isValidUtf8() && value.isValidUtf8()) {
+            PlainWrites writes = node.plainWrites();
+            return calls.write(node, (long) key.size() + value.size(), forwarder -> writes.set(forwarder, key, value))
+                    .thenApply(result -> HttpException.expect(Result.Written.class, result))
+                    .thenApply(done -> written(key, writes.revisionOf(done.index())));
+        }
+        return transact(node, alternatives, step.build(), calls, evaluated -> written(key, evaluated.index()));
+    }
+
+    private static void checkBodyIsValue(Request request) {
+        if (request.header("Content-Range").isPresent()) {
+            throw HttpException.badRequest("Content-Range is not supported; send the whole value");
+        }
+        List<String> codings =
+                RequestReader.tokens(request.header("Content-Encoding").orElse(""));
+        if (!codings.stream().allMatch("identity"::equals)) {
+            throw new HttpException(Response.error(
+                            HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE,
+                            "Content-Encoding is not supported; leave it out to store the bytes as they are")
+                    .with("accept-encoding", "identity"));
+        }
+    }
+
+    static CompletableFuture<Response> delete(ReplicaBridge node, Request request, ByteString key, NodeCalls calls) {
+        request.allow();
+        KeyStep step = KeyStep.newBuilder().setKind(StepKind.DELETE).setKey(key).build();
+        return transact(node, new Preconditions(request).alternatives(key), step, calls, evaluated -> {
+            if (!evaluated.reply().getChanged()) {
+                return absent(key);
+            }
+            return Response.json(HttpResponseStatus.OK, json -> {
+                Json.writeBytes(json, "key", key);
+                json.writeBooleanField("deleted", true);
+            });
+        });
+    }
+
+    static CompletableFuture<Response> transact(
+            ReplicaBridge node,
+            List<List<KeyCondition>> alternatives,
+            KeyStep step,
+            NodeCalls calls,
+            Function<Result.Evaluated, Response> ifHeld) {
+        TransactionRequest transaction = TransactionRequest.newBuilder()
+                .addAllConditions(alternatives.get(0))
+                .addSteps(step)
+                .build();
+        return calls.write(
+                        node,
+                        transaction.getSerializedSize(),
+                        forwarder -> forwarder.transact(transaction, TIMEOUT_MILLIS))
+                .thenCompose(result -> {
+                    Result.Evaluated evaluated = HttpException.expect(Result.Evaluated.class, result);
+                    TransactionReply reply = evaluated.reply();
+                    if (!reply.getHeld() && alternatives.size() > 1) {
+                        return transact(node, alternatives.subList(1, alternatives.size()), step, calls, ifHeld);
+                    }
+                    return CompletableFuture.completedFuture(
+                            reply.getHeld()
+                                    ? ifHeld.apply(evaluated)
+                                    : notHeld(step.getKey(), reply.getForgotten() ? null : reply.getFailedKey()));
+                });
+    }
+
+    private static Response written(ByteString key, long revision) {
+        KeyVersion version = KeyVersion.newBuilder().setRevision(revision).build();
+        return tagged(Response.json(HttpResponseStatus.OK, json -> Json.writeKey(json, key, version, false)), revision);
+    }
+
+    static Response absent(ByteString key) {
+        return Response.json(HttpResponseStatus.NOT_FOUND, json -> {
+            json.writeStringField("error", "no such key");
+            Json.writeBytes(json, "key", key);
+        });
+    }
+
+    /** With the key as it is, unless that is null: only the first answer to a request tells it. */
+    private static Response notHeld(ByteString key, KeyVersion present) {
+        return Response.json(HttpResponseStatus.PRECONDITION_FAILED, json -> {
+            json.writeStringField("error", "the precondition failed");
+            if (present != null) {
+                Json.writeKey(json, key, present, true);
+            }
+        });
+    }
+
+    private static Response tagged(Response response, long revision) {
+        return revision > 0 ? response.with("etag", "\"" + revision + "\"") : response;
+    }
+}

@@ -1,0 +1,152 @@
+package io.tenure.api.http.route;
+
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.ScheduledFuture;
+import io.tenure.api.forward.CatchUp;
+import io.tenure.api.forward.Forwarder;
+import io.tenure.api.forward.GatewayLink;
+import io.tenure.api.overview.MemberPoller;
+import io.tenure.client.logic.Result;
+import io.tenure.cluster.ClusterView;
+import io.tenure.gateway.ClientGateway;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.GetRequest;
+import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.StatusRequest;
+import io.tenure.security.Access;
+import io.tenure.security.Caller;
+import io.tenure.security.Identity;
+import io.tenure.transport.Network;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Lets the HTTP thread call into a running node. Futures complete on the network thread, unless it hangs. */
+public final class ReplicaBridge {
+    private final Network network;
+    private final ClientGateway gateway;
+    private final Forwarder forwarder;
+    private final BooleanSupplier isRejoining;
+    private final PlainWrites plainWrites;
+    private final CatchUp catchUp;
+
+    /** Null until it is needed. Confined to the HTTP thread. */
+    private MemberPoller poller;
+
+    private final SharedCall<ClientReply> status =
+            new SharedCall<>(() -> askHere(ClientRequest.newBuilder().setStatus(StatusRequest.getDefaultInstance())));
+    private final SharedCall<ClientReply> linearizableRead = new SharedCall<>(() -> askHere(ClientRequest.newBuilder()
+            .setGet(GetRequest.newBuilder().setMode(ReadMode.FOLLOWER).setAnyBytes(true))));
+
+    /** {@code isRejoining} and {@code switchIndex}, the format upgrade's index, may be called on any thread. */
+    public ReplicaBridge(
+            Network network,
+            ClientGateway gateway,
+            Forwarder forwarder,
+            BooleanSupplier isRejoining,
+            LongSupplier switchIndex) {
+        this.network = network;
+        this.gateway = gateway;
+        this.forwarder = forwarder;
+        this.isRejoining = isRejoining;
+        catchUp = new CatchUp(network, gateway);
+        plainWrites = new PlainWrites(network, switchIndex);
+    }
+
+    boolean isRejoining() {
+        return isRejoining.getAsBoolean();
+    }
+
+    Access access() {
+        return gateway.access();
+    }
+
+    /** Completes on the given loop, with whether the node has applied everything that was committed before the call. */
+    CompletableFuture<Boolean> catchUp(EventLoop own) {
+        CompletableFuture<Boolean> isCurrent =
+                CompletableFuture.completedFuture(catchUp).thenComposeAsync(CatchUp::await, network.loop());
+        ScheduledFuture<?> limit =
+                own.schedule(() -> isCurrent.complete(false), Keys.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        return isCurrent.whenCompleteAsync((found, thrown) -> limit.cancel(false), own);
+    }
+
+    ClusterView cluster() {
+        return forwarder.cluster();
+    }
+
+    /** All callers share it, so it asks the members with the node's own identity. */
+    MemberPoller poller(Network http) {
+        if (poller == null) {
+            Caller self = new Caller(Caller.Port.HTTP, "cluster overview", Identity.NODE);
+            poller = new MemberPoller(http, cluster(), request -> forward(self, request));
+        }
+        return poller;
+    }
+
+    PlainWrites plainWrites() {
+        return plainWrites;
+    }
+
+    /** Starts a request in the time slice that the network thread has for clients. */
+    CompletableFuture<Result> forward(Caller caller, Function<Forwarder.Proxy, CompletableFuture<Result>> request) {
+        return CompletableFuture.completedFuture(forwarder.onBehalfOf(caller))
+                .thenComposeAsync(
+                        request,
+                        task -> network.loop().execute(() -> network.turns().run(task)));
+    }
+
+    CompletableFuture<NodeStatus> status() {
+        return status.get().thenApply(ClientReply::getStatus);
+    }
+
+    /** Whether its own data can be read, however old; not while a snapshot takes their place. */
+    CompletableFuture<Boolean> readLocally() {
+        return CompletableFuture.supplyAsync(gateway::isReadable, network.loop());
+    }
+
+    /** Of this node, and no other. */
+    CompletableFuture<ClientReply> readLinearizably() {
+        return linearizableRead.get();
+    }
+
+    private CompletableFuture<ClientReply> askHere(ClientRequest.Builder request) {
+        CompletableFuture<ClientReply> reply = new CompletableFuture<>();
+        network.loop().execute(() -> {
+            GatewayLink link = new GatewayLink(
+                    gateway, new Caller(Caller.Port.HTTP, "health check", Identity.ROOT), reply::complete);
+            link.send(request.build());
+            link.flush();
+        });
+        return reply;
+    }
+
+    /**
+     * Health checks must not wait behind other clients, so they bypass the time slice. To keep a thousand of them cheap, those that
+     * arrive together share one call. Confined to the HTTP thread.
+     */
+    private final class SharedCall<T> {
+        private static final long SHARED_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+        private final Supplier<CompletableFuture<T>> call;
+        private CompletableFuture<T> last;
+        private long beginNanos;
+
+        SharedCall(Supplier<CompletableFuture<T>> call) {
+            this.call = call;
+        }
+
+        CompletableFuture<T> get() {
+            long nowNanos = network.clock().nanoTime();
+            if (last == null || last.isDone() || nowNanos - beginNanos > SHARED_NANOS) {
+                last = call.get();
+                beginNanos = nowNanos;
+            }
+            return last;
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.tenure.api.http.route;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.tenure.api.http.connection.HttpException;
+import io.tenure.api.http.connection.Json;
+import io.tenure.api.http.connection.Request;
+import io.tenure.api.http.connection.Response;
+import io.tenure.client.logic.Result;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.StepReply;
+import io.tenure.protocol.proto.TransactionReply;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Serves {@code /ttl}: reads, sets and removes the TTL of a key. */
+final class Ttls {
+    private static final List<List<KeyCondition>> UNCONDITIONAL = List.of(List.of());
+
+    private Ttls() {}
+
+    static CompletableFuture<Response> serve(ReplicaBridge node, Request request, NodeCalls calls) {
+        boolean isPut = request.method().equals(HttpMethod.PUT);
+        request.allow(isPut ? new String[] {"key", "ttlMillis"} : new String[] {"key"});
+        ByteString key = request.key();
+        if (!request.isWrite()) {
+            return get(node, key, calls);
+        }
+        KeyStep.Builder step = KeyStep.newBuilder().setKind(StepKind.EXPIRE).setKey(key);
+        if (isPut) {
+            step.setMillisFromNow(request.number("ttlMillis", 1, Keys.TTL_MILLIS_MAX)
+                    .orElseThrow(() -> HttpException.badRequest(
+                            "the parameter ttlMillis is missing; to remove a TTL, use DELETE")));
+        }
+        return Keys.transact(
+                node,
+                new Preconditions(request).alternatives(key),
+                step.build(),
+                calls,
+                evaluated -> result(key, evaluated.reply(), false));
+    }
+
+    /** Only a transaction reports the cluster time. It would trigger the format upgrade, so it runs only for a key that has a TTL. */
+    private static CompletableFuture<Response> get(ReplicaBridge node, ByteString key, NodeCalls calls) {
+        return calls.read(node, forwarder -> forwarder.read(List.of(key), Keys.TIMEOUT_MILLIS))
+                .thenCompose(result -> {
+                    KeyVersion version = HttpException.expect(Result.FoundMany.class, result)
+                            .versions()
+                            .get(0);
+                    if (version.getDeadlineMillis() != 0) {
+                        KeyStep step = KeyStep.newBuilder()
+                                .setKind(StepKind.GET)
+                                .setKey(key)
+                                .build();
+                        return Keys.transact(
+                                node, UNCONDITIONAL, step, calls, evaluated -> result(key, evaluated.reply(), true));
+                    }
+                    StepReply state = StepReply.newBuilder()
+                            .setRevision(Json.revision(version))
+                            .setNumber(version.getValue().size())
+                            .build();
+                    return CompletableFuture.completedFuture(result(
+                            key, TransactionReply.newBuilder().addSteps(state).build(), true));
+                });
+    }
+
+    static Response result(ByteString key, TransactionReply reply, boolean isRead) {
+        if (reply.getForgotten() && isRead) {
+            return Transactions.lostRead();
+        }
+        if (reply.getForgotten()) {
+            return Response.error(
+                    HttpResponseStatus.GATEWAY_TIMEOUT,
+                    "outcome unknown: the request had to be retried, and its result is lost; read the TTL to check it");
+        }
+        StepReply state = reply.getSteps(0);
+        if (state.getRevision() == 0) {
+            return Keys.absent(key);
+        }
+        return Response.json(HttpResponseStatus.OK, json -> {
+            Json.writeBytes(json, "key", key);
+            json.writeNumberField("revision", state.getRevision());
+            if (state.getDeadlineMillis() >= 0) {
+                json.writeNumberField("expiryTime", state.getDeadlineMillis());
+            }
+            writeTtl(json, state, reply.getTimeMillis());
+            if (isRead) {
+                json.writeNumberField("valueBytes", state.getNumber());
+            }
+        });
+    }
+
+    /** Leaves the field out if the result of a retry no longer has the expiry time. */
+    static void writeTtl(JsonGenerator json, StepReply state, long timeMillis) throws IOException {
+        if (state.getDeadlineMillis() == 0) {
+            json.writeNullField("ttlMillis");
+        } else if (state.getDeadlineMillis() > 0) {
+            json.writeNumberField("ttlMillis", Math.max(0, state.getDeadlineMillis() - timeMillis));
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.tenure.api.http.route;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.tenure.api.http.connection.HttpException;
+import io.tenure.api.http.connection.Json;
+import io.tenure.api.http.connection.Request;
+import io.tenure.api.http.connection.Response;
+import io.tenure.protocol.Spans;
+import io.tenure.protocol.TenureVersion;
+import io.tenure.protocol.proto.UserRecord;
+import io.tenure.security.Access;
+import io.tenure.security.Caller;
+import io.tenure.security.Identity;
+import io.tenure.security.Needs;
+import io.tenure.security.Privilege;
+import io.tenure.security.Refusal;
+import io.tenure.security.User;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** Serves {@code /whoami} and {@code /users} from the users that this node has applied, so neither needs a leader. */
+final class UserRoutes {
+    private static final String VERSION = TenureVersion.current();
+
+    private UserRoutes() {}
+
+    static Response whoAmI(ReplicaBridge node, Request request, Caller caller) {
+        request.allow();
+        Access access = node.access();
+        Identity identity = caller.identity();
+        User user = identity.kind() == Identity.Kind.USER ? access.users().of(identity) : null;
+        UserRecord rights = user == null ? UserRecord.getDefaultInstance() : user.record();
+        boolean hasAllKeys =
+                access.refusal(identity, visitor -> visitor.writesRange(Spans.ofPrefix(ByteString.EMPTY))) == null;
+        List<ByteString> write = hasAllKeys ? List.of(ByteString.EMPTY) : rights.getWritePrefixesList();
+        List<ByteString> read = hasAllKeys
+                ? write
+                : Stream.concat(rights.getReadPrefixesList().stream(), write.stream())
+                        .distinct()
+                        .toList();
+        return Response.json(HttpResponseStatus.OK, json -> {
+            json.writeStringField("cluster", node.cluster().clusterId());
+            json.writeNumberField("node", node.cluster().nodeId());
+            json.writeStringField("version", VERSION);
+            json.writeBooleanField("secured", identity.kind() != Identity.Kind.UNSECURED);
+            json.writeStringField(
+                    "kind", identity.usesTls() ? identity.kind().name().toLowerCase(Locale.ROOT) : "anonymous");
+            json.writeStringField("user", identity.user().isEmpty() ? null : identity.user());
+            json.writeBooleanField("monitor", access.refusal(identity, Needs.of(Privilege.MONITOR)) == null);
+            json.writeBooleanField("admin", access.refusal(identity, Needs.of(Privilege.ADMIN)) == null);
+            json.writeBooleanField("manageUsers", access.refusal(identity, Needs.of(Privilege.USERS)) == null);
+            writePrefixes(json, "read", read);
+            writePrefixes(json, "write", write);
+        });
+    }
+
+    static Response list(ReplicaBridge node, Request request, Caller caller) {
+        request.allow();
+        // A port without security checks no rights beforehand, and this is the one right that its callers lack.
+        Refusal refusal = node.access().check(caller, Route.USERS.path(), Route.USERS.needs(request));
+        if (refusal != null) {
+            throw HttpException.of(refusal);
+        }
+        node.access().audit().allowed(caller, "USERS list");
+        return Response.json(HttpResponseStatus.OK, json -> {
+            json.writeArrayFieldStart("users");
+            for (User user : node.access().users().all()) {
+                UserRecord record = user.record();
+                json.writeStartObject();
+                json.writeStringField("name", record.getName());
+                json.writeBooleanField("admin", record.getAdmin());
+                json.writeBooleanField("monitor", record.getMonitor());
+                writePrefixes(json, "read", record.getReadPrefixesList());
+                writePrefixes(json, "write", record.getWritePrefixesList());
+                json.writeNumberField("tokens", record.getTokenHashesCount());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+        });
+    }
+
+    private static void writePrefixes(JsonGenerator json, String name, List<ByteString> prefixes) throws IOException {
+        json.writeArrayFieldStart(name);
+        for (ByteString prefix : prefixes) {
+            json.writeStartObject();
+            Json.writeBytes(json, "prefix", prefix);
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+}

@@ -1,6 +1,0 @@
-package io.tenure.model;
-
-import java.util.List;
-
-/** Asks the applier to start a snapshot after a batch. It carries the sessions as of that index. */
-public record SnapshotRequest(SnapshotHeader header, List<SessionRecord> sessions) {}

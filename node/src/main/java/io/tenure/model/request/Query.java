@@ -1,0 +1,38 @@
+package io.tenure.model.request;
+
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** A read that the applier runs between two batches, so that it sees one consistent state. */
+public sealed interface Query extends PendingRequest {
+    /** What a key takes of memory beside its bytes. */
+    int BESIDE_KEY_BYTES = 24;
+
+    /** What it takes of memory while it waits. */
+    long bytes();
+
+    /** A read of specific keys. */
+    record Keys(List<byte[]> keys) implements Query {
+        @Override
+        public long bytes() {
+            long bytes = 0;
+            for (byte[] key : keys) {
+                bytes += key.length + BESIDE_KEY_BYTES;
+            }
+            return bytes;
+        }
+    }
+
+    /** As {@code ScanRequest} in {@code client.proto}. {@code folderOf} returns a key's folder or null, and is null without a grouping. */
+    record Scan(KeyInterval span, int limit, boolean reverse, boolean keysOnly, UnaryOperator<byte[]> folderOf)
+            implements Query {
+        public Scan(KeyInterval span, int limit, boolean reverse, boolean keysOnly) {
+            this(span, limit, reverse, keysOnly, null);
+        }
+
+        @Override
+        public long bytes() {
+            return span.bytes() + 2L * BESIDE_KEY_BYTES;
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.tenure.model.request;
+
+import io.tenure.model.StoreReader;
+import java.util.List;
+
+/** A response that is queued for the network thread, to one request or to all writes of a batch. */
+public sealed interface Response
+        permits Reply,
+                WritesDone,
+                Response.Evaluated,
+                Response.Page,
+                Response.Invalid,
+                Response.BackupPart,
+                Response.Administered {
+    /**
+     * The result of a transaction.
+     *
+     * @param index its log index; if it has no entry, the result reflects nothing after this index
+     */
+    record Evaluated(long ticket, long term, int leader, long index, TxnResult result) implements Response {}
+
+    /**
+     * One page of a scan of the state at {@code index}.
+     *
+     * @param found each key as {@link StoreReader#find} returns it
+     * @param count the number of keys in the whole range
+     * @param folderCounts for each found key, the number of keys in its folder, or 0; empty if the keys are not grouped
+     */
+    record Page(
+            long ticket, long term, int leader, long index, List<byte[]> found, int count, List<Integer> folderCounts)
+            implements Response {}
+
+    /** The response to a {@link BackupRead}. {@code BackupReply} in {@code client.proto} explains the components. */
+    @SuppressWarnings("ArrayRecordComponent") // Nobody changes the array, or compares the records.
+    record BackupPart(long ticket, long download, boolean isBehind, long totalBytes, byte[] data) implements Response {}
+
+    /** The result of a request about members or users; {@code reply} is a serialized {@code ClientReply} with only that part. */
+    @SuppressWarnings("ArrayRecordComponent") // Nobody changes the array, or compares the records.
+    record Administered(long ticket, long term, byte[] reply) implements Response {}
+
+    /** The request was not applied, and a retry would not help. {@code reason} is human-readable. */
+    record Invalid(long ticket, String reason) implements Response {}
+}

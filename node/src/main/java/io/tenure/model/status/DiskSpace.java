@@ -1,0 +1,53 @@
+package io.tenure.model.status;
+
+import io.tenure.raft.DiskRoom;
+
+/**
+ * The free space on a node's disk, as measured at {@code lookedNanos} on the node's clock. After a refused write, that is the time of the refusal.
+ *
+ * @param folder the data directory
+ * @param usableBytes the free space; 0 if a write has failed because the disk is full
+ * @param reserveBytes the space reserved for term, vote and leases; with less free, writes are refused
+ * @param wayOutBytes the further space reserved for deletions, and for the snapshot that frees the log
+ */
+public record DiskSpace(String folder, long lookedNanos, long usableBytes, long reserveBytes, long wayOutBytes) {
+    /** Before the first look. */
+    public static final DiskSpace UNKNOWN = new DiskSpace("", 0, Long.MAX_VALUE, 0, 0);
+
+    private static final long KIB = 1 << 10;
+
+    /** Equal disks differ by less: by the log since their last snapshots, and by {@code dump.txt}. */
+    private static final int TIGHT_TIMES = 3;
+
+    public boolean isFull() {
+        return usableBytes < reserveBytes;
+    }
+
+    /** What a full disk can still give to writes that hold up a change of members. A quarter of the reserve stays free for votes. */
+    public long spareBytes() {
+        return Math.max(0, usableBytes - reserveBytes / 4);
+    }
+
+    /** Whether the disk is not full, but its free space is reserved for deletions and a snapshot. */
+    public boolean isScarce() {
+        return !isFull() && usableBytes - reserveBytes < wayOutBytes;
+    }
+
+    /** Of no meaning if it is full. */
+    public DiskRoom room() {
+        boolean isTight = !isFull() && usableBytes - reserveBytes < TIGHT_TIMES * wayOutBytes;
+        return isScarce() ? DiskRoom.SCARCE : isTight ? DiskRoom.TIGHT : DiskRoom.PLENTY;
+    }
+
+    /** For a person. */
+    @Override
+    public String toString() {
+        if (isScarce()) {
+            return "the disk of " + folder + " is almost full: " + usableBytes / KIB + " KiB are free, and "
+                    + (reserveBytes + wayOutBytes) / KIB
+                    + " KiB are reserved for deletions and a snapshot. Delete keys or free disk space";
+        }
+        return "the disk of " + folder + " is full: " + usableBytes / KIB + " KiB are free, and " + reserveBytes / KIB
+                + " KiB are reserved";
+    }
+}

@@ -1,0 +1,25 @@
+package io.tenure.model.status;
+
+import io.tenure.raft.Raft;
+import io.tenure.raft.Role;
+
+/**
+ * The latest term in which this process has committed an entry as the leader. All older leases had ended by then.
+ *
+ * @param isOver whether it has stepped down since
+ */
+public record LedTerm(long term, boolean isOver) {
+    public static final LedTerm NONE = new LedTerm(-1, true);
+
+    /** Returns the value that replaces this one, or null if nothing has changed. */
+    public LedTerm next(Raft raft) {
+        boolean leads = raft.role() == Role.LEADER;
+        if (leads && raft.currentTerm() == term) {
+            return null;
+        }
+        if (leads && raft.log().term(raft.commitIndex()) == raft.currentTerm()) {
+            return new LedTerm(raft.currentTerm(), false);
+        }
+        return isOver ? null : new LedTerm(term, true);
+    }
+}

@@ -1,0 +1,25 @@
+package io.tenure.model.status;
+
+import java.util.List;
+
+/**
+ * The current leader's forecast of how each member would perform as leader.
+ *
+ * @param outlooks one for each member, ordered by ID
+ * @param reads the reads behind the forecast; with no reads or writes, clients are assumed to be spread evenly
+ */
+public record Placement(List<Outlook> outlooks, long reads, long writes) {
+    /**
+     * The forecast for one member as leader. {@code region}, {@code waits} and {@code readLease} are null if they are unknown.
+     *
+     * @param rank how strongly the settings prefer the member; higher is better
+     * @param isFit whether it could take over now
+     */
+    public record Outlook(int node, String region, int rank, boolean isFit, Waits waits, ReadLeaseEffect readLease) {}
+
+    /** By how much a member's read lease shortens the reads near it, and lengthens every write, with the present leader. */
+    public record ReadLeaseEffect(long readGainNanos, long writeCostNanos) {}
+
+    /** The mean and p99 latency that network distance alone would cause for clients. */
+    public record Waits(long readMeanNanos, long readP99Nanos, long writeMeanNanos, long writeP99Nanos) {}
+}

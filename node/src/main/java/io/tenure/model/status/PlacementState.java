@@ -1,0 +1,16 @@
+package io.tenure.model.status;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * The data about leader placement that the network thread and the Raft agent share.
+ *
+ * @param clients from the network thread: where this leader's clients are
+ * @param placement from the Raft agent; null while this node is not the leader
+ */
+public record PlacementState(AtomicReference<List<ClientGroup>> clients, AtomicReference<Placement> placement) {
+    public PlacementState() {
+        this(new AtomicReference<>(List.of()), new AtomicReference<>());
+    }
+}
