@@ -560,7 +560,8 @@ public final class ClientGateway implements Stage {
     }
 
     private void onStatus(Client client, long id, StatusRequest request) {
-        reports.onFailed(Integer.toUnsignedLong(request.getFailedRequests()));
+        // The count is the client's claim, so one report adds no more than its connection can have in flight.
+        reports.onFailed(Math.min(Integer.toUnsignedLong(request.getFailedRequests()), limits.ticketsPerClientMax()));
         if (request.getRoundTripsCount() > 0) {
             origins.add(clock.nanoTime(), request.getRoundTripsList(), client.reads, client.writes);
             replica.published().placement.clients().set(origins.groups());

@@ -38,6 +38,10 @@ public final class NodeReports {
         failed += requests;
     }
 
+    long failed() {
+        return failed;
+    }
+
     /** Records the traffic since the last call, and returns the nanoseconds until the next call is due. */
     public long sampleTraffic() {
         long reads = 0;

@@ -40,6 +40,14 @@ public class ClientGatewayTest {
     private final ClientGateway.Client client = node.gateway.connect(GatewayFixture.CALLER, connection);
 
     @Test
+    void aClientReportsNoMoreFailuresThanItCanHaveRequestsInFlight() {
+        ClientRequest.Builder report = ClientRequest.newBuilder();
+        report.getStatusBuilder().setFailedRequests(-1);
+        node.gateway.onRequest(client, report.build());
+        assertThat(node.gateway.reports().failed()).isEqualTo(4);
+    }
+
+    @Test
     void aLeaseReadIsAnsweredOnTheSpot() {
         node.lead(4);
         node.lease();
