@@ -157,6 +157,21 @@ describe("an open cluster", () => {
     }, CONFLICT);
   });
 
+  test("deleting a lock reports its renewal once", async () => {
+    const renew = (ttlMillis) => cluster.transact({ op: "expire", key: "lock/held", ttlMillis });
+    await cluster.set("lock/held", "owner", { ttlMillis: 600_000 });
+    await atKeys({ key: "lock/held" }, async (page) => {
+      await click(page, "Delete");
+      await renew(700_000);
+      await click(dialog(page), "Delete");
+      await acceptConflict(page);
+      assert.equal(await valueOf("lock/held"), "owner");
+      await renew(800_000);
+      await confirm(page, "Delete anyway");
+      assert.equal(await valueOf("lock/held"), undefined);
+    }, CONFLICT);
+  });
+
   test("an untouched value is not written, in any notation", async () => {
     await cluster.set("lock/a", "owner");
     const stored = await cluster.get("lock/a");

@@ -35,7 +35,9 @@ export function useCheckedChange(key, { seen, onSaved }) {
     setAccepted,
     /** @param {Api.Step} step */
     async submit(step) {
-      const found = await changeKey(key, conflict ?? seen, step);
+      // A lock may be renewed faster than the user can accept it, so a deletion reports a changed TTL only once.
+      const expected = conflict && step.op === "delete" ? { version: conflict.version } : (conflict ?? seen);
+      const found = await changeKey(key, expected, step);
       if (!found) {
         onSaved(key);
         return true;

@@ -115,8 +115,8 @@ export async function changeKey(key, { version, expiryTime }, step) {
   const keyBase64 = btoa(key);
   /** @type {Api.Condition[]} */
   const conditions = [!version ? { exists: false } : version.revision === NO_REVISION ? { valueBase64: btoa(version.value) } : { revision: version.revision }];
-  // A change of the TTL keeps the revision, so a step that replaces the TTL needs a second condition.
-  if (expiryTime !== undefined && step.op !== "delete" && !step.keepTtl) conditions.push({ expiryTime });
+  // A change of the TTL keeps the revision, so a step that replaces or ends the TTL needs a second condition.
+  if (expiryTime !== undefined && !step.keepTtl) conditions.push({ expiryTime });
   try {
     await post("/txn", { conditions: conditions.map((each) => ({ keyBase64, ...each })), steps: [{ keyBase64, ...step }] });
     return undefined;
