@@ -17,6 +17,7 @@ import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.Reservation;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.SubscriptionQuery;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.proto.TransferRequest;
 import io.tenure.raft.Message;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -206,8 +208,10 @@ final class MessageOrderTest {
         call(leader, message("slow"));
         long beforeNanos = cluster.clock().nanoTime();
         assertThat(call(leader, message("fast")).getReceiversList()).containsExactly(2);
+        CompletableFuture<?> query = nodes.pubSub(leader).ask(SubscriptionQuery.getDefaultInstance());
+        cluster.await(query::isDone);
         // The idle clock jumps to the next heartbeat, whereas a silent node is awaited for 500 ms.
-        assertThat(cluster.clock().nanoTime() - beforeNanos).isLessThan(100_000_000);
+        assertThat(cluster.clock().nanoTime() - beforeNanos).isLessThan(200_000_000);
         cluster.passMillis(10_000);
         assertReceived(third, false);
         assertReceived(second, true, "slow", "fast");
@@ -286,7 +290,9 @@ final class MessageOrderTest {
     @Test
     void aLeaderThatStepsDownWithAnUnknownTransactionProvesNothing() {
         cluster.filter((from, to, message) -> to != leader);
-        assertThat(call(leader, write("commits later")).getOutcome()).isEqualTo(Outcome.UNKNOWN);
+        List<ClientReply> unknown = send(leader, write("commits later"));
+        assertThat(call(leader, message("waits beyond the lease")).getOutcome()).isEqualTo(Outcome.NOT_LEADER);
+        assertThat(await(unknown).getOutcome()).isEqualTo(Outcome.UNKNOWN);
         cluster.passMillis(1);
         IntStream.range(0, 3).forEach(node -> assertReceived(node, false));
     }

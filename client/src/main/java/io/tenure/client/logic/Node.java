@@ -226,11 +226,11 @@ final class Node {
                 .anyMatch(operation -> operation.kind == OperationCase.STATUS && !operation.isProbe());
     }
 
-    /** The last deadline of the scripts in flight, or {@link Long#MIN_VALUE} if there are none. */
+    /** The last deadline of the scripts and published messages in flight, or {@link Long#MIN_VALUE} if there are none. */
     long lastScriptDeadlineNanos() {
         return attempts.values().stream()
                 .map(Attempt::operation)
-                .filter(operation -> operation.script != null)
+                .filter(operation -> operation.script != null || operation.publish != null)
                 .mapToLong(operation -> operation.deadlineNanos)
                 .max()
                 .orElse(Long.MIN_VALUE);

@@ -188,7 +188,7 @@ final class Operation {
 
     /** A watch is neither: it goes on after a poll has failed. */
     boolean isReadOrWrite() {
-        return isWrite || script != null || (isRead() && kind != OperationCase.WATCH);
+        return publish != null || isWrite || script != null || (isRead() && kind != OperationCase.WATCH);
     }
 
     /** How long a node may rightly keep it unanswered. */

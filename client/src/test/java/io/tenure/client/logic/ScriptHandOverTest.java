@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.ScriptRequest;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ final class ScriptHandOverTest {
                 HelloReply.newBuilder()
                         .setValueBytesMax(1000)
                         .setRunsScripts(runsScripts)
+                        .setOrdersMessages(true)
                         .build());
         return connection;
     }
@@ -88,6 +90,21 @@ final class ScriptHandOverTest {
         only(Action.Complete.class);
         logic.script(DEADLINE_NANOS / 2, ScriptRequest.getDefaultInstance(), DEADLINE_NANOS);
         sent(first.connection());
+        assertThat(runUntilAScriptEnds()).isEqualTo(DEADLINE_NANOS);
+    }
+
+    @Test
+    void aSlowPublishAfterALongPauseKeepsItsConnection() {
+        Action.Send first = sent(connect(true));
+        logic.reply(
+                1,
+                first.connection(),
+                ClientReply.newBuilder()
+                        .setId(first.request().getId())
+                        .setOutcome(Outcome.DONE)
+                        .build());
+        only(Action.Complete.class);
+        logic.publish(DEADLINE_NANOS / 2, PublishRequest.getDefaultInstance(), DEADLINE_NANOS);
         assertThat(runUntilAScriptEnds()).isEqualTo(DEADLINE_NANOS);
     }
 

@@ -39,7 +39,9 @@ final class PublicationQueue {
     }
 
     void add(Publication publication) {
-        if (!waiting.isEmpty() && waitingBytes + bytesOf(publication) > bytesMax) {
+        // One message may exceed the limit, and the next heartbeat must not drop it.
+        long exemptBytes = waiting.isEmpty() || !publication.getIsNote() ? 0 : bytesOf(waiting.element());
+        if (!waiting.isEmpty() && waitingBytes - exemptBytes + bytesOf(publication) > bytesMax) {
             dropAll();
         }
         waiting.add(publication);

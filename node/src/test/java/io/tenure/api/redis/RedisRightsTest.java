@@ -180,7 +180,8 @@ final class RedisRightsTest {
     }
 
     private static void assertRefused(RespClient client, Visitor visitor, String use) throws IOException {
-        String prefix = visitor == Visitor.NOBODY ? "-NOAUTH " : "-NOPERM No permissions to access a key";
+        String object = use.startsWith("pub") ? "channel" : "key";
+        String prefix = visitor == Visitor.NOBODY ? "-NOAUTH " : "-NOPERM No permissions to access a " + object;
         assertThat(call(client, use)).as(use).startsWith(prefix).doesNotContain("secret");
         if (visitor != Visitor.NOBODY && !use.startsWith("watch") && !use.startsWith("pubsub")) {
             Dialogue.playAtOnce(client, """
@@ -392,6 +393,10 @@ final class RedisRightsTest {
     @Test
     void subscribersReceiveOnlyWhatTheyMayRead() throws Exception {
         String token = secured.addUser("listener", "other/", "news/");
+        try (RespClient client = connect(Visitor.OTHER_WRITER)) {
+            assertThat(client.call("publish", "app/k", "1")).contains("\"app/k\"", "add --write");
+            assertThat(client.call("subscribe", "app/k")).contains("\"app/k\"", "add --read");
+        }
         try (RespClient client = connect(Visitor.NOBODY);
                 RespClient root = connect(Visitor.ROOT)) {
             Dialogue.play(client, """

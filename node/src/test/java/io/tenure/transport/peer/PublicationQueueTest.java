@@ -26,6 +26,15 @@ final class PublicationQueueTest {
     }
 
     @Test
+    void aHeartbeatDoesNotDropALongMessage() {
+        PublicationQueue small = new PublicationQueue(new ClientMemory(1 << 20, () -> 1), 100);
+        Publication.Builder note = Publication.newBuilder().setIsNote(true);
+        small.add(note.setMessage(ByteString.copyFrom(new byte[1000])).build());
+        small.add(note.clearMessage().build());
+        assertThat(small.poll().getPartsList()).hasSize(2);
+    }
+
+    @Test
     void onlyAWindowIsUnacknowledged() {
         add(1 << 20);
         assertThat(pollAllBytes()).isBetween(200_000L, 300_000L);

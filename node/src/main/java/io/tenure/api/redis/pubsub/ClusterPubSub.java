@@ -165,6 +165,7 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
         broker.onPublication(publication);
     }
 
+    /** A link may have lost something. Ordered messages have numbers, which tell for certain. */
     @Override
     public void onLoss(String cause) {
         if (!isOrdered()) {
@@ -172,6 +173,7 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
         }
     }
 
+    /** An older leader sends no numbers, so their absence means nothing while an older node is connected. */
     private void onGap(String cause) {
         if (isOrdered()) {
             broker.onLoss(cause);

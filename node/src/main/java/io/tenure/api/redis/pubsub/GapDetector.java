@@ -75,7 +75,7 @@ final class GapDetector {
     private void advance(int from, OrderedMessages messages) {
         if (messages.getTerm() > term) {
             if (end != OrderedMessages.End.COMPLETE || messages.getTerm() != term + 1) {
-                onLoss.accept("node " + from + " has become the leader without a handover");
+                onLoss.accept("node " + from + " leads, and this node has seen no handover to it");
             }
             leader = from;
             term = messages.getTerm();

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 
 /** Sends notes to the connected members, and collects their answers for a limited time. Confined to the network thread. */
 final class Members {
-    /** Longer than a round trip between regions, and shorter than the time after which a node retries a write. */
+    /** Longer than a round trip between regions, and well within the default of redis.timeoutMillis. */
     private static final long ANSWER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
     private record Question(
@@ -34,7 +34,7 @@ final class Members {
     private final Consumer<PubSubNote> toSelf;
     private final Set<Integer> connected = new TreeSet<>();
 
-    /** The peers that have missed a deadline and have not answered since. Publishers do not wait for them. */
+    /** The peers that have missed a deadline and have not answered since. Nobody waits for them. */
     private final Set<Integer> silent = new HashSet<>();
 
     /** By number, oldest first. */
@@ -79,11 +79,10 @@ final class Members {
 
     /** Like {@link #publish}, but it asks only the other members. */
     void query(SubscriptionQuery query, Consumer<Map<Integer, PubSubAnswer>> then) {
-        if (connected.isEmpty()) {
-            then.accept(Map.of());
-        } else {
-            ask(PubSubNote.newBuilder().setQuery(query), new HashSet<>(connected), then);
-        }
+        Set<Integer> awaited = new HashSet<>(connected);
+        awaited.removeAll(silent);
+        awaited.add(self);
+        stopAwaiting(ask(PubSubNote.newBuilder().setQuery(query), awaited, then).getQuestion(), self);
     }
 
     private PubSubNote ask(

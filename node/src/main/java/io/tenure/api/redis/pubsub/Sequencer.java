@@ -92,18 +92,28 @@ final class Sequencer {
             if (!sendMore(unsent.element())) {
                 sent.add(unsent.remove());
             }
+            if (led.isOver() && mayLackMessages) {
+                endTerm();
+            }
         }
         while (!budget.isSpent() && !sent.isEmpty() && sent.element().openQuestions == 0) {
             budget.spend(sent.element().bytes);
             sent.remove().respond();
         }
-        if (isOpen && led.isOver() && unsent.isEmpty()) {
+        if (led.isOver() && unsent.isEmpty()) {
+            endTerm();
+        }
+        return budget.isSpent();
+    }
+
+    /** Nothing is sent in this term afterwards. */
+    private void endTerm() {
+        if (isOpen) {
             isOpen = false;
             members.announce(position()
                     .setEnd(mayLackMessages ? OrderedMessages.End.INCOMPLETE : OrderedMessages.End.COMPLETE)
                     .build());
         }
-        return budget.isSpent();
     }
 
     /** Tells all members the latest number, so that they notice a lost message even if none follows it. */
@@ -127,6 +137,12 @@ final class Sequencer {
         // A result has the next term if the leader has stepped down in the turn of its commit.
         if (!isOpen || result.getTerm() < term || result.getTerm() > term + 1) {
             mayLackMessages = true;
+            if (!result.hasTransaction() && request.sentCount == 0) {
+                request.result = result.toBuilder()
+                        .setOutcome(Outcome.NOT_LEADER)
+                        .setLeaderId(-1)
+                        .build();
+            }
             return false;
         }
         int first = request.sentCount;
@@ -148,6 +164,7 @@ final class Sequencer {
     }
 
     private static boolean publishes(ClientReply result) {
+        // As client.proto says, only the result of a retry has no time.
         boolean isFoundInLog = result.getTransaction().getTimeMillis() == 0;
         return result.getOutcome() == Outcome.DONE
                 && (!result.hasTransaction() || (result.getTransaction().getHeld() && !isFoundInLog));
