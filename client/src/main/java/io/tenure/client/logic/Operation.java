@@ -187,7 +187,7 @@ final class Operation {
 
     /** A watch is neither: it goes on after a poll has failed. */
     boolean isReadOrWrite() {
-        return isWrite || script != null || (isRead() && kind != OperationCase.WATCH);
+        return publish != null || isWrite || script != null || (isRead() && kind != OperationCase.WATCH);
     }
 
     /** Returns how long a node may hold the request as a long poll. */
