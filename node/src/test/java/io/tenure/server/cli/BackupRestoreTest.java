@@ -31,7 +31,6 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -189,8 +188,8 @@ final class BackupRestoreTest {
     void restoreRefusesTheOldIdSeveralMembersAndExistingData() throws Exception {
         takeBackup(startOld(1, "").client());
         assertRefused("it is the ID of the old cluster", "restore", "--conf", settings("ports"), backup.toString());
-        Path two = Path.of(settings("two"));
-        Files.writeString(two, "  - {id: 1, peer: '127.0.0.1:1', client: '127.0.0.1:2'}\n", StandardOpenOption.APPEND);
+        String twoMembers = ClusterWithPorts.yaml(0, "two", directory.resolve("two"), FreePorts.find(4), "");
+        Path two = Files.writeString(directory.resolve("two.yaml"), twoMembers);
         assertRefused("begins with one member", "restore", "--conf", two.toString(), backup.toString());
         restore("used");
         String used = directory.resolve("used/logs_node_0").toString();
