@@ -54,7 +54,7 @@ public final class FlightRecorder {
     private long queueNanos;
     private long commitNanos;
     private long applyNanos;
-    private long ownForceNanos;
+    private long ownFsyncNanos;
 
     FlightRecorder() {}
 
@@ -90,12 +90,12 @@ public final class FlightRecorder {
         boolean isSlow = write.nanos() > p99Nanos;
         p99Nanos = Math.max(1, p99Nanos * (isSlow ? RISE : FALL));
         if (isSlow) {
-            long fsyncNanos = write.times.ownForceNanos();
+            long fsyncNanos = write.times.ownFsyncNanos();
             closedBy.increment(write.times.closedBy());
             queueNanos += write.queueNanos();
             commitNanos += write.commitNanos();
             applyNanos += write.applyNanos();
-            ownForceNanos += fsyncNanos == CommitTimes.NOT_FORCED ? write.commitNanos() : fsyncNanos;
+            ownFsyncNanos += fsyncNanos == CommitTimes.NOT_SYNCED ? write.commitNanos() : fsyncNanos;
         }
     }
 
@@ -116,8 +116,8 @@ public final class FlightRecorder {
                 .setCommitMicros(TimeUnit.NANOSECONDS.toMicros(write.commitNanos()))
                 .setApplyMicros(TimeUnit.NANOSECONDS.toMicros(write.applyNanos()))
                 .setClosedBy(write.times.closedBy());
-        if (write.times.ownForceNanos() != CommitTimes.NOT_FORCED) {
-            encoded.setOwnForceMicros(TimeUnit.NANOSECONDS.toMicros(write.times.ownForceNanos()));
+        if (write.times.ownFsyncNanos() != CommitTimes.NOT_SYNCED) {
+            encoded.setOwnForceMicros(TimeUnit.NANOSECONDS.toMicros(write.times.ownFsyncNanos()));
         }
         return encoded.build();
     }
@@ -148,7 +148,7 @@ public final class FlightRecorder {
     }
 
     /** The part of {@link #commitNanos} during which this node's own fsync had not finished. */
-    public long ownForceNanos() {
-        return ownForceNanos;
+    public long ownFsyncNanos() {
+        return ownFsyncNanos;
     }
 }

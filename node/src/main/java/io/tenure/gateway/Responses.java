@@ -153,10 +153,13 @@ final class Responses {
     }
 
     ClientReply immediateRead(long requestId, Tickets.Shape shape, ImmediateRead read) {
-        NodeStatus status = status();
-        ClientReply.Builder reply = read.usedLeaderLease()
-                ? newReply(requestId, Outcome.DONE, read.leaseTerm(), cluster.nodeId())
-                : newReply(requestId, Outcome.DONE, status.term(), status.leader());
+        ClientReply.Builder reply;
+        if (read.usedLeaderLease()) {
+            reply = newReply(requestId, Outcome.DONE, read.leaseTerm(), cluster.nodeId());
+        } else {
+            NodeStatus status = status();
+            reply = newReply(requestId, Outcome.DONE, status.term(), status.leader());
+        }
         return withKeyValue(reply.setIndex(read.index()).setAgeMillis(read.ageMillis()), shape, read.keyValue());
     }
 

@@ -19,7 +19,7 @@ final class CommitTimer {
     private static final class Turn {
         private long lastIndex;
         private long appendedAtNanos;
-        private long ownForceNanos;
+        private long ownFsyncNanos;
         private int closedBy;
     }
 
@@ -65,7 +65,7 @@ final class CommitTimer {
 
     void onSynced(long now, long index) {
         for (; unsynced < next && turn(unsynced).lastIndex <= index; unsynced++) {
-            turn(unsynced).ownForceNanos = now - turn(unsynced).appendedAtNanos;
+            turn(unsynced).ownFsyncNanos = now - turn(unsynced).appendedAtNanos;
         }
     }
 
@@ -92,7 +92,7 @@ final class CommitTimer {
                         first.ticket(),
                         first.index(),
                         turn.appendedAtNanos,
-                        turn.ownForceNanos,
+                        turn.ownFsyncNanos,
                         now,
                         turn.lastIndex <= heldIndex ? holder : turn.closedBy));
                 first = null;
@@ -123,7 +123,7 @@ final class CommitTimer {
             turns[slot] = turns[slot] == null ? new Turn() : turns[slot];
             // Read the clock again, because requests may have arrived after the turn began.
             turns[slot].appendedAtNanos = clock.nanoTime();
-            turns[slot].ownForceNanos = CommitTimes.NOT_FORCED;
+            turns[slot].ownFsyncNanos = CommitTimes.NOT_SYNCED;
         }
         turn(next - 1).lastIndex = logEnd;
         lastIndex = logEnd;

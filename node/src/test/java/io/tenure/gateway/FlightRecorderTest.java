@@ -18,7 +18,7 @@ final class FlightRecorderTest {
         long committedAt = at + (1 + commitMillis) * MILLI;
         recorder.onResponse(
                 at,
-                new CommitTimes(0, index, at + MILLI, CommitTimes.NOT_FORCED, committedAt, closedBy),
+                new CommitTimes(0, index, at + MILLI, CommitTimes.NOT_SYNCED, committedAt, closedBy),
                 committedAt + 2 * MILLI);
     }
 
@@ -61,7 +61,7 @@ final class FlightRecorderTest {
         assertThat(recorder.closedBy(3)).as("while the bound was being found").isLessThan(100);
         assertThat(recorder.queueNanos()).isEqualTo(slow * MILLI);
         assertThat(recorder.applyNanos()).isEqualTo(2 * slow * MILLI);
-        assertThat(recorder.ownForceNanos()).isEqualTo(recorder.commitNanos());
+        assertThat(recorder.ownFsyncNanos()).isEqualTo(recorder.commitNanos());
     }
 
     @Test

@@ -52,8 +52,8 @@ final class CommitTimerTest {
         endTurn(190, 4, 4, ready(9, 3));
         assertThat(reported)
                 .containsExactly(
-                        new CommitTimes(7, 1, 100, CommitTimes.NOT_FORCED, 150, 1),
-                        new CommitTimes(9, 3, 150, CommitTimes.NOT_FORCED, 190, 2));
+                        new CommitTimes(7, 1, 100, CommitTimes.NOT_SYNCED, 150, 1),
+                        new CommitTimes(9, 3, 150, CommitTimes.NOT_SYNCED, 190, 2));
     }
 
     @Test

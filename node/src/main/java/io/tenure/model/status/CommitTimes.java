@@ -3,11 +3,11 @@ package io.tenure.model.status;
 /**
  * The timing of the oldest write in one commit, on this node's clock.
  *
- * @param ownForceNanos the time from the append to the leader's fsync; {@link #NOT_FORCED} if followers were faster
+ * @param ownFsyncNanos the time from the append to the leader's fsync; {@link #NOT_SYNCED} if followers were faster
  * @param closedBy the member whose fsync completed the majority, or the holder of a read lease that the commit waited for
  */
 public record CommitTimes(
-        long ticket, long index, long appendedAtNanos, long ownForceNanos, long committedAtNanos, int closedBy) {
+        long ticket, long index, long appendedAtNanos, long ownFsyncNanos, long committedAtNanos, int closedBy) {
     /** In the place of the time that the leader's disk took. */
-    public static final long NOT_FORCED = -1;
+    public static final long NOT_SYNCED = -1;
 }

@@ -367,7 +367,7 @@ public final class NodeMetrics {
         text.counter(
                 "tenure_slow_write_own_force_seconds",
                 "The part of the slow writes' commit time during which this node's own fsync had not finished.",
-                recorder.ownForceNanos() / NANOS_PER_SECOND);
+                recorder.ownFsyncNanos() / NANOS_PER_SECOND);
     }
 
     private static int one(boolean isSo) {
