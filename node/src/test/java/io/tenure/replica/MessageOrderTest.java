@@ -307,7 +307,10 @@ final class MessageOrderTest {
                 || !(message instanceof Message.AppendEntryReply));
         transfer(leader, second);
         cluster.await(() -> cluster.node(second).raft().role() == Role.LEADER);
-        assertThat(call(second, message("without a lease")).getOutcome()).isNotEqualTo(Outcome.DONE);
+        List<ClientReply> replies = send(second, message("without a lease"));
+        cluster.passMillis(1);
+        assertThat(replies).as("it waits for a majority").isEmpty();
+        assertThat(await(replies).getOutcome()).isNotEqualTo(Outcome.DONE);
         assertThat(terms).doesNotContain(term + 1);
         assertThat(listeners).allMatch(listener -> listener.messages.isEmpty());
     }
