@@ -13,7 +13,7 @@ final class AdaptiveTiming {
     private static final long INTERVAL_NANOS = 500 * Timing.NANOS_PER_MILLI;
     /** Smaller changes of the round-trip time are ignored. */
     private static final long STEP_NANOS_MIN = 2 * Timing.NANOS_PER_MILLI;
-    /** Yields a 350 ms lease, as in the lan profile. A JVM pause or a disk stall would end a shorter lease. */
+    /** The shortest round trip to plan for. It yields a 350 ms lease; a JVM pause or a disk stall would end a shorter one. */
     private static final long PLANNED_NANOS_MIN = 87_500_000;
 
     private final boolean adaptive;

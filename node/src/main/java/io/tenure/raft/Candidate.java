@@ -107,7 +107,7 @@ final class Candidate implements RoleState {
         return hasMajority();
     }
 
-    /** Retries early if the election can no longer be won with one voter absent, because a crashed leader will not vote. */
+    /** Counts a denied vote. Retries early if winning now needs every remaining voter, because one may be the crashed leader. */
     private void onDenied(int from) {
         denials.add(from);
         Configuration configuration = node.configuration();

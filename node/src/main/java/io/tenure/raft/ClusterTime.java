@@ -9,11 +9,11 @@ import io.tenure.raft.lease.Lease;
  */
 final class ClusterTime {
     private TimeReading reading;
-    /** Keeps the same invariant for the log on disk, which may still contain entries that were truncated in memory. */
+    /** The reading that is safe to persist with the log on disk, which may still contain entries that were truncated in memory. */
     private TimeReading durable;
 
     private boolean isNeeded;
-    /** Time has been counted up to here, and may be counted up to {@link #leaseEndNanos}. */
+    /** The local time up to which cluster time has been advanced. It advances only until {@link #leaseEndNanos}. */
     private long countedNanos;
 
     private long leaseEndNanos;
@@ -31,7 +31,7 @@ final class ClusterTime {
         return durable;
     }
 
-    /** The clock pauses while no key has a TTL, so that it need not be persisted. */
+    /** Sets whether any key has a TTL. While none has, the clock pauses, so that it need not be persisted. */
     void setNeeded(boolean needed) {
         isNeeded = needed;
     }
@@ -52,7 +52,7 @@ final class ClusterTime {
         leaseEndNanos = lease.endNanos();
     }
 
-    /** Counts the whole milliseconds up to {@code now}, as the leader of that term. */
+    /** Advances the clock to {@code now} in whole milliseconds, while this node has a lease as the leader of {@code term}. */
     void count(long term, long now) {
         long millis = Math.min(now - countedNanos, leaseEndNanos - countedNanos) / Timing.NANOS_PER_MILLI;
         if (millis > 0) {

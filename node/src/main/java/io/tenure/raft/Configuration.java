@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  * Until the first such entry, the list in the settings is the <em>founding</em> configuration. Immutable.
  */
 public final class Configuration {
-    /** The limit counts voters and learners together. */
+    /** The most members of a cluster, voters and learners together. */
     public static final int MEMBERS_MAX = 31;
 
     public static final int NODE_ID_MAX = 9999;
@@ -42,7 +42,7 @@ public final class Configuration {
      * @param clusterUid random, and the same in all configurations of a cluster
      * @param nextId the lowest ID that a new member may have, because IDs are never reused
      * @param founders the IDs of the founding configuration, which older versions compare in their handshakes
-     * @throws IllegalArgumentException if the IDs do not ascend, there are too many, or a half has no voter
+     * @throws IllegalArgumentException if the IDs do not ascend, there are too many, or the old or the new voters are empty
      */
     public Configuration(long clusterUid, int nextId, List<Integer> founders, List<Member> members) {
         this(EntryId.NONE, clusterUid, nextId, founders, members);
@@ -99,12 +99,12 @@ public final class Configuration {
         return founding(voters);
     }
 
-    /** The same configuration, as the entry at that position. */
+    /** Returns a copy that records the position of this configuration's log entry. */
     public Configuration at(EntryId entry) {
         return new Configuration(entry, clusterUid, nextId, founders, members);
     }
 
-    /** The configuration that follows this one with other members, which may be in any order. */
+    /** Returns a successor of this configuration with the given members, which may be in any order. */
     public Configuration withMembers(Collection<Member> others) {
         List<Member> sorted = new ArrayList<>(others);
         sorted.sort(Comparator.comparingInt(Member::id));
@@ -124,7 +124,7 @@ public final class Configuration {
         return withMembers(staying);
     }
 
-    /** Whether {@code next} is at most one joint step away, so that each of its quorums shares a node with each quorum of this one. */
+    /** Whether {@code next} may directly follow this configuration, which requires that any two of their quorums share a node. */
     boolean mayPrecede(Configuration next) {
         return next.idsOf(Member::isInOldHalf).equals(idsOf(Member::isInNewHalf)) && !(isJoint && next.isJoint);
     }
@@ -139,7 +139,7 @@ public final class Configuration {
         return position.index() == 0;
     }
 
-    /** Whether its entry has a later term than that of the other, or the same term and a higher index. */
+    /** Whether this configuration's entry has a later term than the other's, or the same term and a higher index. */
     public boolean isNewerThan(Configuration other) {
         return !other.position.isAtLeastAsUpToDateAs(position);
     }
@@ -181,7 +181,7 @@ public final class Configuration {
         return some;
     }
 
-    /** Null if the node is not a member. */
+    /** Returns the member with this ID, or null if there is none. */
     public Member member(int id) {
         int slot = slotOf(id);
         return slot < 0 ? null : members.get(slot);
@@ -191,7 +191,7 @@ public final class Configuration {
         return slotOf(id) >= 0;
     }
 
-    /** Whether the node votes. In a joint configuration, either half counts. */
+    /** Whether the node votes. In a joint configuration, both old and new voters do. */
     public boolean isVoter(int id) {
         return has(id) && member(id).votes();
     }
@@ -210,7 +210,7 @@ public final class Configuration {
         return isJoint;
     }
 
-    /** Whether the members whose IDs pass the test are a majority of each half. */
+    /** Whether the members whose IDs pass the test are a majority of the old voters and of the new voters. */
     public boolean isQuorum(IntPredicate id) {
         return quorum.isMetBy(slot -> id.test(ids[slot]));
     }
@@ -225,7 +225,7 @@ public final class Configuration {
         return quorum;
     }
 
-    /** For each slot, the slot of the same member in an earlier configuration; negative for a new member. */
+    /** Maps each position in {@link #members} to that member's position in {@code earlier}, or to a negative number if it is new. */
     public int[] slotsIn(Configuration earlier) {
         int[] slots = new int[ids.length];
         Arrays.setAll(slots, slot -> earlier.slotOf(ids[slot]));

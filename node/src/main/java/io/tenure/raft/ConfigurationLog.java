@@ -56,7 +56,7 @@ final class ConfigurationLog {
         return ids;
     }
 
-    /** Returns whether the entry is a configuration. */
+    /** Records the entry if it is a configuration, and returns whether it is. */
     boolean onAppend(long index, Entry entry) {
         Configuration next = entry.configuration();
         if (next != null) {
@@ -80,7 +80,7 @@ final class ConfigurationLog {
         }
     }
 
-    /** A snapshot has replaced the log. Its configuration is null if it is from before the first change. */
+    /** Restarts from an installed snapshot's configuration, which is null if the snapshot predates all membership changes. */
     void onInstall(Configuration ofSnapshot) {
         Configuration committed = ofSnapshot == null ? inLog.get(0) : ofSnapshot;
         inLog.clear();
@@ -104,7 +104,7 @@ final class ConfigurationLog {
         return isRemoved;
     }
 
-    /** Returns the current view. A rejoining node sets {@code keepsHints} while it waits for replies from the members that hints list. */
+    /** Returns what this node knows of the members. It first drops the outdated {@link #hints}, unless {@code keepsHints} is set. */
     MemberView view(boolean keepsHints) {
         if (!hints.isEmpty()
                 && !keepsHints

@@ -50,7 +50,7 @@ public final class Entry {
     private final EntryBatch batch;
     private final int slot;
 
-    /** 0 until the changes are counted. Racing threads compute the same value. */
+    /** Caches the number of keys that the entry changes; 0 until they are counted. Racing threads compute the same value. */
     private int countedChanges;
 
     public Entry(EntryBatch batch, int slot) {
@@ -76,7 +76,7 @@ public final class Entry {
         return batch.keyHash(slot);
     }
 
-    /** Hashes of the keys of an entry of {@link #MANY_KEYS}; none if it concerns all. */
+    /** Returns the key hashes of a {@link #MANY_KEYS} entry, or none if the entry concerns all keys. */
     public long[] keyHashes() {
         return batch.keyHashes(slot);
     }
@@ -86,7 +86,7 @@ public final class Entry {
         return keyHash() == MANY_KEYS ? batch.configuration(slot) : null;
     }
 
-    /** Whether a node accepts it with a full disk. Such entries are few and small, and a cluster cannot recover without them. */
+    /** Whether a node accepts this entry even with a full disk. Such entries are few and small, and a cluster cannot recover without them. */
     boolean usesDiskReserve() {
         return kind() == Kind.NO_OP || (keyHash() == MANY_KEYS && batch.isAdministrative(slot));
     }

@@ -5,6 +5,6 @@ public interface EntryFactory {
     /** The entry that opens a term. */
     Entry noOp(long term);
 
-    /** The entry whose {@link Entry#configuration} is this one. */
+    /** Encodes a configuration as a log entry. */
     Entry members(Configuration configuration, long term);
 }

@@ -27,7 +27,7 @@ public record Event(Kind kind, int node, long term) {
         COMMITS_NOTHING,
         /** This empty or rejoining node cannot campaign until more members respond. See {@link Raft#awaitedMembers}. */
         AWAITS_MEMBERS,
-        /** The holder of a read lease has delayed a commit for too long, and gets no grants for a while. */
+        /** A follower with a read lease has delayed a commit for too long, and gets no new read lease for a while. */
         HOLDER_SUSPENDED;
 
         /** Whether the event is written to {@code dump.txt}. */

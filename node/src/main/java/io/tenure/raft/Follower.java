@@ -56,7 +56,7 @@ final class Follower implements RoleState {
         electionDeadlineNanos = Math.min(electionDeadlineNanos, node.now + nanos);
     }
 
-    /** In a new term nothing is known to equal the new leader's log. The election timer runs on. */
+    /** Forgets how far this log matches the leader's, because the new term has a new leader. The election timer keeps running. */
     void enterTerm() {
         verifiedIndex = 0;
         acknowledgedIndex = 0;
@@ -204,7 +204,10 @@ final class Follower implements RoleState {
         }
     }
 
-    /** A node with a stalled disk makes no promise, so that it does not sustain a leader that cannot commit. */
+    /**
+     * Makes the requested lease promise, and returns whether it did. With a stalled disk it refuses, so as not to sustain a leader that
+     * cannot commit.
+     */
     private boolean promiseLease(int from, long leaseMillis, long term, long epoch) {
         if (leaseMillis <= 0 || !node.isDiskHealthy()) {
             return false;
@@ -223,15 +226,15 @@ final class Follower implements RoleState {
         node.send(from, reply(message.seq(), granted, false, hintFor(prev)));
     }
 
-    /** The hint is below an index acknowledged in this term only if that entry was lost, which lets the leader detect the loss. */
+    /** Returns the entry that the leader should back up to. If that is below an acknowledged index, the leader detects data loss. */
     private EntryId hintFor(EntryId prev) {
         return node.log.lastAtOrBelow(prev.index() - 1, prev.term());
     }
 
     /**
-     * Returns the entries that a full node accepts: those before the first new write. NO-OPs are accepted because they are few and small,
-     * and a new leader cannot serve all reads until its NO-OP commits. Writes that precede such an entry are accepted too, if the leader
-     * asks for that.
+     * Returns the entries that a node with a full disk or memory accepts: those before the first new write. NO-OPs are accepted because
+     * they are few and small, and a new leader cannot serve all reads until its NO-OP commits. Writes that precede such an entry are
+     * accepted too, if the leader asks for that.
      */
     private List<Entry> withoutNewWrites(Message.AppendEntry message) {
         List<Entry> entries = message.entries();
@@ -302,7 +305,7 @@ final class Follower implements RoleState {
         return node.diskFull || isOutOfMemory();
     }
 
-    /** False while a snapshot loads, because the data that it replaces is about to be freed. */
+    /** Whether the data exceeds this node's memory. It is false while a snapshot loads, because the old data is about to be freed. */
     private boolean isOutOfMemory() {
         return node.memory.isExhausted() && node.appliedIndex >= node.log.base().index();
     }

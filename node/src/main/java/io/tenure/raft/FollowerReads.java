@@ -120,7 +120,10 @@ final class FollowerReads {
         }
     }
 
-    /** The clock is read before a turn's requests are dequeued, so only a later reading proves the lease valid after a read arrived. */
+    /**
+     * Completes the reads that the read lease covers, and queues the others for ReadIndex. Each read first waits for a clock reading from
+     * after its arrival, because only that proves the lease still valid.
+     */
     private void settleLeased() {
         while (!leased.isEmpty() && node.now - leased.peek().askedNanos > 0) {
             Leased read = leased.remove();

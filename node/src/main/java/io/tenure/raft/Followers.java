@@ -45,7 +45,7 @@ final class Followers {
         return voters;
     }
 
-    /** Null if the node is not a member, or not any more. */
+    /** Returns the peer's replication state, or null if it is not a member. */
     Progress of(int peer) {
         for (Progress follower : all) {
             if (follower.peer == peer) {

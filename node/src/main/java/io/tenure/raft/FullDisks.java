@@ -52,8 +52,8 @@ final class FullDisks {
     }
 
     /**
-     * Whether to accept only deletions. That starts when the first disk is scarce, while it can still hold the snapshot that compacts its
-     * log, unless a majority has plenty of space. Scarce disks store every entry, so no deletion is blocked behind a write.
+     * Whether to accept only deletions: some disk is {@link DiskRoom#SCARCE}, and no majority has plenty of space. Such a disk can still
+     * hold the snapshot that compacts its log. It also stores every entry, so no deletion is blocked behind a write.
      */
     boolean areScarce() {
         long fresh = node.now - node.timing().electionTimeoutMinNanos();
@@ -80,7 +80,7 @@ final class FullDisks {
         return ready && areReadySince(readySinceNanos + SEEN_WITHIN_NANOS);
     }
 
-    /** The log now ends with a NO-OP or an administrative entry. */
+    /** Records that the last entry may use the space that full disks keep in reserve: it is a NO-OP or an administrative entry. */
     void onReserveEntry() {
         reserveEntry = new Mark(node.log.lastIndex(), node.now);
         offers.clear();
@@ -90,7 +90,7 @@ final class FullDisks {
         return member == node.self() ? node.diskFull : followers.of(member).isDiskFull();
     }
 
-    /** Whether a member can be sent all that it lacks. A full one gets only entries that are still in memory. */
+    /** Whether a member can be sent all that it lacks. With a full disk, it gets only entries that are still in memory. */
     boolean canCatchUp(int member) {
         Progress follower = followers.of(member);
         return follower == null
@@ -98,7 +98,7 @@ final class FullDisks {
                 || (follower.sending() == null && follower.nextIndex() >= node.log.firstInWindow());
     }
 
-    /** The full voters that lack the latest reserve entry, if it cannot be committed without some of them. */
+    /** Returns the voters with full disks that lack {@link #reserveEntry}, if it cannot be committed without some of them. */
     List<Integer> awaitedVoters() {
         long index = reserveEntry.index();
         if (index <= node.commitIndex()) {
@@ -115,8 +115,8 @@ final class FullDisks {
     }
 
     /**
-     * The writes to send to a full follower now, because a reserve entry waits behind them. The first batch waits for an election timeout, in
-     * which voters with free space may respond. So does a batch after one that the follower has not stored.
+     * Returns the entries to send to a follower despite its full disk, so that it can reach {@link #reserveEntry}. The first batch waits
+     * for an election timeout, in which voters with free space may respond. So does a batch after one that the follower has not stored.
      */
     List<Entry> takeWritesForReserve(Progress follower) {
         long count = Math.min(reserveEntry.index() - follower.nextIndex() + 1, Parameters.BATCH_ENTRIES_MAX);

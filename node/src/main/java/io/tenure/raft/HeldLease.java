@@ -4,7 +4,7 @@ import io.tenure.raft.lease.Lease;
 import io.tenure.raft.lease.ReadLease;
 import java.util.function.Supplier;
 
-/** Applies the log and the configuration to a follower's {@link ReadLease}: when it may be used, and which keys it does not cover. */
+/** Decides, from the log and the configuration, when a follower may use its {@link ReadLease}, and for which keys. */
 final class HeldLease {
     private final int self;
     private final ConfigurationLog members;
@@ -31,7 +31,7 @@ final class HeldLease {
         }
     }
 
-    /** Drops the lease if this node is no longer a holder, because the leader stops waiting for it once it acknowledges that change. */
+    /** Drops the read lease if the new configuration gives this node none, because commits will stop waiting for this node. */
     void onConfigurationChanged() {
         if (!members.newest().isHolder(self)) {
             drop();

@@ -15,12 +15,10 @@ public sealed interface Input {
      */
     record Propose(long ticket, Entry entry) implements Input {}
 
-    /** A leader appends this configuration, unless {@code Raft.obstacleTo} names an obstacle. Nobody gets a response. */
+    /** Asks the leader to append this configuration, if {@code Raft.obstacleTo} allows it. Nobody gets a response. */
     record Reconfigure(Configuration next) implements Input {}
 
-    /**
-     * A leader appends this small entry of its own, even if disks are full, unless it is transferring leadership. Nobody gets a response.
-     */
+    /** Appends a small internal entry, even if disks are full. A leader ignores it before its first commit and during a transfer. */
     record Administer(Entry entry) implements Input {}
 
     /** Makes a leader step down. It may be elected again. */

@@ -32,7 +32,7 @@ final class Leader implements RoleState {
     private boolean ownCommitted;
     private Lease.Limbo limbo;
     private long readIndexFloor;
-    /** The timeout for stepping down never counts from before this time, when the leader began to request lease promises. */
+    /** When the leader began to request lease promises. The timeout for stepping down never starts earlier. */
     private long askedSinceNanos;
 
     private long heartbeatDueNanos;
@@ -299,7 +299,7 @@ final class Leader implements RoleState {
         }
     }
 
-    /** The log begins after {@code base} now. */
+    /** Tells each follower's replication state that the entries up to {@code base} have been compacted. */
     void onCompacted(long base) {
         for (Progress follower : followers.all()) {
             follower.onCompacted(base);
@@ -345,19 +345,19 @@ final class Leader implements RoleState {
     }
 
     /**
-     * Resumes after an aborted transfer. If the lease was given up, the next one uses a new epoch, because a delayed TimeoutNow may still
-     * release the old epoch.
+     * Resumes after an aborted transfer. If the lease was given up, the next one gets a higher number (its epoch), so that a delayed
+     * TimeoutNow can release only the old lease.
      */
     void resumeAfterTransfer() {
         if (lease.isSuspended()) {
-            // A new epoch has no promises yet, so the timeout for stepping down counts from the last responses. The
+            // The new lease has no promises yet, so the timeout for stepping down counts from the last responses. The
             // members can change only after their new majority has made newer promises.
             askedSinceNanos = leaseBaseNanos();
             lease.resume(node.now);
         }
     }
 
-    /** Returns a release of the current lease and all earlier ones. */
+    /** Returns the announcement that this leader has given up its current lease and all earlier ones. */
     Release release() {
         return new Release(node.self(), node.term(), lease.epoch());
     }
@@ -465,8 +465,8 @@ final class Leader implements RoleState {
     }
 
     /**
-     * The commit rule: a majority holds it durably and it is of this term (paper, 5.4.2). Called only while no older lease
-     * can be valid (docs/internals/lease.md, 5.1).
+     * Commits up to {@code reached}, which is durable on a majority, if that entry is of this term (paper, 5.4.2). Called only while no
+     * older lease can be valid (docs/internals/lease.md, 5.1).
      */
     private void advanceCommit(long reached) {
         if (reached <= node.commitIndex() || node.log.term(reached) != node.term()) {
@@ -481,15 +481,15 @@ final class Leader implements RoleState {
         writes.onCommit(reached, node.output);
     }
 
-    /** Sends to every follower now, entries if there are any. */
+    /** Sends every follower its next entries now, or an empty AppendEntry if there are none to send. */
     private void beat(boolean heartbeat) {
         if (heartbeat) {
             node.event(Event.Kind.HEARTBEAT, node.self(), node.term());
             node.settleLeasePromised();
             node.adaptiveTiming.fit(node.now, roundTrips);
             heartbeatDueNanos = node.now + node.timing().heartbeatNanos();
-            if (isCommitIndexCurrent()) { // This lets the node serve reads with bounded staleness if it is partitioned
-                // later.
+            if (isCommitIndexCurrent()) {
+                // This lets the node serve reads with bounded staleness if it is partitioned later.
                 node.stamps.onConfirmed(node.now, node.commitIndex(), node.appliedIndex);
             }
         }

@@ -21,13 +21,13 @@ final class LeaderReads {
 
     private static final int NO_PEER = -1;
 
-    /** A follower and its request number, or {@link #NO_PEER} and the ticket of a local client. */
+    /** Who waits for a read: a follower and its request number, or {@link #NO_PEER} and the ticket of a local request. */
     private record Reader(int peer, long number) {}
 
     /** A read that waits for the leader's first lease. */
     private record Uncovered(long ticket, long keyHash, long askedNanos) {}
 
-    /** See {@link Input.Confirm}. */
+    /** An {@link Input.Confirm} request that waits for its index to be committed. */
     private record Unconfirmed(long ticket, long index, long askedNanos) {}
 
     private record Round(long seq, long readIndex, List<Reader> readers) {}
@@ -102,9 +102,9 @@ final class LeaderReads {
     }
 
     /**
-     * Completes the reads that {@code lease} covers. Keys in limbo need a ReadIndex round. So do all reads after the term's first commit,
-     * because from then on only reads that the lease could not serve arrive here. A read that arrived after this turn's clock reading waits
-     * for the next one, which must show that the lease is still valid.
+     * Completes the reads that {@code lease} covers. Keys that it does not cover need a ReadIndex round. So do all reads after the term's
+     * first commit, because from then on only reads that the lease could not serve arrive here. A read that arrived after this turn's clock
+     * reading waits for the next one, which must show that the lease is still valid.
      */
     void settle(Lease lease, boolean ownCommitted) {
         wasLeased = lease != null;

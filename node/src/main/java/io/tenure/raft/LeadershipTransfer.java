@@ -28,7 +28,7 @@ final class LeadershipTransfer {
     private Transfer transfer;
     private boolean stopping;
 
-    /** An outgoing leader does not try again before this time. Clients wait during each attempt, and must get their turn in between. */
+    /** When a leader that is being removed may next try a transfer. Clients wait during each attempt, and are served in between. */
     private long retryAtNanos;
 
     LeadershipTransfer(NodeState node) {
@@ -74,7 +74,7 @@ final class LeadershipTransfer {
         return leader != null && transfer == null && begin(away, leader) != null;
     }
 
-    /** The leader is being removed, so a member of the new half has to complete the change. Called in each turn until one does. */
+    /** Tries to transfer leadership because this leader is being removed. Called each turn until a remaining voter takes over. */
     void onOutgoing(Leader leader) {
         if (node.now - retryAtNanos < 0) {
             return;
@@ -200,8 +200,7 @@ final class LeadershipTransfer {
         if (!isNear || follower.isLagging()) {
             return Outcome.TARGET_BEHIND;
         }
-        // A leader that is being removed transfers even to a full node, which completes the change from its disk
-        // reserve.
+        // If this leader is being removed, a full target will do: its reserved disk space can complete the change.
         boolean stays = node.configuration().member(node.self()).isInNewHalf();
         return follower.isDiskFull() && stays ? Outcome.TARGET_FULL : null;
     }

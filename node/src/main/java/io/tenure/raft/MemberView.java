@@ -21,7 +21,7 @@ public record MemberView(
         return of(only, only, List.of(only), false);
     }
 
-    /** The contacts are the members of {@code known}, with the addresses of the newest configuration that has them. */
+    /** Creates a view whose contacts are all members of {@code known}, each with its newest addresses. */
     public static MemberView of(
             Configuration current, Configuration committed, List<Configuration> known, boolean isRemoved) {
         SortedMap<Integer, Member> contacts = new TreeMap<>();

@@ -60,8 +60,8 @@ final class MemoryLimits {
     }
 
     /**
-     * Whether a learner has enough memory to become a voter. Writes in flight fit into the smallest voter, so they count only for a smaller
-     * learner.
+     * Whether a learner has enough memory to become a voter. Unapplied writes count only if its limit is below that of every voter, because
+     * they were already checked against the voters' limits.
      */
     boolean hasMemoryToVote(int learner, long unappliedBytes) {
         boolean isSmallest = bytesMaxOf(learner) < use(true).dataBytesMax();

@@ -61,7 +61,7 @@ public sealed interface Message extends PeerMessage {
      * @param prev the entry before the first of {@code entries}
      * @param leaderCommit the leader's commit index capped at its applied index
      * @param leaseMillis promise asked for; 0 asks for none
-     * @param leaseEpoch the leader's lease epoch within its term
+     * @param leaseEpoch numbers the leader's leases within its term
      * @param seq the leader's number for this message, echoed in the reply; by it the leader finds the send time
      * @param echo bounds the follower's staleness; null if the leader cannot be sure that its commit index is current
      * @param timeMillis cluster time
@@ -117,7 +117,8 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * Returns a follower's latest stamp (see {@link Stamps}). Only a leader that holds its lease and has committed in its term sends it.
+     * Repeats the stamp (see {@link Stamps}) that identifies a follower's latest reply. Only a leader that holds its lease and has
+     * committed in its term sends it.
      *
      * @param commitIndex the leader's commit index after it received the stamp; it may exceed {@code leaderCommit}
      * @param grantsReadLease whether the follower gets a read lease, counted from the stamp, if it appends all entries of the message

@@ -12,10 +12,10 @@ import java.util.random.RandomGenerator;
 
 /** The state that all roles share (paper, figure 2: state on all servers). Confined to the core's thread. */
 final class NodeState {
-    /** Finding the keys of transactions means parsing them. More than this would delay a new leader's first heartbeat. */
+    /** The most bytes of uncommitted transactions that a new leader parses to find their keys. More would delay its first heartbeat. */
     private static final long LIMBO_PARSED_BYTES_MAX = 256 << 10;
 
-    /** Lower than the leader's limit, because the holder of a read lease parses its uncommitted entries whenever its log changes. */
+    /** The same limit for a follower with a read lease. It is lower, because that follower parses again whenever its log changes. */
     private static final long HOLDER_PARSED_BYTES_MAX = 32 << 10;
 
     /** A node with a full disk multiplies its election timeout by this factor. */
@@ -36,9 +36,9 @@ final class NodeState {
     final ConfigurationLog members;
     final Durability durability;
     final Promises promises;
-    /** The leases that their holders have ended early. */
+    /** The leases that leaders have given up before their expiry. */
     final Releases releases = new Releases();
-    /** Releases all leases from before this boot. Null if the node is new or has lost its state. */
+    /** The announcement that this node's leases from before its restart have ended. Null if it is new or has lost its state. */
     final Release bootRelease;
 
     final AdaptiveTiming adaptiveTiming;
@@ -80,7 +80,7 @@ final class NodeState {
 
     boolean diskFull;
 
-    /** See {@link Input.DiskSpace#spareBytes}. */
+    /** How much of a full disk's reserved space writes may still use; see {@link Input.DiskSpace#spareBytes}. */
     long diskSpareBytes;
 
     DiskRoom diskRoom = DiskRoom.PLENTY;
@@ -237,9 +237,7 @@ final class NodeState {
         }
     }
 
-    /**
-     * Lets a leader, which makes no promises, lower the persisted promise length. It stops at its own lease length, as it may follow soon.
-     */
+    /** Lowers the persisted promise length on a leader, but not below its own lease length, which it may soon promise as a follower. */
     void settleLeasePromised() {
         if (timing().leaseMillis() <= hardState.leasePromisedMillisMax()) {
             ensureLeasePromised(timing().leaseMillis());

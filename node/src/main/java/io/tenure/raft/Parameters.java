@@ -37,7 +37,7 @@ public record Parameters(
     /** The most entries in one AppendEntry. */
     public static final int BATCH_ENTRIES_MAX = 4096;
 
-    /** Enough for the longest lease with a message each half a millisecond. */
+    /** How many send times a leader remembers: enough for the longest lease at two messages per millisecond. */
     public static final int SENT_MAX = 8192;
 
     public Parameters {

@@ -21,7 +21,7 @@ final class Progress {
     private final ArrayDeque<Inflight> inflight = new ArrayDeque<>();
     private long inflightBytes;
     private long matchIndex;
-    /** Messages with a higher sequence number were sent after the leader learned of {@link #matchIndex}. */
+    /** The leader's latest sequence number when it learned of {@link #matchIndex}. Higher numbers were sent afterwards. */
     private long matchSeq;
 
     private long nextIndex;
@@ -42,10 +42,10 @@ final class Progress {
     /** The snapshot transfer, or null. A follower needs one if it lacks compacted entries or is out of memory. */
     private SnapshotSending sending;
 
-    /** The stamp of the follower's latest reply (see {@link Stamps}), or 0. */
+    /** The number that the follower put on its latest reply for the leader to echo (see {@link Stamps}), or 0. */
     private long stamp;
 
-    /** A read lease counts from this time. It is never too early, because a turn reads the clock after it dequeues its messages. */
+    /** When {@link #stamp} arrived, or slightly later, but never earlier. The leader counts a read lease from this time. */
     private long stampReceivedNanos;
 
     /** The index that a learner must reach next: the leader's last index at {@link #goalNanos}. */
@@ -53,7 +53,7 @@ final class Progress {
 
     private long goalNanos = LeaderLease.NEVER;
 
-    /** A learner has every entry that the leader had at this time. */
+    /** The latest time at which the leader's log had only entries that this learner now has. */
     private long caughtUpNanos = LeaderLease.NEVER;
 
     Progress(int peer, long nextIndex, long inflightBytesMax) {
@@ -116,9 +116,8 @@ final class Progress {
         diskFull = reply.capacity().full();
         diskRoom = reply.capacity().diskRoom();
         lagging = reply.capacity().lagging();
-        if (reply.stamp()
-                > 0) { // Keep the latest stamp, not the highest, because stamps start at a random value after a
-            // restart.
+        // Keep the latest stamp, not the highest: a restarted follower numbers its replies from a random value.
+        if (reply.stamp() > 0) {
             stamp = reply.stamp();
             stampReceivedNanos = now;
         }
@@ -265,7 +264,7 @@ final class Progress {
         }
     }
 
-    /** Whether this learner has all that the leader's log had at that time. */
+    /** Whether this learner has all that the leader's log had at {@code sinceNanos}. */
     boolean wasCaughtUpSince(long sinceNanos) {
         return caughtUpNanos != LeaderLease.NEVER && caughtUpNanos - sinceNanos >= 0 && sending == null;
     }

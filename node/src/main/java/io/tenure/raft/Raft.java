@@ -7,13 +7,12 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Raft with leader leases as a pure state machine (paper, figure 2; docs/internals/lease.md). Time comes in with each input and
- * jitter from a generator given at construction; nothing here reads a clock, logs, blocks or starts anything. One thread
- * at a time.
+ * Raft with leader leases as a pure state machine (paper, figure 2; docs/internals/lease.md). Time comes in with each input and jitter from
+ * a generator given at construction; nothing here reads a clock, logs, blocks or starts anything. One thread at a time.
  *
  * <p>A turn: {@link #step} for each thing that happened (and a {@link Input.Tick} from {@link #wakeAtNanos} on), then one
- * {@link #finishTurn}, then everything in the {@link Output} is done, the lease of {@link #lease} first. {@link
- * #takePersist} is called whenever the journal can take one more write.
+ * {@link #finishTurn}, then the caller publishes {@link #lease} and carries out the {@link Output}. {@link #takePersist} is called whenever
+ * the journal can take one more write.
  */
 public final class Raft {
     public static final int NO_LEADER = NodeState.NO_LEADER;
@@ -211,7 +210,7 @@ public final class Raft {
         return leading().disks().isFull(member);
     }
 
-    /** The full voters that this leader's NO-OP or latest administrative entry waits for. */
+    /** Returns the voters with full disks that this leader's NO-OP or latest administrative entry waits for. */
     public List<Integer> awaitedFullVoters() {
         return leading().disks().awaitedVoters();
     }
@@ -221,7 +220,7 @@ public final class Raft {
         return leading().healthOf(member);
     }
 
-    /** The next write for the journal, or null; order and completion as {@link Persist} says. */
+    /** Returns the next write for the journal, or null. {@link Persist} describes how to perform it and report its completion. */
     public Persist takePersist() {
         return node.durability.take();
     }
@@ -236,7 +235,7 @@ public final class Raft {
         return node.currentReadLease();
     }
 
-    /** The holder of a read lease that kept entries from being committed in the last turn; negative if none did. */
+    /** Returns the ID of the follower whose read lease delayed a commit in the last turn; negative if none did. */
     public int awaitedHolder() {
         return role instanceof Leader leader ? leader.awaitedHolder() : ReadGrants.NOBODY;
     }
@@ -617,9 +616,9 @@ public final class Raft {
     }
 
     /**
-     * Steps down, usually with a release, so that peers wait for neither an election timeout nor the lease. A leader that committed nothing
-     * sends none, because its successor may do no better and should not be hurried. With {@code strictLease}, leases always run until they
-     * expire (docs/internals/lease.md, 9).
+     * Steps down, usually announcing that its lease has ended, so that peers wait for neither an election timeout nor the lease. A leader
+     * that committed nothing does not announce that, because its successor may do no better and should not be hurried. With
+     * {@code strictLease}, leases always run until they expire (docs/internals/lease.md, 9).
      */
     private void end(Leader leader, Event.Kind reason) {
         if (reason == Event.Kind.LEASE_RENEWAL_FAILED) {
@@ -676,7 +675,7 @@ public final class Raft {
         }
     }
 
-    /** Any leader in the new half completes a joint configuration, whoever began it. An outgoing leader transfers instead. */
+    /** Leaves a committed joint configuration, whichever leader began it. A leader that is being removed transfers leadership instead. */
     private void completeChange(Leader leader) {
         Configuration joint = node.configuration();
         if (!joint.isJoint()

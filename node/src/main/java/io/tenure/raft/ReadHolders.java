@@ -4,7 +4,7 @@ import io.tenure.raft.lease.ReadGrants;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Applies the configuration to a leader's {@link ReadGrants}: who gets a grant, and who may have one from an earlier leader. */
+/** Decides, from the configuration, which followers get a read lease, and which may still have one from an earlier leader. */
 final class ReadHolders {
     private final NodeState node;
     private final Followers followers;
@@ -13,20 +13,20 @@ final class ReadHolders {
     ReadHolders(NodeState node, Followers followers) {
         this.node = node;
         this.followers = followers;
-        // Until the newest configuration is known to be committed, a holder of the one before may not have heard of it.
+        // Until the newest configuration is committed, a follower may still use a read lease under the previous one.
         SortedSet<Integer> presumed = new TreeSet<>();
         node.members.inForce().forEach(each -> presumed.addAll(each.idsOf(member -> each.isHolder(member.id()))));
         presumed.remove(node.self());
         grants = new ReadGrants(node.parameters.clockDrift(), node.now, presumed, this::matchIndexOf);
     }
 
-    /** A removed holder needs no index, because the joint configuration before its removal has ended its read lease. */
+    /** Returns the follower's match index, or 0 if it was removed, in which case its read lease has already ended. */
     private long matchIndexOf(int holder) {
         Progress follower = followers.of(holder);
         return follower == null ? 0 : follower.matchIndex();
     }
 
-    /** Whether a message that ends at the last index may grant a lease. The caller must hold the leader's lease. */
+    /** Grants a read lease if possible, and returns whether it did. It needs a leader lease, and a message that ends at the last index. */
     boolean grant(Progress follower) {
         return node.members.isHolderInAll(follower.peer)
                 && !follower.isLagging()

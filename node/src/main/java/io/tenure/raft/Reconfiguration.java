@@ -36,7 +36,10 @@ final class Reconfiguration {
                         Obstacle.Kind.NO_QUORUM, next.idsOf(member -> member.votes() && !counts(member.id(), next)));
     }
 
-    /** A change must not stop writes. If full disks have stopped them already, it only has to commit, so that larger machines can take over. */
+    /**
+     * Returns an obstacle if the change would stop writes because of full voters, or null. If writes have stopped already, the change only
+     * has to be able to commit, so that larger machines can take over.
+     */
     private Obstacle obstacleOfFullVoters(Configuration next) {
         FullDisks disks = leader.disks();
         IntPredicate hasRoom = member -> !disks.isFull(member);
@@ -57,7 +60,7 @@ final class Reconfiguration {
         return node.members.isCommitted() ? null : Obstacle.of(Obstacle.Kind.CHANGE_IN_PROGRESS);
     }
 
-    /** A learner's promise must be fresh, so that counting it does not shorten the lease. */
+    /** Returns why the learner cannot be promoted yet, or null. Without a recent promise from it, promotion could shorten the lease. */
     private Obstacle.Kind obstacleToPromotion(Progress learner) {
         if (learner == null || !leader.hasRecentPromiseFrom(learner)) {
             return Obstacle.Kind.LEARNER_SILENT;
@@ -69,7 +72,7 @@ final class Reconfiguration {
         return isNear && !learner.isLagging() ? null : Obstacle.Kind.LEARNER_BEHIND;
     }
 
-    /** A rejoining voter responds, but says that it lags. It cannot vote, so a new majority must not depend on it. */
+    /** Whether a quorum of {@code next} can rely on the member: it responds and, if {@code next} is joint, is not lagging or rejoining. */
     private boolean counts(int member, Configuration next) {
         Progress follower = leader.progressOf(member);
         return member == node.self()

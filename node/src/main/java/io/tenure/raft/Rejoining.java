@@ -54,7 +54,7 @@ final class Rejoining {
 
     private List<Integer> awaited = List.of();
     private boolean isSilent = true;
-    /** The term in this boot's requests. It filters out delayed replies to an earlier boot, which may predate that boot's votes. */
+    /** The term that this node's pre-votes carry. Replies for another term may predate a lost vote, and are ignored. */
     private final long preVoteTerm;
 
     private long askDueNanos;
@@ -73,7 +73,7 @@ final class Rejoining {
         askDueNanos = node.now;
     }
 
-    /** Whether this node still ignores leaders, because a member has not reported its term since this boot. */
+    /** Whether this node still ignores leaders: a member has yet to report its term, or this node was the only remaining voter. */
     boolean isSilent() {
         return isSilent;
     }
@@ -141,7 +141,7 @@ final class Rejoining {
     }
 
     /**
-     * Sets the index to catch up to, after an AppendEntry that carried the leader's actual commit index in its echo.
+     * Sets the index to catch up to, after an AppendEntry that carried the leader's actual commit index in its {@link Message.Echo}.
      *
      * @param verifiedIndex the last index known to match the leader's log, which is at least the end of the message
      */

@@ -155,7 +155,8 @@ final class Replication {
     }
 
     /**
-     * Returns null without a leader lease. Only a message that reaches the log's end grants a read lease, so the holder lacks no commit.
+     * Returns the echo of the follower's latest reply, or null if no reply had a stamp ({@link Stamps}) or the commit index may be
+     * outdated. It grants a read lease only if the message reaches the log's end, so that the follower has every committed entry.
      */
     private Message.Echo echoFor(Progress follower, long lastIndex) {
         if (follower.stamp() == 0 || !isCommitIndexCurrent.getAsBoolean()) {
@@ -165,7 +166,7 @@ final class Replication {
         return new Message.Echo(follower.stamp(), node.commitIndex(), grants);
     }
 
-    /** No promise is requested before the term's NO-OP, or after the lease was given up for a transfer. */
+    /** Returns the lease length to request: 0 before the term's NO-OP, and after the lease was given up for a transfer. */
     private long askedLeaseMillis() {
         return asksForPromises && !lease.isSuspended() ? node.timing().leaseMillis() : 0;
     }

@@ -6,7 +6,7 @@ package io.tenure.raft;
  */
 final class SnapshotSending {
     private static final int CHUNK_BYTES_MAX = 256 << 10;
-    /** Small enough that heartbeats queued behind the chunks on a slow link arrive in time. */
+    /** The most unacknowledged chunks. It is small, so that heartbeats queued behind them on a slow link arrive in time. */
     static final int CHUNKS_AHEAD_MAX = 8;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;

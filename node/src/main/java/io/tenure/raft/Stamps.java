@@ -55,7 +55,7 @@ final class Stamps {
         return sentNanos != null && stamp >= first && stamp <= last && last - stamp < SLOTS;
     }
 
-    /** When a stamp that {@link #isRemembered} was first sent. */
+    /** Returns when the stamp was first sent. {@link #isRemembered} must be true for it. */
     long sentNanos(long stamp) {
         return sentNanos[slot(stamp)];
     }

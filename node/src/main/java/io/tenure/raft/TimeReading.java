@@ -12,7 +12,7 @@ public record TimeReading(long term, long millis) {
     /** Higher than any real cluster time, and far from overflowing. */
     public static final long MILLIS_MAX = 1L << 56;
 
-    /** A reading of zero is valid in every term, so it records none. */
+    /** Creates a reading. For 0 ms it returns {@link #ZERO}, which is valid in every term. */
     public static TimeReading of(long term, long millis) {
         return millis == 0 ? ZERO : new TimeReading(term, millis);
     }

@@ -44,8 +44,8 @@ final class Voter {
                 && request.last().isAtLeastAsUpToDateAs(node.log.last());
         List<Configuration> members = new ArrayList<>();
         if (request.last().equals(EntryId.NONE)) {
-            // A rejoining node asks like this, and must learn whom else to ask. The first change still lists all
-            // founding voters.
+            // The sender claims an empty log, so it may be rejoining and must learn which members to ask. The founding
+            // configuration is left out, because the first change still lists all its voters.
             members.addAll(node.members.inForce());
             members.removeIf(Configuration::isFounding);
         }
@@ -57,8 +57,8 @@ final class Voter {
     }
 
     /**
-     * Breaks the tie between two simultaneous pre-votes. Otherwise both nodes would campaign and split the vote, which costs two more round
-     * trips between regions.
+     * Whether this node should abandon its own pre-vote in favor of the sender's. Otherwise both nodes would campaign and split the vote,
+     * which costs two more round trips between regions.
      */
     boolean givesWayTo(int from, Message.RequestVote request) {
         return from < node.self() || !node.log.last().isAtLeastAsUpToDateAs(request.last());
@@ -89,7 +89,7 @@ final class Voter {
         return granted;
     }
 
-    /** A node that grants a pre-vote to an empty log must have an empty log itself. */
+    /** Records that the peer's log is empty if it granted a pre-vote while this log is empty. A peer with entries would refuse. */
     void onPreVoteReply(int from, Message.RequestVoteReply reply) {
         if (reply.granted() && node.log.last().equals(EntryId.NONE)) {
             bootstrap.onEmpty(from);

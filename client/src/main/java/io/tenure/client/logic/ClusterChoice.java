@@ -18,7 +18,7 @@ final class ClusterChoice {
     private final KnownNodes known;
     /** What the user requires of the cluster, or null. */
     private ClusterIdentity pinned;
-    /** Null until the cluster is chosen. */
+    /** The cluster that this client uses, or null until it is chosen. */
     private ClusterIdentity chosen;
     /** The identity that a node reported last before the cluster was chosen, or null. */
     private ClusterIdentity lastStated;
@@ -66,8 +66,7 @@ final class ClusterChoice {
 
     /** A node has stated its cluster. If that is the wrong one, this closes the connection and returns false. */
     boolean admit(long now, Node node, ClusterIdentity stated) {
-        // An address that the client has only learned may have been reused, which is no reason to doubt the user's
-        // list.
+        // A discovered address may now belong to another cluster, so it must match the addresses that the user gave.
         ClusterIdentity expected = chosen != null || node.isGiven ? chosen : ofGivenAddresses();
         if (pinned != null && !pinned.matches(stated)) {
             expected = pinned;

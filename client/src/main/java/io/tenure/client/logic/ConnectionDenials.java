@@ -20,8 +20,8 @@ final class ConnectionDenials {
     }
 
     /**
-     * Returns the time up to which an operation must have started to be denied now, or {@link Long#MIN_VALUE} while some node may still
-     * accept the client. A denial from before an operation does not count, because the credentials may have been replaced since.
+     * Returns a cutoff: operations that started by then fail as denied. It is {@link Long#MIN_VALUE} while some node may still accept the
+     * client. A denial from before an operation does not count, because the credentials may have been replaced since.
      */
     long deniesStartsUpToNanos(long now) {
         long earliestNanos = now;

@@ -91,7 +91,7 @@ final class Delivery {
         (operation.isLocal() ? readyForAnyNode : ready).add(operation);
     }
 
-    /** Redirects a new default read to the holder of a read lease, if one is nearer than the leader. */
+    /** Redirects a new default read to a follower with a read lease, if one is nearer than the leader. */
     void preferHolder(long now, Operation operation) {
         if (operation.isRead()
                 && operation.mode == ReadMode.LEASE
@@ -175,7 +175,7 @@ final class Delivery {
         return operation == opening || operation.isProbe();
     }
 
-    /** Ends an operation that the caller may not make. If it is the request for a session, the writes that wait for it end too. */
+    /** Ends an operation for lack of permission. If it is the request for a session, the writes that wait for it end too. */
     void deny(Operation operation, String reason) {
         if (operation == opening) {
             for (Operation write : numbers.waiting()) {
@@ -223,7 +223,7 @@ final class Delivery {
         return taken;
     }
 
-    /** The report is sent once, and its response is ignored: a late or repeated one would falsify the chart. */
+    /** Sends a node the count of failed requests for the traffic chart. It is never retried, because that could falsify the chart. */
     void reportFailures() {
         if (failureCount == 0) {
             return;
@@ -360,7 +360,7 @@ final class Delivery {
         }
     }
 
-    /** Follows the member list in a node's status. */
+    /** Updates the known addresses from the member list in a node's status. */
     void onStatus(long now, ClientReply reply) {
         if (choice.conflict() != null) {
             return;
@@ -470,7 +470,7 @@ final class Delivery {
         retrySoon(now, operation);
     }
 
-    /** Reads that any node may answer go to the nearest one, and to the next if it can't. */
+    /** Sends each read that any node may serve to the nearest node that it has not tried yet. */
     private void dispatchToNearest(long now) {
         if (readyForAnyNode.isEmpty()) {
             return;
@@ -482,7 +482,7 @@ final class Delivery {
             Node node = operation.holder == null ? nearest.choose(now, operation) : operation.holder;
             operation.holder = null;
             if (node == null || node.state != Node.State.CONNECTED) {
-                // One after another, nodes that never respond could use up the time before a live one is tried.
+                // Connect to all at once, or unresponsive nodes could use up the time before a live one is tried.
                 nearest.available(now).forEach(each -> connect(now, each));
             }
             if (node == null) {

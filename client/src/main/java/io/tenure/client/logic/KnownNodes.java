@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * An address whose node has left the cluster is retired, and gets no requests until another member turns out to have it.
  */
 final class KnownNodes {
-    /** {@link Operation} tracks the nodes that it has tried in the bits of a long. */
+    /** The most addresses that a client keeps, because {@link Operation} tracks the nodes that it has tried in the bits of a long. */
     private static final int ADDRESSES_MAX = 64;
 
     private static final int ADDRESS_CHARS_MAX = 300;
@@ -35,7 +35,7 @@ final class KnownNodes {
     private int leader = -1;
     private long configurationIndex;
     private int nextNodeId;
-    /** Whether the owner supplies the member list, so that the lists in status responses are ignored. */
+    /** Whether the member list comes from {@link #supply}, so that the lists in status responses are ignored. */
     private boolean isSupplied;
 
     private int version;
@@ -82,7 +82,7 @@ final class KnownNodes {
         }
         leader = status.getLeaderId() < 0 ? leader : status.getLeaderId();
         boolean isNews = status.getRemoved() && selfReported.add(status.getNodeId());
-        // A removed node no longer receives the log, so its list loses a tie.
+        // A removed node no longer receives the log, so its list replaces only a strictly older one.
         boolean isNewest = status.getRemoved()
                 ? status.getConfigurationIndex() > configurationIndex || members.isEmpty()
                 : status.getConfigurationIndex() >= Math.max(1, configurationIndex);
@@ -145,8 +145,8 @@ final class KnownNodes {
         if (isListed(node.address)) {
             return false;
         }
-        // A given address that has never responded may be the only way to a member, unless all members are reached
-        // without it.
+        // An address from the user that has never responded may be the only way to a member. It is kept until all
+        // members are reached without it.
         boolean isUnneeded =
                 node.id < 0 && node.failures > 0 && members.keySet().stream().allMatch(this::isConnectedTo);
         return node.isRetired || !node.isGiven || isRemoved(node.id) || isUnneeded;
@@ -161,12 +161,12 @@ final class KnownNodes {
         return nodes.stream().anyMatch(node -> node.id == id && node.state == Node.State.CONNECTED && !node.isRetired);
     }
 
-    /** The handshake has shown which node has the address now. */
+    /** Stops or resumes using the address, depending on whether the handshake has shown a removed node there. */
     void onConnected(Node node) {
         setRetired(node, isRemoved(node.id));
     }
 
-    /** The next connection may reach the member that has taken over the address of a removed node. */
+    /** Resumes using a removed node's address if a member now has it, because the next connection may reach that member. */
     void onDisconnected(Node node) {
         if (node.isRetired && isListed(node.address)) {
             setRetired(node, false);

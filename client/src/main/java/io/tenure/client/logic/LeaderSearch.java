@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  */
 final class LeaderSearch {
     private static final int NONE = -1;
-    /** Hints followed in a row without a pause. */
+    /** The most leader hints that are followed in a row without a pause. */
     private static final int HOPS_MAX = 2;
 
     private static final long PAUSE_NANOS_MIN = 10_000_000;
@@ -180,9 +180,8 @@ final class LeaderSearch {
      * @param silent whether nothing else was heard from it since either
      */
     void timedOut(long now, Node node, boolean silent) {
-        if (silent
-                && nodes.stream()
-                        .anyMatch(other -> other != node && !other.isRetired)) { // Avoiding the only node would not help.
+        // Avoiding the only node would not help.
+        if (silent && nodes.stream().anyMatch(other -> other != node && !other.isRetired)) {
             int doublings = Math.min(node.suspicions++, SUSPICION_DOUBLINGS_MAX);
             node.suspectUntilNanos = now + (suspicionNanos << doublings);
         }

@@ -99,7 +99,7 @@ public final class MemberChangeLogic {
         }
     }
 
-    /** Under load, a lag rises and falls, so only a new minimum counts as progress. */
+    /** Records whether a learner has made progress. Its lag rises and falls under load, so only a new minimum counts. */
     private void onLearner(long now, int id, MemberHealth health) {
         MemberHealth before = learners.get(id);
         if (before == null

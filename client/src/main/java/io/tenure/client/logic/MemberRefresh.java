@@ -41,7 +41,7 @@ final class MemberRefresh {
         return dueAtNanos;
     }
 
-    /** A node has closed a working connection, perhaps because it was removed and then stopped. */
+    /** Brings the next refresh forward, because a node that closes a working connection may have been removed. */
     void onConnectionLost(long now) {
         advanceTo(Math.max(now, lastNanos + SOON_NANOS));
     }

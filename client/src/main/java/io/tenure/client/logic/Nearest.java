@@ -14,7 +14,7 @@ final class Nearest {
     /** A client that exits sooner than this does not report its round-trip times. */
     private static final long REPORT_AFTER_NANOS = 3_000_000_000L;
 
-    /** A read of a key with a write in flight is slower at a holder, so a smaller gain is not worth it. */
+    /** How much nearer than the leader a follower with a read lease must be. It is slower for keys with a write in flight. */
     private static final long HOLDER_GAIN_NANOS_MIN = 1_000_000;
 
     private static final long NANOS_PER_MICRO = 1000;
@@ -81,7 +81,7 @@ final class Nearest {
         return best;
     }
 
-    /** The nearest holder of a read lease, if it is connected and clearly nearer than the leader; otherwise null. */
+    /** Returns the nearest follower with a read lease, if it is connected and clearly nearer than the leader; otherwise null. */
     Node holder(long now, Set<Integer> holders, int leader) {
         Node best = null;
         long leaderNanos = Long.MAX_VALUE;
@@ -93,7 +93,7 @@ final class Nearest {
                 best = best == null || rank(node) < rank(best) ? node : best;
             }
         }
-        // A leader that has not answered a measurement yet is farther away than a holder that has.
+        // A leader that has not answered a measurement yet is farther away than a follower that has.
         return best != null && (leaderNanos == 0 || best.roundTripNanos() < leaderNanos - HOLDER_GAIN_NANOS_MIN)
                 ? best
                 : null;

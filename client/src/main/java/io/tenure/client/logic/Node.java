@@ -34,7 +34,7 @@ final class Node {
     final int position;
     final String address;
 
-    /** From the node's handshake or the member list; -1 if it is unknown. */
+    /** The node's ID, from its handshake or the member list; -1 if it is unknown. */
     int id = -1;
 
     /** Whether the user gave this address. */
@@ -95,7 +95,7 @@ final class Node {
     /** When the denied handshake began, or when an open connection was denied. */
     long deniedAtNanos;
 
-    /** Smoothed; 0 until measured. */
+    /** The smoothed round-trip time, or 0 until it is measured. */
     private long roundTripNanos;
 
     int keyBytesMax;
@@ -104,7 +104,7 @@ final class Node {
 
     boolean ordersMessages;
 
-    /** Whether this connection has been kept open during its present silence, for the sake of scripts. */
+    /** Whether the timeout of this unresponsive connection has already been extended, because a script may still be running. */
     boolean isKeptForScripts;
 
     /** Unanswered requests on this connection, by their numbers, oldest first. */
@@ -141,7 +141,7 @@ final class Node {
         return attempts.size() > polls;
     }
 
-    /** Handles a hint that this node leads {@code term}. A new term clears its backoff and suspicion. */
+    /** Handles another node's hint that this one leads {@code term}. If the term is new, earlier failures no longer delay trying it. */
     void hinted(long term) {
         if (term > hintedTerm) {
             hintedTerm = term;
@@ -171,7 +171,7 @@ final class Node {
         giveUpAtNanos = newGiveUpAtNanos;
     }
 
-    /** A handshake uses the credentials from its start, however late its denial arrives. */
+    /** Records that the credentials were rejected. A rejected handshake is dated from its start, when the credentials were read. */
     void denied(long now, String reason) {
         denial = reason;
         deniedAtNanos = state == State.CONNECTING ? connectingSinceNanos : now;
@@ -208,7 +208,7 @@ final class Node {
         }
     }
 
-    /** Starts the silence timer if a reply is expected and the timer is not running. */
+    /** Sets {@link #silentAtNanos} if a reply is expected and that timer is not running. */
     void listen(long now) {
         if (silentAtNanos == NEVER && attempts.size() > polls) {
             silentAtNanos = silentAtNanos(now);

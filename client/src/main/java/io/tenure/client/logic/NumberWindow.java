@@ -7,13 +7,13 @@ import java.util.BitSet;
  * deduplication window, so the cluster never has to forget one that may be retried.
  */
 final class NumberWindow {
-    /** A client never has more writes in flight, so a larger window would only cost memory. */
+    /** The largest window. A client never has more writes in flight, so a larger one would only cost memory. */
     private static final int WINDOW_MAX = 1 << 16;
 
     private final int window;
-    /** Open numbers, modulo the window. */
+    /** The numbers whose writes may still be sent, modulo the window. */
     private final BitSet open = new BitSet();
-    /** All lower numbers are closed. */
+    /** The start of the window. No lower number will be sent again. */
     private long oldest = 1;
 
     private long next = 1;
@@ -26,7 +26,7 @@ final class NumberWindow {
         return next - oldest < window;
     }
 
-    /** Opens the next number. Needs {@link #hasRoom()}. */
+    /** Issues the next request number. {@link #hasRoom()} must be true. */
     long open() {
         if (!hasRoom()) {
             throw new IllegalStateException("the window of " + window + " request numbers is full");
@@ -43,7 +43,7 @@ final class NumberWindow {
         }
     }
 
-    /** The number will not be sent again. */
+    /** Records that the write with this number will not be sent again. */
     void close(long number) {
         if (number < oldest || number >= next) {
             return;

@@ -40,16 +40,16 @@ final class Operation {
 
     final ByteString key;
     final ByteString value;
-    /** A LEASE read becomes a FOLLOWER read if it goes to the holder of a read lease. Both are linearizable. */
+    /** The read mode. LEASE changes to FOLLOWER if the read goes to a follower with a read lease. Both are linearizable. */
     ReadMode mode;
 
-    /** The holder that such a read is sent to first; otherwise null. */
+    /** The follower with a read lease to which this read is sent first, or null. */
     Node holder;
 
     final long startedAtNanos;
     final long deadlineNanos;
 
-    /** Whether it changes a key. */
+    /** Whether the operation changes a key. */
     boolean isWrite;
 
     /** Whether the user is retrying a write of unknown outcome, with its original request ID. */
@@ -78,7 +78,7 @@ final class Operation {
     /** The request, if this operation publishes messages. */
     PublishRequest publish;
 
-    /** Whether it has an effect that the log does not record under a request ID, so that a retry would repeat it. */
+    /** Whether the operation has an effect that the log does not record under a request ID, so that a retry would repeat it. */
     boolean isUnrepeatable;
 
     /** The keys, if this is a read of several keys. */
@@ -99,13 +99,13 @@ final class Operation {
 
     StatusRequest status = StatusRequest.getDefaultInstance();
 
-    /** The measured round-trip times that a probe reports to the node. Null for all other operations. */
+    /** The measured round-trip times that an internal status request reports to the node. Null for all other operations. */
     List<RoundTrip> roundTrips;
 
-    /** Whether it is a probe that only fetches the member list, and does not count as a measurement. */
+    /** Whether this is an internal status request that only fetches the member list, and does not measure the round trip. */
     boolean isRefresh;
 
-    /** The Redis or HTTP client that a node sends it for, or null. */
+    /** The Redis or HTTP client on whose behalf a node forwards this operation, or null. */
     ForwardedCaller forwardedFor;
 
     State state = State.READY;
@@ -185,7 +185,7 @@ final class Operation {
         return kind == OperationCase.GET || kind == OperationCase.GET_MANY || rangeRequest != null;
     }
 
-    /** A watch is neither: it goes on after a poll has failed. */
+    /** Whether this is a read, a write or a script. A watch does not count, because it continues after a poll has failed. */
     boolean isReadOrWrite() {
         return publish != null || isWrite || script != null || (isRead() && kind != OperationCase.WATCH);
     }
@@ -235,7 +235,7 @@ final class Operation {
         return kind == OperationCase.STATUS || kind == OperationCase.TRANSFER || isUnrepeatable;
     }
 
-    /** Every operation passes through sets, and the JVM is slow to give an object its identity hash. */
+    /** Hashes the ID, because every operation is put into sets, and the JVM is slow to assign an identity hash. */
     @Override
     public int hashCode() {
         return Long.hashCode(id);

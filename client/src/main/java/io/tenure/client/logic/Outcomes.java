@@ -160,7 +160,7 @@ final class Outcomes {
                         Outcome.NOT_TRANSFERRED);
     }
 
-    /** Refused before anything was sent. */
+    /** Returns the result of an operation that was refused before anything was sent. */
     static Failed refused(Failure failure, String reason) {
         return new Failed(failure, -1, -1, reason, null);
     }
@@ -173,7 +173,7 @@ final class Outcomes {
         return new Failed(Failure.INVALID, operation.lastNode, operation.lastTerm, reason, null);
     }
 
-    /** The caller may not make the request. An earlier attempt may have been allowed, and may have taken effect. */
+    /** Returns the result of a request that lacks permission. It is unknown if an earlier attempt may have taken effect. */
     static Failed denied(Operation operation, String reason) {
         if (!isUnknown(operation)) {
             return new Failed(Failure.INVALID, operation.lastNode, operation.lastTerm, reason, null, Outcome.DENIED);
@@ -183,7 +183,7 @@ final class Outcomes {
                 Failure.UNKNOWN, operation.lastNode, operation.lastTerm, text, operation.writeId, Outcome.DENIED);
     }
 
-    /** Checks a validated operation against one node's limits. A transaction whose total size fits needs no second pass. */
+    /** Describes the node's limit that a validated operation exceeds, or returns null. A small transaction is not checked again. */
     static String tooLongAt(Node node, Operation operation) {
         boolean isShort =
                 operation.transaction != null && operation.transaction.getSerializedSize() <= node.valueBytesMax;
@@ -211,7 +211,7 @@ final class Outcomes {
         return null;
     }
 
-    /** The client checks the size itself, because a node closes a connection that sends an oversized frame. */
+    /** Returns why a transaction or a read of several keys is too large, or null. A node would disconnect on an oversized frame. */
     private static String tooLarge(Operation operation, int valueBytesMax) {
         String wrong = operation.transaction == null
                 ? null

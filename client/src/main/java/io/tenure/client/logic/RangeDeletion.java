@@ -28,7 +28,7 @@ public final class RangeDeletion {
         EACH_KEY
     }
 
-    /** With keys of up to {@link Limits#KEY_BYTES_MAX} bytes in total, this many fit the limits of any node. */
+    /** The keys that a batch may have per {@link Limits#KEY_BYTES_MAX} bytes of keys. That many fit the limits of any node. */
     private static final int KEYS_PER_SMALLEST_BATCH = 250;
 
     private final ScanRequest.Builder scan;
@@ -62,8 +62,8 @@ public final class RangeDeletion {
         if (startIndex >= 0 && pending.isEmpty()) {
             return isScanned ? null : ClientRequest.newBuilder().setScan(scan).build();
         }
-        // The first transaction is empty. Its index separates old keys from new ones, and it makes sure that keys have
-        // revisions.
+        // The first transaction is empty. Its index separates old keys from new ones. Running it also makes sure that
+        // the cluster's keys have revisions.
         TransactionRequest.Builder batch = TransactionRequest.newBuilder();
         int bytes = 0;
         for (KeyState key : pending) {

@@ -226,8 +226,8 @@ public final class RequestLogic {
     }
 
     /**
-     * For a node's forwarder: hands a script to the leader. It is sent again only after a refusal, and fails as invalid without being sent
-     * if the leader does not run scripts.
+     * Forwards a script from a node to the leader. It is sent again only after a refusal, and fails as invalid without being sent if the
+     * leader does not run scripts.
      */
     public long script(long now, ScriptRequest request, long deadlineNanos) {
         Operation operation = delivery.operation(OperationCase.SCRIPT, now, deadlineNanos);
@@ -237,8 +237,8 @@ public final class RequestLogic {
     }
 
     /**
-     * For a node's forwarder: has the leader publish messages. Unless its transaction writes, it is sent again only after a refusal. It
-     * fails as invalid without being sent if the leader does not order messages.
+     * Forwards a request to publish messages from a node to the leader. Unless its transaction writes, it is sent again only after a
+     * refusal. It fails as invalid without being sent if the leader does not order messages.
      */
     public long publish(long now, PublishRequest request, long deadlineNanos) {
         Operation operation = delivery.operation(OperationCase.PUBLISH, now, deadlineNanos);
@@ -260,7 +260,7 @@ public final class RequestLogic {
         seenIndex = Math.max(seenIndex, index);
     }
 
-    /** For a node's forwarder: the operations on keys that start from now on are sent for this caller, or for none if it is null. */
+    /** Sets the client on whose behalf a node forwards all later operations on keys; null for none. */
     public void forwardFor(ForwardedCaller caller) {
         forwardedFor = caller;
     }
@@ -300,9 +300,7 @@ public final class RequestLogic {
         return false;
     }
 
-    /**
-     * Disconnects from nodes that do not match. Several clusters can match, for example by name, and are then a conflict. Call it first.
-     */
+    /** Restricts the client to clusters that match {@code pin}. If several match, as by name, requests fail. Call it first. */
     public void pinCluster(ClusterIdentity pin) {
         delivery.choice.pin(pin);
     }
@@ -390,7 +388,7 @@ public final class RequestLogic {
         wantTurn(now);
     }
 
-    /** A node may learn more of its cluster's identity after the handshake. */
+    /** Whether the reply is from the client's cluster. A status is checked again, because it may say more than the handshake did. */
     private boolean isOfOwnCluster(long now, Node node, ClientReply reply) {
         return !reply.hasStatus()
                 || delivery.choice.admit(now, node, node.cluster.completedBy(ClusterIdentity.of(reply.getStatus())));
@@ -442,7 +440,7 @@ public final class RequestLogic {
         return delivery.takeFailureCount();
     }
 
-    /** Sends that count to the node that responded last, if any is connected, for the cluster's traffic chart. */
+    /** Sends the count of failed requests to the node that responded last, if any is connected, for the cluster's traffic chart. */
     public void reportFailures() {
         delivery.reportFailures();
     }
@@ -485,7 +483,7 @@ public final class RequestLogic {
         }
     }
 
-    /** For an owner that knows the members itself: uses these client addresses, by node ID, in place of all earlier ones. */
+    /** Replaces all known addresses with these client addresses, by node ID, for a caller that knows the members itself. */
     public void useMembers(long now, Map<Integer, String> addresses) {
         delivery.useMembers(addresses);
         wantTurn(now);
@@ -587,8 +585,8 @@ public final class RequestLogic {
             return;
         }
         if (reply.hasTransaction() && !reply.getTransaction().getSettled() && operation.uncertain > 1) {
-            // This attempt changed nothing, but a delayed one still could, and might take a lock that the caller gave
-            // up on.
+            // This attempt changed nothing, but a delayed one still could, for example by taking a lock that the caller
+            // no longer wants. So retry until the result is final.
             operation.uncertain--;
             if (operation.current == attempt) {
                 delivery.retrySoon(now, operation);

@@ -91,7 +91,7 @@ final class SessionNumbers {
         return operation.mayChangeRequestId() && !isCurrent(operation);
     }
 
-    /** The operation will not be sent again. */
+    /** Frees the request number of an operation that will not be sent again. */
     void ended(Operation operation) {
         unnumbered.remove(operation);
         if (isCurrent(operation)) {

@@ -11,7 +11,7 @@ import java.util.List;
 final class Silence {
     /** A connection counts as dead after this many attempt timeouts without a reply. */
     static final int ATTEMPTS_MAX = 3;
-    /** How many attempt timeouts a handshake may take if {@link #isWorthWaitingFor} applies. */
+    /** How many attempt timeouts a handshake may take if {@link #isWorthWaitingFor} returns true. */
     private static final int HANDSHAKE_ATTEMPTS_MAX = 5;
 
     /** A timer that fires this late means that the client was paused. */
@@ -112,7 +112,7 @@ final class Silence {
         }
     }
 
-    /** A slow node would time out on every new connection, so its handshake gets longer. Other nodes are tried meanwhile. */
+    /** Whether to give a handshake more time: the user wants this node's status, or it has failed before and may just be slow. */
     private static boolean isWorthWaitingFor(Node node) {
         return node.hasUserStatusRequest() || node.failures > 0;
     }

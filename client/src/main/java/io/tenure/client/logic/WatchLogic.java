@@ -117,7 +117,7 @@ public final class WatchLogic {
         List<KeyState> differences = new ArrayList<>();
         for (KeyState key : found) {
             Long reportedRevision = gone.remove(key.getKey());
-            // Keys have no revisions to compare before the format upgrade.
+            // Keys have no revisions to compare while the cluster uses storage format 1.
             if (reportedRevision == null
                     || reportedRevision == 0
                     || reportedRevision != key.getVersion().getRevision()) {

@@ -46,13 +46,13 @@ public final class Applier implements Stage {
 
     private int entriesDone;
 
-    /** Negative until all entries are applied, and the writes acknowledged. */
+    /** How many reads of the current batch are done; -1 until its entries are applied and its writes acknowledged. */
     private int readsDone;
 
     private long compactAtNanos = NEVER;
 
     private final AtomicReference<HashJob> orderedHash = new AtomicReference<>();
-    /** The job whose index has not been reached yet, or null. */
+    /** The request to hash the data at an index that has not been applied yet, or null. */
     private HashJob dueHash;
 
     /** Is notified of all applied entries, except those replayed at a restart. */
@@ -129,7 +129,7 @@ public final class Applier implements Stage {
         orderedHash.set(job);
     }
 
-    /** Call it only between batches, because during a batch the store is ahead of its applied index. */
+    /** Picks up a new hash job, and starts it if due. Call it only between batches, when the store matches its applied index. */
     private void takeHashOrder() {
         if (orderedHash.get() != null) {
             dueHash = orderedHash.getAndSet(null);
@@ -159,7 +159,7 @@ public final class Applier implements Stage {
         }
     }
 
-    /** Returns false if the budget ran out before the end of the batch. */
+    /** Continues to apply the current batch. Returns false if the budget ran out before its end. */
     private boolean continueBatch() {
         ApplyBatch batch = current;
         if (readsDone < 0) {
@@ -193,7 +193,7 @@ public final class Applier implements Stage {
         } while (!continueEntries(firstIndex, entries));
     }
 
-    /** Returns false if the budget ran out before the last entry was applied. */
+    /** Applies the remaining entries. Returns false if the budget ran out first. */
     private boolean continueEntries(long firstIndex, List<Entry> entries) {
         long lastIndex = firstIndex + entries.size() - 1;
         store.beginUpTo(lastIndex);

@@ -24,7 +24,7 @@ final class Bucket {
 
     /** The number of leading bits that all hashes in this bucket share. */
     final int depth;
-    /** How many table images had been taken when this bucket was created or last changed. Only the writer uses it. */
+    /** How many point-in-time images the table had taken when this bucket was created or last changed. Only the writer uses it. */
     long imagesBefore;
 
     private final long[] slots;
@@ -116,7 +116,7 @@ final class Bucket {
         SLOTS.setRelease(slots, at, (hash & ~POSITION_MASK) | position);
     }
 
-    /** The slots, each as it was at some time during the call. Any thread. */
+    /** Returns a copy of the slots. Any thread may call it, but the copy is not atomic. */
     long[] copySlots() {
         return slots.clone();
     }

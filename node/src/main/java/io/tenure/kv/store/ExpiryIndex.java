@@ -61,12 +61,12 @@ public final class ExpiryIndex {
         firstMillis = NONE;
     }
 
-    /** Only the writing thread may call this. */
+    /** Returns the memory that this index counts toward the data limit. Writer's thread. */
     long dataBytes() {
         return tree.dataBytes();
     }
 
-    /** Only the writing thread may call this. */
+    /** Returns the memory that this index actually uses. Writer's thread. */
     long heldBytes() {
         return tree.heldBytes();
     }

@@ -6,11 +6,11 @@ import java.util.Collection;
 import java.util.function.Predicate;
 
 /**
- * Hashes the replicated state at one log index. The applier takes an image there, and one other thread hashes it in steps. Any thread may
- * read the state or cancel the job. The hash is a sum, so it does not depend on the order of the table.
+ * Hashes the replicated state at one log index. The applier takes a point-in-time image of the data there, and one other thread hashes it
+ * in steps. Any thread may read the state or cancel the job. The hash is a sum, so it does not depend on the order of the table.
  */
 public final class HashJob {
-    /** Raise it with any change to what is hashed, or how. Members with different versions are not compared. */
+    /** The hash's version. Raise it with any change to what is hashed, or how. Members with different versions are not compared. */
     public static final int VERSION = 1;
 
     private static final int STEP_BYTES = 256 << 10;
@@ -55,17 +55,17 @@ public final class HashJob {
         return state;
     }
 
-    /** Valid once the state is {@code HASHED}, like the two sizes. */
+    /** Returns the hash. It and the two key counts are valid once the state is {@code HASHED}. */
     public long hash() {
         return hash;
     }
 
-    /** The size of the tree that scans use. */
+    /** Returns the number of keys in the sorted index that scans use. */
     public int keys() {
         return keys;
     }
 
-    /** The size of the tree of expiry times. */
+    /** Returns the number of keys in the index of expiry times. */
     public int expiringKeys() {
         return expiringKeys;
     }
@@ -74,7 +74,7 @@ public final class HashJob {
         isCancelled = true;
     }
 
-    /** The store reflects exactly the entries up to {@code reachedIndex}, which is not below the job's index. Applier's thread. */
+    /** Starts hashing the store, which is at exactly {@code reachedIndex}, unless that is past the job's index. Applier's thread. */
     void begin(StateMachine source, long reachedIndex) {
         if (reachedIndex != index) {
             state = State.MISSED;
@@ -109,7 +109,7 @@ public final class HashJob {
         return state == State.HASHING;
     }
 
-    /** Returns true after the last record. */
+    /** Hashes the next records, and returns true if none are left. */
     private boolean hashRecords() {
         int bytes = 0;
         while (bucket != null && bytes < STEP_BYTES) {
@@ -124,11 +124,11 @@ public final class HashJob {
         return bucket == null;
     }
 
-    /** Returns the size of the record. Its key and value are hashed in place, so that a check creates little garbage. */
+    /** Adds a record to the hash, and returns its size. The bytes are hashed in place, to create little garbage. */
     private int hashRecord(byte[] slab, int offset) {
         int keyLength = Slabs.keyLength(slab, offset);
         int length = keyLength + Slabs.ownValueLength(slab, offset);
-        // A key from before the format upgrade has revision 0 if it was replayed, but not if it came from a snapshot.
+        // A key written in storage format 1 has revision 0 if it was replayed, but not if it came from a snapshot.
         long revision = Math.max(Slabs.revision(slab, offset), switchIndex);
         fields.clear()
                 .putInt(keyLength)

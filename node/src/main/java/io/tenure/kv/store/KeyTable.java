@@ -72,7 +72,7 @@ final class KeyTable {
 
     private final Hashing hashing;
     private final MemoryBounds bounds;
-    /** The length is a power of two. Adjacent slots may point to the same bucket. */
+    /** Maps hash prefixes to buckets. Its length is a power of two, and adjacent slots may point to the same bucket. */
     private volatile Bucket[] directory;
 
     private volatile Slabs slabs;
@@ -151,7 +151,7 @@ final class KeyTable {
         return dataBytes;
     }
 
-    /** What {@link #dataBytes} counts for a key and its value. */
+    /** Returns the memory that a key and its value add to {@link #dataBytes}. */
     static long dataBytesOf(int keyLength, int valueLength) {
         return RECORD_OVERHEAD_BYTES + Slabs.bytesWithGarbage(keyLength, valueLength);
     }
@@ -522,7 +522,7 @@ final class KeyTable {
     /** A point-in-time view of all records. Confined to the thread that reads it. */
     final class Image implements AutoCloseable {
         private final long number;
-        /** The reader sets it to null once it has read all buckets. */
+        /** The buckets that this image still has to read. The reader sets it to null after the last one. */
         private volatile Untaken untaken;
 
         private final Slabs imageSlabs = slabs;
@@ -581,12 +581,12 @@ final class KeyTable {
             return imageSlabs.slabOf(records, position);
         }
 
-        /** Returns the record's key, as a {@link KeyValue} without a value. */
+        /** Returns a copy of the key at this position, encoded in the {@link KeyValue} byte layout with an empty value. */
         byte[] key(long position) {
             return Slabs.key(slabOf(position), offsetOf(position));
         }
 
-        /** Returns the record's key and value, as a {@link KeyValue}. */
+        /** Returns a copy of the key and value at this position, encoded in the {@link KeyValue} byte layout. */
         byte[] keyValue(long position) {
             return Slabs.keyValue(slabOf(position), offsetOf(position));
         }

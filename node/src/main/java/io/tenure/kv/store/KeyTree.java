@@ -16,7 +16,7 @@ final class KeyTree {
     /** A leaf holds keys. An inner node holds separators, each of which is a lower bound for the keys of the child to its right. */
     private static final class Node {
         private final KeyPage page = new KeyPage();
-        /** Null in a leaf. */
+        /** The child nodes, or null in a leaf. */
         private final List<Node> children;
 
         private int size;
@@ -46,7 +46,7 @@ final class KeyTree {
     private long dataBytes;
     private long heldBytes;
 
-    /** What {@link #dataBytes} counts for a key: pages may be half empty. */
+    /** Returns the memory that a key adds to {@link #dataBytes}: twice its size, because pages may be half empty. */
     static long dataBytesOf(int keyLength) {
         return 2L * (keyLength + KeyPage.KEY_OVERHEAD_BYTES);
     }
@@ -145,7 +145,7 @@ final class KeyTree {
         heldBytes += parent.heldBytes() + left.heldBytes() + right.heldBytes();
     }
 
-    /** The key must be present. */
+    /** Removes a key, which must be present. */
     void remove(byte[] key) {
         remove(root, key);
         dataBytes -= dataBytesOf(key.length);

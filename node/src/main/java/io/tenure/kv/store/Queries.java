@@ -54,8 +54,8 @@ final class Queries {
     }
 
     /**
-     * The caller puts the result into the replies before it runs the next read. The result is null if the turn's budget ran out; the next
-     * turn must then run the same read again.
+     * Runs a read and returns its response, which the caller must queue before it runs the next read. Returns null if the turn's budget ran
+     * out; the next turn must then run the same read again.
      */
     Response run(ApplyBatch batch, ApplyBatch.Read read) {
         while (waitingBytes > 0 && replies.takenCount() >= markedCount) {
@@ -106,7 +106,7 @@ final class Queries {
                 ticket, batch.term(), batch.leaderId(), store.appliedIndex(), found, to - from, List.of());
     }
 
-    /** Skips each folder with one search of the tree, so the cost does not depend on how many keys it contains. */
+    /** Runs a scan that groups keys by prefix into folders. Each folder costs one tree search, however many keys it contains. */
     private Response scanFolders(ApplyBatch batch, long ticket, Query.Scan scan, int from, int to) {
         List<byte[]> found = new ArrayList<>();
         List<Integer> folderCounts = new ArrayList<>();
@@ -165,7 +165,7 @@ final class Queries {
             found = new ArrayList<>(keys.size());
         }
 
-        /** Returns false if the budget ran out first. */
+        /** Looks up the remaining keys. Returns false if the budget ran out first. */
         boolean proceed() {
             while (found.size() < keys.size() && valueBytes <= Limits.ANSWER_BYTES_MAX) {
                 if (budget.isSpent()) {

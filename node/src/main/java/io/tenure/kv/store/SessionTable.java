@@ -50,7 +50,7 @@ public final class SessionTable {
     private long foundIndex;
     private Receipt foundReceipt;
 
-    /** The index of the format upgrade, or 0. A leader of the first version accepted any session ID. */
+    /** The index of the upgrade to storage format 2, or 0. Before it, a session ID's bits must not be read as transaction flags. */
     private long switchIndex;
 
     private final LineParser parser = new LineParser();
@@ -171,8 +171,8 @@ public final class SessionTable {
     }
 
     /**
-     * Removes the requests of the entries from {@code index} on. It also lowers the eviction and loss indexes, which would otherwise point
-     * beyond the log and needlessly refuse new sessions.
+     * Removes the requests of the entries from {@code index} on. It also lowers {@link #evictedUpTo} and {@link #tagsLostUpTo}, which would
+     * otherwise point beyond the log and needlessly refuse new sessions.
      */
     public void onTruncate(long index) {
         switchIndex = index <= switchIndex ? 0 : switchIndex;
@@ -267,7 +267,7 @@ public final class SessionTable {
         return latest;
     }
 
-    /** A session is opened before its entries, so recording its last index makes {@link #lookup} report it as expired. */
+    /** Evicts the least recently used sessions until the table fits its limits. {@link #lookup} then reports them as expired. */
     private void evict() {
         while (sessions.size() > sessionsMax || (slots > slotsMax && sessions.size() > 1)) {
             Map.Entry<Long, SessionWindow> eldest =

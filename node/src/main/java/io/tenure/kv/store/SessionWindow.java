@@ -15,7 +15,7 @@ final class SessionWindow {
 
     private final int window;
     private final long forgottenUpTo;
-    /** A missing number up to here may still have been written, because the snapshot that restored this session did not cover it. */
+    /** Request numbers up to this one may have been used even if they are not found, because the restored snapshot omitted them. */
     private final long unknownUpTo;
 
     private long[] indexBySlot;
@@ -111,7 +111,7 @@ final class SessionWindow {
         }
     }
 
-    /** Whether the number, if it is not found, is so old that nothing is known of it. */
+    /** Whether the request number is so old that failing to find it does not prove it unused. */
     boolean isTooOld(long number) {
         return number <= unknownUpTo || hasLeft(number);
     }

@@ -64,19 +64,19 @@ final class Slabs {
     private static final VarHandle SLABS = MethodHandles.arrayElementVarHandle(byte[][].class);
 
     private final int regionBytes;
-    /** Includes the array header, so that a slab fills a G1 region. G1 never copies such an array, and frees it promptly. */
+    /** The largest slab size, with the array header. It fills a G1 region if possible, because G1 never copies such an array. */
     private final int slabBytesMax;
 
     private final int offsetBits;
     /** Larger records have slabs of their own. */
     private final int sharingBytesMax;
 
-    /** Indexed by slab number, starting at 1. Unused numbers hold null. */
+    /** The slabs by number, starting at 1. Unused numbers hold null. */
     private volatile byte[][] slabs = new byte[16][];
 
     private int[] used = new int[16];
     private int[] live = new int[16];
-    /** For each slab, how many images had been taken when it was created. */
+    /** For each slab, how many point-in-time images of the table had been taken when it was created. */
     private long[] imagesBefore = new long[16];
 
     private final ArrayDeque<Integer> freeNumbers = new ArrayDeque<>();
@@ -147,13 +147,13 @@ final class Slabs {
         return (header(slab, offset) >>> KEY_SHIFT) & KEY_LENGTH;
     }
 
-    /** Includes the bytes of the expiry time, if there is one. */
+    /** Returns the length of the record's value, including the bytes of its expiry time, if any. */
     static int valueLength(byte[] slab, int offset) {
         int length = header(slab, offset) & VALUE_LENGTH;
         return length < VALUE_LENGTH ? length : slab.length - HEADER_BYTES - keyLength(slab, offset);
     }
 
-    /** Excludes the bytes of the expiry time. */
+    /** Returns the length of the record's value, without the bytes of its expiry time. */
     static int ownValueLength(byte[] slab, int offset) {
         return valueLength(slab, offset) - deadlineBytes(deadlineMillis(slab, offset));
     }
@@ -168,12 +168,12 @@ final class Slabs {
         return keyLength(slab, offset) == to - from && Arrays.equals(slab, start, start + to - from, bytes, from, to);
     }
 
-    /** The key alone, as a {@link KeyValue} without a value. */
+    /** Returns a copy of the record's key, encoded in the {@link KeyValue} byte layout with an empty value. */
     static byte[] key(byte[] slab, int offset) {
         return KeyValue.copyOf(slab, offset + HEADER_BYTES, keyLength(slab, offset), 0);
     }
 
-    /** A copy of the record as a {@link KeyValue}. */
+    /** Returns a copy of the record, encoded in the {@link KeyValue} byte layout. */
     static byte[] keyValue(byte[] slab, int offset) {
         return copyOut(slab, offset, true);
     }

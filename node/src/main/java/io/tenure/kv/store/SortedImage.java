@@ -59,7 +59,7 @@ final class SortedImage implements SnapshotValues {
         }
     }
 
-    /** {@code switchIndex} is the index of the format upgrade, or 0 if the log has none. */
+    /** {@code switchIndex} is the index of the upgrade to storage format 2, or 0 if the log has none. */
     SortedImage(KeyTable.Image image, long switchIndex) {
         this.order = KeyOrder.ofSnapshot(switchIndex);
         this.image = image;

@@ -44,12 +44,12 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     /** The revision of the entry that is being applied. */
     private long revision;
 
-    /** An upper bound of the entries that readers can see. It is raised before their values are set. */
+    /** An upper bound of the log indexes whose changes readers can see. It is raised before those changes are made. */
     private volatile long reflectedIndex;
     /** Counts the snapshot loads that have started. */
     private final AtomicLong loads = new AtomicLong();
 
-    /** As of the applied index, or later. */
+    /** The memory of keys and values, as of the applied index or later. */
     private volatile long dataBytes;
 
     private volatile long recordBytes;
@@ -181,12 +181,12 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         values.prefetchForReads(keyHashes, count);
     }
 
-    /** As {@link #find}, but the value is left empty. */
+    /** Looks a key up like {@link #find}, but returns only the key, its revision and its expiry time. */
     public byte[] findStamped(byte[] key) {
         return withRevision(values.getStamped(KeyHash.of(key), key));
     }
 
-    /** In bytes; -1 if the key is absent. */
+    /** Returns the length of the key's value in bytes, or -1 if the key is absent. */
     public int valueLength(byte[] key) {
         return values.ownValueLength(KeyHash.of(key), key);
     }
@@ -201,7 +201,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return transactionMark.get();
     }
 
-    /** The format upgrade's index, which is the revision of all older keys; 0 until it is applied. Any thread. */
+    /** Returns the index of the upgrade to storage format 2, or 0 until it is applied. Older keys have it as revision. Any thread. */
     public long switchIndex() {
         return switchIndex;
     }
@@ -254,7 +254,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return values.size();
     }
 
-    /** Values of entries up to {@code index} are about to be set. */
+    /** Announces to readers that the entries up to {@code index} are about to be applied. */
     void beginUpTo(long index) {
         if (index > reflectedIndex) {
             reflectedIndex = index;
@@ -294,7 +294,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         }
     }
 
-    /** The log of a restored cluster begins with a snapshot, so a node that has applied anything knows. */
+    /** Returns the index at which the cluster was restored, or 0 if it never was. It is unknown until something has been applied. */
     @Override
     public long restoredAt() {
         return appliedIndex > 0 ? restoredAt : ClusterIdentity.UNKNOWN;
@@ -383,12 +383,12 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         }
     }
 
-    /** See {@link KeyTable#prefetch}. */
+    /** Loads into the CPU cache what writing the keys with these hashes will need. */
     void prefetch(long[] keyHashes, int count) {
         values.prefetch(keyHashes, count);
     }
 
-    /** Everything up to {@code index} is visible now. */
+    /** Publishes the applied index, once all changes up to {@code index} have been made. */
     void advanceTo(long index) {
         if (index < appliedIndex) {
             throw new IllegalStateException("applied index " + index + " after " + appliedIndex);
@@ -403,7 +403,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return new SortedImage(values.image(), switchIndex);
     }
 
-    /** Like {@link #snapshot}, but in no order. */
+    /** Returns a point-in-time view like {@link #snapshot}, but unsorted. */
     KeyTable.Image image() {
         return values.image();
     }
@@ -452,7 +452,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         loadedBytes = 0;
     }
 
-    /** Sets the format upgrade's index for the snapshot that is being loaded; 0 if the snapshot is older. */
+    /** Sets the index of the upgrade to storage format 2 for the snapshot that is being loaded; 0 if the snapshot predates it. */
     public void loadSwitch(long index) {
         switchIndex = index;
     }

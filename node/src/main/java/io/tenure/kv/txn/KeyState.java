@@ -9,7 +9,7 @@ import com.google.protobuf.ByteString;
 final class KeyState {
     final long revision;
 
-    /** In cluster time; 0 if the key does not expire. */
+    /** The expiry time in cluster time, or 0 if the key does not expire. */
     final long deadlineMillis;
 
     /** Whether the value starts with the one that the key has in the pending state. */

@@ -25,7 +25,7 @@ import java.util.TreeMap;
  * effect, on the condition that each key that a step has read is unchanged. One thread at a time.
  */
 public final class OptimisticTransaction extends KeySource {
-    /** Each key needs up to two conditions. The limit counts absent keys the same, so that it does not depend on the data. */
+    /** The most keys that a transaction may read, present or not. Each needs up to two conditions in the commit. */
     public static final int READ_KEYS_MAX = Limits.KEYS_A_REQUEST_MAX / 2;
 
     /**
@@ -34,7 +34,7 @@ public final class OptimisticTransaction extends KeySource {
      */
     private static final long NOW_MILLIS = 1L << 40;
 
-    /** The most that a condition or a step has on the wire, apart from its key and value. */
+    /** The most bytes that a condition or a step uses on the wire, apart from its key and value. */
     private static final int FRAMING_BYTES = 28;
 
     /** Leaves space in a frame for the request ID and the caller. */
@@ -60,7 +60,7 @@ public final class OptimisticTransaction extends KeySource {
 
     private final int valueBytesMax;
 
-    /** A tree, because a client can choose keys whose hash codes collide. */
+    /** The private copies, by key. It is a tree map, because a client can choose keys whose hash codes collide. */
     private final Map<ByteString, Copy> copies = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
 
     /** This budget's clock never advances, so it limits only bytes. */
@@ -78,7 +78,7 @@ public final class OptimisticTransaction extends KeySource {
         this.valueBytesMax = valueBytesMax;
     }
 
-    /** The keys that must be {@linkplain #add added} before these steps and conditions can be evaluated. */
+    /** Returns the keys to fetch and pass to {@link #add} before these steps and conditions can be evaluated. */
     public List<ByteString> missing(TransactionRequest request) {
         return keysRead(request).stream()
                 .filter(key -> !copies.containsKey(key))
@@ -97,7 +97,7 @@ public final class OptimisticTransaction extends KeySource {
         return NOW_MILLIS + Math.min(Math.max(0, leftMillis), Long.MAX_VALUE - NOW_MILLIS);
     }
 
-    /** Whether a key still has the revision or the expiry time that WATCH has seen. The key must not be missing. */
+    /** Whether a key still has the revision or the expiry time that WATCH has seen. The key must have been added. */
     public boolean isUnchanged(KeyCondition watched) {
         validate(watched.getKey());
         Copy copy = copies.get(watched.getKey());
@@ -107,7 +107,7 @@ public final class OptimisticTransaction extends KeySource {
                         : copy.read.getDeadlineMillis() == watched.getDeadlineMillis());
     }
 
-    /** Runs well-formed steps, none of whose keys may be missing. If it throws, they have changed nothing. */
+    /** Runs well-formed steps, once all keys from {@link #missing} have been added. If it throws, the steps have changed nothing. */
     public TxnResult apply(TransactionRequest request) throws TooLargeException {
         keysRead(request).forEach(this::validate);
         TransactionEvaluator evaluator = new TransactionEvaluator(request, this, valueBytesMax, NOW_MILLIS);
@@ -118,7 +118,7 @@ public final class OptimisticTransaction extends KeySource {
         return evaluator.result();
     }
 
-    /** A SET without options does not depend on its key, so it cannot conflict. */
+    /** Returns the keys that the request depends on: none if it has only SETs without options, which cannot conflict. */
     private static List<ByteString> keysRead(TransactionRequest request) {
         boolean onlyOverwrites = request.getConditionsCount() == 0
                 && request.getStepsList().stream().allMatch(OptimisticTransaction::onlyOverwrites);

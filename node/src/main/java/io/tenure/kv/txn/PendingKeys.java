@@ -42,22 +42,25 @@ final class PendingKeys {
             return index;
         }
 
-        /** Whether it only changes the expiry time of a key whose value is in the store. */
+        /** Whether this change only sets the expiry time of a key whose value is in the store. */
         boolean renewsStoredKey() {
             return source == null;
         }
 
-        /** As a {@link KeyValue}, whose expiry time may be outdated; null if the key is absent or {@link #renewsStoredKey}. */
+        /**
+         * Returns the key and its value after this change, in the {@link KeyValue} byte layout, whose expiry time may be outdated. Returns
+         * null if the key is deleted, or if only its expiry time has changed and the value is in the store.
+         */
         byte[] keyValue() {
             return source != null && source.operation == Operation.SET ? source.keyValue : null;
         }
 
-        /** In cluster time; 0 if the key does not expire. */
+        /** Returns the expiry time in cluster time, or 0 if the key does not expire. */
         long deadlineMillis() {
             return KeyValue.deadlineMillis(keyValue);
         }
 
-        /** Skips applied changes, which are read from the store instead. */
+        /** Returns the previous change with the same hash, or null if there is none or the store has already applied it. */
         private Pending older() {
             return older == null || older.isApplied ? null : older;
         }

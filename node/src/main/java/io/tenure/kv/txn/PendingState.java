@@ -69,7 +69,7 @@ public final class PendingState extends KeySource {
                 && appliedIndex >= log.base().index();
     }
 
-    /** Returns false if the budget ran out first. */
+    /** Indexes the changes of newly appended entries. Returns false if the budget ran out first. */
     private boolean readAppended(boolean mayPause) {
         forgetApplied();
         if (appliedIndex < log.base().index()) {
@@ -89,7 +89,7 @@ public final class PendingState extends KeySource {
         return true;
     }
 
-    /** Reading stops at the format upgrade until that is applied, because only the store has the older keys. */
+    /** Whether to read more entries. An upgrade to storage format 2 must be applied first, as only the store has the older keys. */
     private boolean mayReadMore() {
         return pending.size() < CHANGES_MAX && (switchIndex == 0 || store.switchIndex() > 0);
     }
@@ -100,7 +100,7 @@ public final class PendingState extends KeySource {
         pending.forgetUpTo(appliedIndex);
     }
 
-    /** Whether the log has the format upgrade, applied or not. */
+    /** Whether the log has the upgrade to storage format 2, applied or not. */
     public boolean hasSwitch() {
         return switchIndex > 0;
     }
@@ -150,7 +150,7 @@ public final class PendingState extends KeySource {
     private void readChanges(long index, Entry entry) {
         parser.parse(entry);
         if (Format.isUpgradeToSecond(entry)) {
-            // No transaction is evaluated until the upgrade is applied, so earlier changes are not needed.
+            // Transactions wait until this upgrade to format 2 is applied, so earlier changes are not needed.
             switchIndex = index;
             pending.forgetUpTo(index);
         }

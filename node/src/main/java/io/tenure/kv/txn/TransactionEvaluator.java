@@ -66,14 +66,14 @@ public final class TransactionEvaluator {
     private final List<Change> changes = new ArrayList<>(1);
     private final List<TxnResult.Step> steps;
 
-    /** Null until {@link #proceed} has finished. */
+    /** The transaction's result, or null until {@link #proceed} has finished. */
     private TxnResult result;
 
     private long dependsOnIndex;
     private long answerBytes;
     private long copiedBytes;
 
-    /** The drafts that have yet to be added to {@link #changes}. Null until all steps have run. */
+    /** The changed keys that have yet to be added to {@link #changes}. Null until all steps have run. */
     private Iterator<Map.Entry<ByteString, Draft>> unlisted;
 
     /** Caches the last lookup, because a condition and its step usually have the same key. */
@@ -110,7 +110,7 @@ public final class TransactionEvaluator {
         return changes;
     }
 
-    /** Whether it needs a log entry: for its changes or, after a retry, to keep a delayed duplicate from taking effect. */
+    /** Whether the transaction needs a log entry: for its changes or, after a retry, to keep a delayed duplicate from taking effect. */
     public boolean needsEntry() {
         return !changes.isEmpty() || (request.getResent() && !onlyReads());
     }
@@ -132,7 +132,7 @@ public final class TransactionEvaluator {
         return bytes;
     }
 
-    /** Whether its keys use more memory afterwards than before. */
+    /** Whether the transaction's keys use more memory afterwards than before. */
     public boolean grows(DataMemory memory) {
         long bytes = deadlineBytes(memory);
         for (Map.Entry<ByteString, Draft> each : drafts.entrySet()) {
@@ -185,7 +185,7 @@ public final class TransactionEvaluator {
                 : null;
     }
 
-    /** Returns false if the budget ran out first. */
+    /** Adds each key's net change to {@link #changes}. Returns false if the budget ran out first. */
     private boolean listChanges(TurnBudget budget) throws TooLargeException {
         if (unlisted == null) {
             checkSize();

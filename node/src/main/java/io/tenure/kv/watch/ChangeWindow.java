@@ -26,7 +26,7 @@ final class ChangeWindow {
     private static final class KeyChange {
         private final long index;
         private final byte[] key;
-        /** Null for a deletion. */
+        /** The key and its new value, or null for a deletion. */
         private final byte[] keyValue;
 
         private final boolean isExpired;
@@ -80,13 +80,13 @@ final class ChangeWindow {
         lastIndex = index;
     }
 
-    /** Does the long part of {@link #add} for this entry. Returns false if the budget ran out first; the next call continues. */
+    /** Decodes a large entry ahead of {@link #add}. Returns false if the budget ran out first; the next call continues. */
     boolean prepare(Entry entry, TurnBudget budget) {
         return !budget.isSpent()
                 && (entry.length() <= LineParser.STEP_BYTES || budget.finish(() -> parser.decodeSome(entry)));
     }
 
-    /** Adds the next entry. {@code changed} sees its keys before {@link #lastIndex} goes up. */
+    /** Adds the next entry, and calls {@code changed} for each key that it sets or deletes, before {@link #lastIndex} advances. */
     void add(Entry entry, Consumer<byte[]> changed) {
         parser.parse(entry);
         // A leader changes keys on its own only to delete those that have expired.

@@ -28,7 +28,7 @@ final class IdlePolls {
                 .add(poll);
     }
 
-    /** Returns whether the poll was idle. */
+    /** Removes the poll, and returns whether it was present. */
     boolean remove(Poll poll) {
         ByteBuffer prefix = prefixOf(poll);
         Map<ByteBuffer, Set<Poll>> byPrefix = byLength.get(prefix.remaining());

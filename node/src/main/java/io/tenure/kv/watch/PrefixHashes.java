@@ -27,7 +27,7 @@ final class PrefixHashes {
         this.keyAt = keyAt;
     }
 
-    /** Call it whenever keys are removed from the list. */
+    /** Empties the cache. Call it whenever keys are removed from the list. */
     void clear() {
         byLength.clear();
     }

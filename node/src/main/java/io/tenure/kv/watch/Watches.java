@@ -264,7 +264,7 @@ public final class Watches {
         unparsedFromFiles = read;
     }
 
-    /** Returns false if the budget ran out first. */
+    /** Parses entries that were read from the log files. Returns false if the budget ran out first. */
     private boolean parseFiles(HistoryFeed.Entries read) {
         parsing.beginTurn();
         // The files may be ahead of what is applied.
@@ -326,7 +326,7 @@ public final class Watches {
         }
     }
 
-    /** Fails at once on a partitioned node. A client tries the nearest node first, and must not spend its whole timeout there. */
+    /** Lets the poll wait for changes, or fails it at once if this node is partitioned, so that the client can try another node. */
     private void waitOrLeave(Poll poll) {
         if (isCurrent.getAsBoolean()) {
             idle.add(poll);

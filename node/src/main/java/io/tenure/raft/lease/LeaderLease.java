@@ -36,7 +36,7 @@ public final class LeaderLease {
     private long epoch;
     /** Whether the lease has been given up for a leadership transfer. */
     private boolean suspended;
-    /** The first sequence number of this epoch. Promises in replies to earlier messages are ignored. */
+    /** The first sequence number of the current lease. Promises in replies to earlier messages are ignored. */
     private long epochSeq;
 
     public LeaderLease(Quorum quorum, int members, int selfSlot, ClockDrift clock, long leaseMillis, int sentMax) {
@@ -124,7 +124,7 @@ public final class LeaderLease {
         return sent;
     }
 
-    /** Returns the lease's epoch within the term. It rises when the leader resumes after a release (docs/internals/lease.md, 6.1). */
+    /** Returns the epoch, which numbers a term's leases. It rises with each {@link #resume} (docs/internals/lease.md, 6.1). */
     public long epoch() {
         return epoch;
     }
@@ -138,7 +138,7 @@ public final class LeaderLease {
         suspended = true;
     }
 
-    /** Begins a new epoch, without any promise: those of the old one may have been released. */
+    /** Starts a new lease with the next number. Earlier promises are dropped, because the voters may have been released from them. */
     public void resume(long now) {
         suspended = false;
         epoch++;

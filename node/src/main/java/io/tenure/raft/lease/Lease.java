@@ -6,7 +6,7 @@ import java.util.Arrays;
  * A leader's right to serve reads locally, as published to the read path (docs/internals/lease.md, 8.1). Immutable.
  *
  * @param term term of the leader
- * @param epoch lease epoch within the term
+ * @param epoch numbers the leader's leases within the term
  * @param endNanos on this node's monotonic clock: the lease is invalid from then on
  * @param readIndexFloor the applied index must have reached it before a read
  * @param limbo keys that the lease does not cover, as hashes (docs/internals/lease.md, 5.2)
@@ -43,7 +43,7 @@ public record Lease(long term, long epoch, long endNanos, long readIndexFloor, L
             return all || Arrays.binarySearch(sortedHashes, keyHash) >= 0;
         }
 
-        /** How many keys are in limbo; {@link Integer#MAX_VALUE} if all are. */
+        /** Returns the number of keys that the lease does not cover; {@link Integer#MAX_VALUE} if it covers none. */
         public int size() {
             return all ? Integer.MAX_VALUE : sortedHashes.length;
         }

@@ -6,10 +6,10 @@ package io.tenure.raft.lease;
  *
  * @param holder node id of the earlier leader, or {@link #UNKNOWN} for promises that a restart made the voter forget
  * @param term term of the promise
- * @param epoch lease epoch within the term
+ * @param epoch numbers that leader's leases within the term
  * @param remainingMillis of real time, rounded up
  */
 public record OldLease(int holder, long term, long epoch, long remainingMillis) {
-    /** Could be any node, because a restarted voter does not know which leaders it made promises to. */
+    /** Stands for any leader, because a restarted voter does not know which leaders it made promises to. */
     public static final int UNKNOWN = -1;
 }

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 
 /**
  * The earlier leaders' leases that must end before a new leader may advance the commit index, as its voters reported them
- * (docs/internals/lease.md, 4). There is no wait for a released lease, or for a holder that has replied in this term, because that node can
- * never lead an older term again.
+ * (docs/internals/lease.md, 4). There is no wait for a released lease, or for an earlier leader that has replied in this term, because that
+ * node can never lead an older term again.
  */
 public final class OldLeaseWait {
     private final int self;
@@ -19,7 +19,7 @@ public final class OldLeaseWait {
     private final Releases releases;
     private final Map<Integer, Wait> waitByHolder = new TreeMap<>();
 
-    /** The term and epoch of the latest reported promise, and the time at which all of them have expired. */
+    /** The wait for one earlier leader: which of its reported leases is the latest, and when all promises to it will have expired. */
     private record Wait(long term, long epoch, long deadlineNanos) {
         Wait and(Wait other) {
             Wait later = other.term > term || (other.term == term && other.epoch > epoch) ? other : this;
@@ -75,7 +75,10 @@ public final class OldLeaseWait {
         return wait.deadlineNanos - now <= 0 || releases.cover(holder, wait.term, wait.epoch);
     }
 
-    /** The unknown holder can be any voter, or a learner whose promotion this node has not seen. So all of them must reply. */
+    /**
+     * Stops waiting for a lease whose leader is unknown, once every node that could have been that leader has replied. That includes
+     * learners, because this node may have missed their promotion.
+     */
     private void dropUnknownIfAllHeard() {
         if (heard.containsAll(possibleHolders)) {
             waitByHolder.remove(OldLease.UNKNOWN);

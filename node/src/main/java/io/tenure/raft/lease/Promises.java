@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /**
  * This node's lease promises: commitments to report a leader's remaining lease to later candidates (docs/internals/lease.md, 2). There is
  * one per leader. It ends only by expiry or release, not by a term change, so a third leader still learns of the first one's lease.
- * Promises are not persisted. After a restart, one promise to an unknown holder replaces them all.
+ * Promises are not persisted. After a restart, one promise to an unknown leader replaces them all.
  */
 public final class Promises {
     private record Promise(long term, long epoch, long deadlineNanos) {}

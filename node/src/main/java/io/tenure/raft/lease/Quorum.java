@@ -12,14 +12,14 @@ public final class Quorum {
     private final int[] newHalf;
     private final boolean isJoint;
 
-    /** Takes the positions of the voters in each half, in ascending order. They are equal unless the configuration is joint. */
+    /** Takes the positions of the old and the new voters, in ascending order. They differ only in a joint configuration. */
     public Quorum(int[] oldHalf, int[] newHalf) {
         this.oldHalf = oldHalf.clone();
         this.newHalf = newHalf.clone();
         isJoint = !Arrays.equals(oldHalf, newHalf);
     }
 
-    /** Whether the positions that pass the test are a majority of each half. */
+    /** Whether the positions that pass the test are a majority of the old voters and of the new voters. */
     public boolean isMetBy(IntPredicate position) {
         return isMajority(oldHalf, position) && (!isJoint || isMajority(newHalf, position));
     }

@@ -16,7 +16,7 @@ public final class ReadGrants {
     /** Returned by {@link #awaited()} if no read lease is delaying a commit. */
     public static final int NOBODY = -1;
 
-    /** A holder that makes an entry wait this long gets no grant for {@link #SUSPENSION_NANOS}. */
+    /** A follower whose read lease delays a commit this long gets no new one for {@link #SUSPENSION_NANOS}. */
     private static final long PATIENCE_NANOS = 500_000_000;
 
     private static final long SUSPENSION_NANOS = 5_000_000_000L;
@@ -44,7 +44,7 @@ public final class ReadGrants {
     private final List<Grant> grants = new ArrayList<>();
     private final ArrayDeque<Reached> waiting = new ArrayDeque<>();
 
-    /** Whether earlier leaders may still hold their leases, and so may still grant. */
+    /** Whether earlier leaders may still hold their leases, and so may still grant read leases. */
     private boolean areOldLeadersPending = true;
 
     /** A majority has had the entries up to here for at least {@link #PATIENCE_NANOS}. */
@@ -56,7 +56,7 @@ public final class ReadGrants {
      * Creates the state of a new leader.
      *
      * @param presumed the followers that an earlier leader may have granted a lease to
-     * @param matchIndexOf up to where a holder has acknowledged this leader's log
+     * @param matchIndexOf up to where a follower has acknowledged this leader's log
      */
     public ReadGrants(ClockDrift clock, long now, Collection<Integer> presumed, IntToLongFunction matchIndexOf) {
         this.lengthNanos = clock.surelyPassedNanos(ReadLease.MILLIS);
@@ -67,7 +67,7 @@ public final class ReadGrants {
     /**
      * Grants a lease, unless the follower is suspended or far behind.
      *
-     * @param stampReceivedNanos when this leader received the stamp that the grant will echo
+     * @param stampReceivedNanos when this leader received the follower's reply from which the lease counts
      * @return whether the grant may be sent
      */
     public boolean grant(int holder, long now, long stampReceivedNanos) {
@@ -83,7 +83,7 @@ public final class ReadGrants {
         return true;
     }
 
-    /** Removes the nodes that are no longer configured as holders, once their read leases have expired or they have dropped them. */
+    /** Forgets the nodes that are no longer configured to get read leases, once their leases have expired or been dropped. */
     public void forgetFormerHolders(long now, IntPredicate isNamed, IntPredicate hasDropped) {
         grants.removeIf(
                 grant -> !isNamed.test(grant.holder) && (!mayBeValid(grant, now) || hasDropped.test(grant.holder)));
@@ -97,7 +97,7 @@ public final class ReadGrants {
      * Returns the highest index that may be committed. Call it in each turn in which no earlier leader's lease can be valid any more.
      *
      * @param majorityIndex up to here a majority has the log
-     * @param onSuspended is called for each holder that has made an entry wait for too long
+     * @param onSuspended is called for each follower that has made an entry wait for too long
      */
     public long committable(long now, long majorityIndex, long commitIndex, IntConsumer onSuspended) {
         if (areOldLeadersPending) {
@@ -137,12 +137,12 @@ public final class ReadGrants {
         }
     }
 
-    /** The holder that kept entries from being committed in the last turn, or {@link #NOBODY}. */
+    /** Returns the ID of the follower whose read lease delayed a commit in the last turn, or {@link #NOBODY}. */
     public int awaited() {
         return awaited;
     }
 
-    /** When a commit may go on without the holder that it waits for; {@link Long#MAX_VALUE} if it waits for none. */
+    /** Returns when the read lease that is delaying a commit expires; {@link Long#MAX_VALUE} if there is none. */
     public long wakeAtNanos() {
         Grant grant = grantOf(awaited);
         return grant == null ? Long.MAX_VALUE : grant.endNanos;

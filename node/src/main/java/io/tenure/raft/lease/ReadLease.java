@@ -1,8 +1,8 @@
 package io.tenure.raft.lease;
 
 /**
- * A follower's read lease (docs/internals/lease.md, "Read leases"). While it is valid, the follower has every committed entry in its
- * log. It counts from when the follower sent the stamp that a grant echoes, because the grant may have been delayed for any time.
+ * A follower's read lease (docs/internals/lease.md, "Read leases"). While it is valid, the follower has every committed entry in its log.
+ * It counts from when the follower sent the reply that a grant refers to, because the grant may have been delayed for any time.
  */
 public final class ReadLease {
     /** The length of a read lease. It is part of format 3, because a new leader must know what its predecessors have granted. */
@@ -17,7 +17,7 @@ public final class ReadLease {
         trustedNanos = clock.trustedNanos(MILLIS);
     }
 
-    /** A leader has granted a lease for a stamp that this node has sent at {@code sentNanos}. */
+    /** Starts or extends the lease. It counts from {@code sentNanos}, when this node sent the reply numbered {@code stamp}. */
     public void onGrant(long stamp, long sentNanos) {
         long grantedEndNanos = sentNanos + trustedNanos;
         if (stamp > lastDroppedStamp && (!isHeld || grantedEndNanos - endNanos > 0)) {
@@ -26,7 +26,7 @@ public final class ReadLease {
         }
     }
 
-    /** Ends the lease. Grants that are still on their way echo stamps up to {@code lastStamp}, and will not revive it. */
+    /** Ends the lease. Delayed grants, which refer to replies numbered up to {@code lastStamp}, will not revive it. */
     public void drop(long lastStamp) {
         isHeld = false;
         lastDroppedStamp = lastStamp;

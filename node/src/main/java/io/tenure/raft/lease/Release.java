@@ -5,13 +5,13 @@ package io.tenure.raft.lease;
  * it may be forwarded or delayed.
  *
  * @param holder the node ID of that leader
- * @param epochUpTo the last released epoch of {@code term}, or {@link #ALL_EPOCHS}
+ * @param epochUpTo the number (epoch) of the last released lease within {@code term}, or {@link #ALL_EPOCHS}
  */
 public record Release(int holder, long term, long epochUpTo) {
-    /** Releases the whole term, in which the holder will never lead again. */
+    /** Releases all leases of the term, in which that leader will never lead again. */
     public static final long ALL_EPOCHS = Long.MAX_VALUE;
 
-    /** Whether what was promised in that epoch is released. */
+    /** Whether this release ends the lease with the given term and number within that term. */
     public boolean covers(long promisedTerm, long promisedEpoch) {
         return promisedTerm < term || (promisedTerm == term && promisedEpoch <= epochUpTo);
     }

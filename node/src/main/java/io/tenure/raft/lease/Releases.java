@@ -12,7 +12,8 @@ public final class Releases {
 
     /**
      * Records a release, unless a later one is known. It is capped at {@code ownTerm}, beyond which this node has promised nothing. The
-     * holder may have campaigned alone in a later term, and could still lead that term after it loses its data directory and rejoins.
+     * releasing node may have campaigned alone in a later term, and could still lead that term after it loses its data directory and
+     * rejoins.
      */
     public void add(Release release, long ownTerm) {
         boolean isAhead = release.term() > ownTerm;
@@ -22,7 +23,7 @@ public final class Releases {
                 (known, added) -> known.covers(added.term(), added.epochUpTo()) ? known : added);
     }
 
-    /** Whether what {@code holder} was promised in that epoch is released. */
+    /** Whether the leader {@code holder} is known to have given up its lease number {@code epoch} of {@code term}. */
     public boolean cover(int holder, long term, long epoch) {
         Release release = byHolder.get(holder);
         return release != null && release.covers(term, epoch);
