@@ -21,7 +21,7 @@ final class Backpressure {
         this.sender = sender;
     }
 
-    /** Returns the slot with the request's ticket, or null after refusing the request. */
+    /** Registers a request as pending and returns its slot, or refuses the request and returns null. */
     Tickets.Slot admit(GatewayClient client, long id, Tickets.Kind kind, long usersVersion) {
         Tickets.Slot slot = tickets.take(client, id, kind, usersVersion);
         if (slot == null) {
@@ -50,7 +50,7 @@ final class Backpressure {
         }
     }
 
-    /** If a stand-in for a client was paused, pauses the client's own connection instead. */
+    /** If {@code standIn}, an internal client that acts for {@code client}, was paused, pauses the real connection instead. */
     void movePause(GatewayClient standIn, GatewayClient client) {
         if (standIn.isPaused) {
             paused.removeLastOccurrence(standIn);
@@ -85,7 +85,7 @@ final class Backpressure {
         }
     }
 
-    /** Whether an eighth of the tickets is free, and at least one. This is true on an idle node, so no client stays paused forever. */
+    /** Whether an eighth of the request slots is free, and at least one. This is true on an idle node, so no client stays paused forever. */
     private boolean hasCapacity() {
         return tickets.used() < limits.ticketsMax() && tickets.used() <= limits.ticketsMax() - limits.ticketsMax() / 8;
     }

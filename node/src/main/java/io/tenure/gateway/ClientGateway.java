@@ -44,8 +44,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Where client requests enter a replica. Each is checked by the {@link RequestValidator} and the {@link RequestGate}, and then dispatched.
- * A GET tries an {@link ImmediateRead}. A request that needs another stage gets a ticket from {@link Backpressure} and is queued, and
+ * Where client requests enter a replica. Each is checked by the {@link RequestValidator} and the {@link RequestGate}, and then dispatched. A
+ * GET tries an {@link ImmediateRead}. A request that needs another stage gets a handle (ticket) from {@link Backpressure} and is queued, and
  * its result leaves through the {@link ResponseSender}. Nothing blocks. Confined to the network thread.
  */
 public final class ClientGateway implements Stage {
@@ -74,10 +74,10 @@ public final class ClientGateway implements Stage {
     private final GatewayMeter meter = new GatewayMeter();
     private final NodeReports reports;
 
-    /** Null unless this node runs scripts. */
+    /** Runs the scripts that other nodes forward; null if this node runs none. */
     private ScriptHost scripts;
 
-    /** Null in a replica without ports. */
+    /** Orders the messages for Redis subscribers; null in a replica without network ports. */
     private PublishHost publications;
 
     public ClientGateway(
@@ -116,7 +116,7 @@ public final class ClientGateway implements Stage {
         return new GatewayClient(caller, connection);
     }
 
-    /** Discards further responses to this client. Its queued requests may still take effect, and keep their tickets until they end. */
+    /** Discards further responses to this client. Its queued requests may still take effect, and count as pending until they end. */
     public void disconnect(GatewayClient client) {
         client.closed = true;
         client.upload = null;
@@ -162,12 +162,12 @@ public final class ClientGateway implements Stage {
         }
     }
 
-    /** Checks a request that a port serves or forwards itself. Returns why it is refused, or null; a refusal is recorded. */
+    /** Authorizes a login or request that bypasses this gateway. Returns why it is refused, or null; a refusal is recorded. */
     public Refusal admit(Caller caller, String action, Needs needs) {
         return gate.access().check(caller, action, needs);
     }
 
-    /** Any thread may use the returned object. */
+    /** Returns the access control, which any thread may use. */
     public Access access() {
         return gate.access();
     }
@@ -185,7 +185,7 @@ public final class ClientGateway implements Stage {
         return refusal != null;
     }
 
-    /** Responds "session expired", so that the client opens its own session and reports a retried write as unknown. */
+    /** Refuses a write under another user's session, and returns whether it did. "Session expired" makes the client open its own. */
     private boolean refuseForeignSession(GatewayClient client, long id, long session) {
         boolean isForeign = !gate.mayUse(client.caller, session);
         if (isForeign) {
@@ -201,12 +201,12 @@ public final class ClientGateway implements Stage {
         return wrong != null;
     }
 
-    /** The decoder announces upcoming GETs to this listener. */
+    /** Returns the listener to which the request decoder announces upcoming GETs, so that their keys are prefetched. */
     public ReadPrefetch readPrefetch() {
         return readPrefetch;
     }
 
-    /** Call it after delivering all requests from one read of the socket. */
+    /** Flushes the buffered responses. Call it after delivering all requests from one read of the socket. */
     public void onReadComplete(GatewayClient client) {
         comparePrefetch.onEnd();
         tickets.forgetTime();
@@ -292,7 +292,7 @@ public final class ClientGateway implements Stage {
         return sender.recorder;
     }
 
-    /** The applier reads the keys between two batches, so that they are consistent with each other. */
+    /** Queues a read of several keys. The applier reads them between two batches of entries, so that they are consistent. */
     private void onGetMany(GatewayClient client, ClientRequest request) {
         GetManyRequest get = request.getGetMany();
         if (leads()) {
@@ -313,7 +313,7 @@ public final class ClientGateway implements Stage {
         if (leads()) {
             client.reads += RequestValidator.needsLeader(scan.getMode()) ? 1 : 0;
         }
-        // The applier reads later, so its data is at least as fresh as this, and the leader need not confirm it.
+        // Data that is fresh enough now is no older when the applier scans it, so the leader need not be asked.
         boolean isFreshEnough = scan.getMode() == ReadMode.BOUNDED && localRead.isWithin(scan.getStalenessMillisMax());
         ClientRequest queued = isFreshEnough
                 ? request.toBuilder()
@@ -327,7 +327,7 @@ public final class ClientGateway implements Stage {
         }
     }
 
-    /** A watch takes no ticket, so that waiting watchers cannot use up the capacity for writes. */
+    /** Starts a watch. It does not count as a pending request, so that waiting watchers cannot use up the capacity for writes. */
     private void onWatch(GatewayClient client, long id, WatchRequest request) {
         long usersVersion = gate.usersVersion();
         Watcher watcher = new Watcher() {
@@ -430,7 +430,7 @@ public final class ClientGateway implements Stage {
         }
     }
 
-    /** A transfer bypasses the ring, because requests in the ring wait while a transfer is in progress. */
+    /** Requests a leadership transfer. It bypasses the request queue, which is not read while a transfer is in progress. */
     private void onTransfer(GatewayClient client, long id, TransferRequest transfer) {
         if (gate.usersVersion() != Users.ANY_VERSION && !hasAppliedAllUsers()) {
             sender.sendDirect(client, responses.usersChanged(id));
@@ -513,7 +513,7 @@ public final class ClientGateway implements Stage {
         }
     }
 
-    /** Submits the request that decides whether the messages are published. A stand-in client lets the {@link PublishHost} see its response. */
+    /** Submits the transaction or read that must succeed before the messages are published. Its response goes to the {@link PublishHost}. */
     private void publish(GatewayClient client, List<ChannelMessage> messages, ClientRequest deciding) {
         GatewayClient host = new GatewayClient(client.caller, publications.begin(messages, reply -> {
             if (!client.closed) {

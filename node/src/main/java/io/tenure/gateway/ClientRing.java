@@ -32,10 +32,10 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 public final class ClientRing {
     private static final int OPEN_SESSION = 1;
 
-    /** A placeholder that keeps the position of a request that waits in {@link #parsed}. */
+    /** The record type that keeps the queue position of a request whose contents are in {@link #parsed}. */
     private static final int PARSED = 2;
 
-    /** A record without a ticket that states which version of the user table authorized the writes after it. */
+    /** The record type that states which version of the user table authorized the writes after it. */
     private static final int USERS_VERSION = 3;
 
     /** The memory overhead of one key in a parsed request. */
@@ -45,7 +45,7 @@ public final class ClientRing {
 
     private static final int WRITE = 0x200;
 
-    /** A write that has the expected revision after the usual header. */
+    /** The record type of a compare-and-set, which has the expected revision after the usual write header. */
     private static final int COMPARE_AND_SET = 0x300;
 
     private static final int TICKET = 0;
@@ -68,7 +68,7 @@ public final class ClientRing {
 
     private final ManyToOneRingBuffer ring;
 
-    /** Requests with many keys pass as objects, to avoid parsing them twice. They may use as many bytes as the ring. */
+    /** The queued requests with many keys, kept as objects to avoid parsing them twice. They may use as many bytes as the ring. */
     private final Queue<Parsed> parsed = new ConcurrentLinkedQueue<>();
 
     private final AtomicLong parsedBytes = new AtomicLong();
@@ -109,7 +109,7 @@ public final class ClientRing {
                         .order(ByteOrder.nativeOrder())));
     }
 
-    /** The version rarely changes, so it is written only then instead of in every record. */
+    /** Queues the version of the user table if it has changed, which saves a field in every write. Returns false if the ring is full. */
     private boolean offerUsersVersion(long version) {
         if (version == offeredUsersVersion) {
             return true;
@@ -183,7 +183,7 @@ public final class ClientRing {
         return offerUsersVersion(usersVersion) && offer(ticket, request);
     }
 
-    /** Only the read modes that any node may serve carry a minimum index. */
+    /** Returns the header size of a read record. Only the modes that any node may serve carry a minimum index. */
     private static int headerOf(ReadMode mode) {
         return RequestValidator.needsLeader(mode) ? READ_HEADER : READ_HERE_HEADER;
     }

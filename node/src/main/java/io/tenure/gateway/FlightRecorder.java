@@ -49,7 +49,7 @@ public final class FlightRecorder {
     private final ArrayDeque<TimedWrite> slowestBySecond = new ArrayDeque<>();
     private double p99Nanos = 1_000_000;
 
-    // Counts only the slowest 1%.
+    // The following counters cover only the slowest 1% of writes.
     private final CountsByNode closedBy = new CountsByNode();
     private long queueNanos;
     private long commitNanos;

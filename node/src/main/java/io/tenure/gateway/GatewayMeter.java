@@ -52,7 +52,7 @@ public final class GatewayMeter {
         return holderReads;
     }
 
-    /** Counts the outcome of a request that had a ticket. {@code mode} is null unless it is a read. */
+    /** Counts the outcome of a request that was queued for another stage. {@code mode} is null unless it is a read. */
     void onResponse(boolean isWrite, ReadMode mode, Outcome outcome) {
         if (mode != null) {
             reads[mode.getNumber()][indexOf(outcome == Outcome.DONE ? ReadEnd.CONFIRMED : ReadEnd.REFUSED)]++;

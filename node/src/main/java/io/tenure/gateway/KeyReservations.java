@@ -30,12 +30,12 @@ import java.util.function.LongConsumer;
  * then the next reservations begin. So no write waits longer than {@link #NANOS_MAX}. Confined to the network thread.
  */
 final class KeyReservations {
-    /** Long enough for a read across regions and a script, and a third of the default timeout of a Redis command. */
+    /** The longest reservation: enough for a read across regions and a script, and a third of a Redis command's default timeout. */
     static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int RESERVATIONS_MAX = 64;
 
-    /** This also bounds the time that it takes to pass all waiting requests on at once. */
+    /** The memory limit for delayed requests. It also bounds the time that it takes to queue all of them at once. */
     private static final long WAITING_BYTES_MAX = 4 << 20;
 
     /** The memory that a waiting request uses for itself and for each key, apart from its bytes. */
@@ -43,7 +43,7 @@ final class KeyReservations {
 
     private record Active(long session, long endNanos, List<Long> keyHashes) {}
 
-    /** {@code offer} returns false if there is no capacity for the request. */
+    /** A delayed request. {@code offer} queues it, and returns false if there is no capacity. */
     private record Waiting(long ticket, BooleanSupplier offer) {}
 
     private final ClientQueues queues;
@@ -53,7 +53,7 @@ final class KeyReservations {
     private final LongConsumer refuseAsBusy;
     private final LongConsumer onQueued;
 
-    /** By ID, oldest first. */
+    /** The active reservations by ID, oldest first. */
     private final Map<Long, Active> active = new LinkedHashMap<>();
 
     private final Set<Long> reservedKeyHashes = new HashSet<>();
@@ -65,7 +65,10 @@ final class KeyReservations {
 
     private long waitingBytes;
 
-    /** {@code refuseAsBusy} gets the ticket of a request that has waited, and then finds the ring full. {@code onQueued} gets that of each transaction that enters the ring. */
+    /**
+     * Both callbacks get a request's handle (ticket): {@code refuseAsBusy} if a delayed request finds the ring full, and {@code onQueued}
+     * whenever a transaction enters the ring.
+     */
     KeyReservations(
             ClientQueues queues, Clock clock, GatewayLimits limits, LongConsumer refuseAsBusy, LongConsumer onQueued) {
         this.onQueued = onQueued;
@@ -76,7 +79,7 @@ final class KeyReservations {
         this.refuseAsBusy = refuseAsBusy;
     }
 
-    /** Returns false if there is no capacity for the write. */
+    /** Queues a write, or delays it if its key is reserved. Returns false if there is no capacity. */
     boolean offerWrite(long ticket, Write write, long usersVersion) {
         endAllIfWindowIsFull(write.session(), write.number());
         if (active.isEmpty()
@@ -91,7 +94,7 @@ final class KeyReservations {
                 && waitingWrites.add(new Waiting(ticket, () -> ring.offerWrite(ticket, copy, usersVersion)));
     }
 
-    /** Returns false if there is no capacity for the transaction. */
+    /** Queues a transaction, or delays it behind a reservation. Returns false if there is no capacity. */
     boolean offerTransaction(long ticket, ClientRequest request, long usersVersion) {
         TransactionRequest transaction = request.getTransaction();
         endAllIfWindowIsFull(transaction.getSession(), transaction.getNumber());
@@ -131,7 +134,7 @@ final class KeyReservations {
         return proceed(ticket, request, usersVersion);
     }
 
-    /** The requests of an active reservation never wait, so two scripts cannot wait for each other. */
+    /** Queues a request of a script that has a reservation, or returns false. It is never delayed, so two scripts cannot deadlock. */
     private boolean proceed(long ticket, ClientRequest request, long usersVersion) {
         if (!queue(ticket, request, usersVersion)) {
             return false;
@@ -165,7 +168,7 @@ final class KeyReservations {
         return admit(transaction.getSession(), transaction.getNumber(), bytes);
     }
 
-    /** Counts a request that is about to wait, or returns false. Half of the tickets stay free for commits and for other keys. */
+    /** Counts a request that is to be delayed, or returns false at the limit, which keeps half of the request slots for other requests. */
     private boolean admit(long session, long number, long bytes) {
         if (waitingBytes >= WAITING_BYTES_MAX
                 || waitingWrites.size() + waitingScripts.size() >= limits.ticketsMax() / 2) {
@@ -176,7 +179,10 @@ final class KeyReservations {
         return true;
     }
 
-    /** A node's scripts and writes share one session. Once a waiting write blocks its window, the node cannot send the commit. */
+    /**
+     * Ends all reservations if a delayed write has brought a script's session to its limit of requests in flight. A node's scripts and
+     * writes share one session, so the node could not send the script's commit.
+     */
     private void endAllIfWindowIsFull(long session, long number) {
         if (waitingBytes > 0
                 && number - firstWaitingNumbers.getOrDefault(session, number) >= limits.sessionWindow() - 1

@@ -11,7 +11,7 @@ import java.util.function.ToLongFunction;
  * 8.1). Each step reads shared state once, so that a test can change that state between any two steps:
  *
  * <ol>
- *   <li>Load the published lease. It must exist, and the key must not be in limbo.
+ *   <li>Load the published lease. It must exist, and the key must not be in limbo (written by an entry not yet known to be committed).
  *   <li>Check that the applied index has reached the lease's minimum index.
  *   <li>Read the map, while no transaction is half applied.
  *   <li>Read the clock itself, not a cached time. It must be before the lease's end.
@@ -125,7 +125,7 @@ public final class LeaseRead {
         return keyValue;
     }
 
-    /** The value reflects no log entry after this index. */
+    /** Returns an upper bound on the log index that the value reflects. */
     public long index() {
         return index;
     }

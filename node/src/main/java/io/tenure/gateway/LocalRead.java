@@ -53,7 +53,7 @@ final class LocalRead {
         return ageMillis(store.appliedIndex());
     }
 
-    /** The local clock may run slow, so the measured age is increased by the maximum drift and rounded up. */
+    /** Returns the age of the data at this index, rounded up and increased by the maximum drift, because the clock may run slow. */
     private long ageMillis(long appliedIndex) {
         Freshness freshness = published.get();
         OptionalLong since = freshness == null ? OptionalLong.empty() : freshness.sinceNanos(appliedIndex);
@@ -69,7 +69,7 @@ final class LocalRead {
         return found.keyValue();
     }
 
-    /** The value reflects no log entry after this index. */
+    /** Returns an upper bound on the log index that the value reflects. */
     long index() {
         return found.reflectedIndex();
     }

@@ -21,7 +21,7 @@ final class LongRead {
         return reply.found() != null && reply.found().size() > Limits.KEYS_A_REQUEST_MAX;
     }
 
-    /** Encodes more keys until the budget is spent, and returns whether all are done. */
+    /** Encodes more keys until this turn's work limit is reached, and returns whether all are done. */
     boolean proceed(TurnBudget budget) {
         while (versions.size() < reply.found().size() && !budget.isSpent()) {
             KeyVersion version = TxnResultCodec.version(reply.found().get(versions.size()));

@@ -33,7 +33,7 @@ public final class NodeReports {
         traffic.onWrite(nanos);
     }
 
-    /** Counts requests that a client or this node's forwarder has given up. A refused attempt is no failure, because it is retried. */
+    /** Counts requests that a client or this node's forwarder has given up on. Attempts that are retried do not count. */
     public void onFailed(long requests) {
         failed += requests;
     }

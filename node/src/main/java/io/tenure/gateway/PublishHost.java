@@ -5,9 +5,9 @@ import io.tenure.protocol.proto.ClientReply;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Gives the messages of Redis clients their order at the leader. It is called on the network thread. */
+/** Puts the Pub/Sub messages of Redis clients into one order, at the leader. It is called on the network thread. */
 public interface PublishHost {
-    /** False while a member runs a version in which each node publishes by itself. */
+    /** Whether the leader orders all messages. It does not while a member runs an older version, in which each node publishes by itself. */
     boolean isOrdered();
 
     /** Whether there is memory for another request. */

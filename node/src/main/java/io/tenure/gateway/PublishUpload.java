@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Joins the parts of one {@code PublishRequest} as they arrive on a connection. Confined to the network thread. */
 final class PublishUpload {
-    /** More than a MULTI and its scripts can publish together. */
+    /** The size limit of one request. It exceeds what a MULTI and its scripts can publish together. */
     private static final long BYTES_MAX = 24 << 20;
 
     private final long requestId;
@@ -43,12 +43,12 @@ final class PublishUpload {
         return null;
     }
 
-    /** Whether this is the next part, and the same users have admitted it as the earlier ones. */
+    /** Whether the request is the next part, and was authorized by the same version of the user table as the earlier parts. */
     boolean expects(ClientRequest request, long admittedBy) {
         return request.getId() == requestId && request.getPublish().getPart() == parts && admittedBy == usersVersion;
     }
 
-    /** Returns the limit that the part exceeds, or null. */
+    /** Adds a part's messages. Returns an error message if they exceed a size limit, and otherwise null. */
     String add(PublishRequest part) {
         parts++;
         for (ChannelMessage piece : part.getMessagesList()) {
@@ -82,8 +82,7 @@ final class PublishUpload {
             // A read of no keys succeeds only at a leader that has committed in its term, and that still leads.
             return request.setGetMany(GetManyRequest.getDefaultInstance()).build();
         }
-        // This logs a write even if it changes nothing. Otherwise its retry would not be found, and would publish
-        // again.
+        // The resent flag logs the transaction even if it changes nothing, so that a retry does not publish again.
         return request.setTransaction(
                         last.getPublish().getTransaction().toBuilder().setResent(true))
                 .build();

@@ -27,7 +27,7 @@ final class RequestGate {
     private Caller caller;
     private long usersVersion;
 
-    /** The version for which the connections of removed users were last closed. */
+    /** The version of the user table for which the connections of removed users were last closed. */
     private long enforcedVersion;
 
     RequestGate(Access access) {

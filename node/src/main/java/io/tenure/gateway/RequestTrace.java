@@ -12,7 +12,7 @@ import org.agrona.DirectBuffer;
 
 /** Formats the requests that a leader receives for {@code dump.txt}, but only those within its rate limit. Confined to the network thread. */
 final class RequestTrace {
-    /** Formatting more keys and values than this for one request would delay heartbeats. */
+    /** The most bytes of keys and values that are formatted for one request. More would delay heartbeats. */
     private static final int BYTES_PER_REQUEST_MAX = 128 << 10;
 
     private final RequestListener listener;

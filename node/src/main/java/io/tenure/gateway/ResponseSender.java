@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Sends responses to clients. It matches the results from other stages with their {@link Tickets}, and flushes each connection once
- * per turn. Confined to the network thread.
+ * Sends responses to clients. It matches the results from other stages with the pending requests in {@link Tickets}, and flushes each
+ * connection once per turn. Confined to the network thread.
  */
 final class ResponseSender {
     private static final int RESPONSES_PER_TURN_MAX = 4096;
@@ -153,7 +153,7 @@ final class ResponseSender {
         tickets.release(slot);
     }
 
-    /** Releases a ticket, and sends its response if the client is still connected. */
+    /** Ends a pending request, and sends its response if the client is still connected. */
     void send(long ticket, Function<Tickets.Slot, ClientReply> build) {
         Tickets.Slot slot = tickets.find(ticket);
         if (slot == null) {
@@ -169,7 +169,7 @@ final class ResponseSender {
             response = unlessUsersChanged(slot.usersVersion, response);
         }
         if (slot.mode != null && client.connection.isCongested()) {
-            // A read can be retried. More unread results would get the connection closed, with its writes in flight.
+            // Refuse the read, which can be retried. More unread data would close a connection with writes in flight.
             response = responses.busy(slot.requestId, "earlier responses on this connection have not been read yet");
         }
         meter.onResponse(slot.kind == Tickets.Kind.WRITE, slot.mode, response.getOutcome());

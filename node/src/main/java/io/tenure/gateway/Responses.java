@@ -98,7 +98,7 @@ final class Responses {
         return "node " + cluster.nodeId() + " has been removed from the cluster";
     }
 
-    /** A removed node hears from no leader, so it names the remaining voters in turn. Each of them knows the leader. */
+    /** Returns where a removed node redirects a client. It knows no leader, so it names the remaining voters in rotation. */
     private int hintOfRemovedNode() {
         List<Integer> others =
                 cluster.members().current().idsOf(member -> member.isInNewHalf() && member.id() != cluster.nodeId());
@@ -270,7 +270,7 @@ final class Responses {
         };
     }
 
-    /** Only a caller with the monitor privilege gets metrics and placement. {@code report} is null unless it was requested. */
+    /** Builds a status response, with metrics and placement only for the monitor privilege. {@code report} is null unless requested. */
     ClientReply nodeStatus(long requestId, List<SlowWrite> slowWrites, NodeReport report, boolean isMonitor) {
         NodeStatus status = status();
         long leftMillis =

@@ -6,8 +6,9 @@ import io.tenure.stage.Clock;
 import java.util.Arrays;
 
 /**
- * A bounded table of pending requests. A request keeps its slot until its response arrives, even if the client has
- * left, so responses never outnumber slots. A ticket is a slot and its use count, so a second response finds nothing.
+ * A bounded table of pending requests. A request keeps its slot until its response arrives, even if the client has left, so
+ * responses never outnumber slots. A request's handle (ticket) is its slot number and that slot's use count, so a duplicate
+ * response cannot match a later request.
  */
 final class Tickets {
     enum Kind {
@@ -37,13 +38,13 @@ final class Tickets {
         Shape shape;
         long arrivedAtNanos;
 
-        /** Null unless the request is a read. */
+        /** The read mode, or null if the request is not a read. */
         ReadMode mode;
 
         /** The version of the user table that authorized the request. */
         long usersVersion;
 
-        /** Null unless the Raft agent has sampled this write's timings. */
+        /** The write's commit timings, or null if the Raft agent has not sampled it. */
         CommitTimes times;
     }
 
@@ -93,7 +94,7 @@ final class Tickets {
         return slot;
     }
 
-    /** Returns the slot of a pending ticket, or null if the ticket has been released. */
+    /** Returns the slot of the request with this handle, or null if that request has ended. */
     Slot find(long ticket) {
         int index = (int) (ticket & SLOT_MASK);
         Slot slot = index < slots.length ? slots[index] : null;

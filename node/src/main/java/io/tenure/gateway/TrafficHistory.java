@@ -9,7 +9,7 @@ import java.util.List;
 final class TrafficHistory {
     static final int SECONDS_MAX = 600;
 
-    /** Eight buckets for each doubling keep a percentile within 7 % of the true value. */
+    /** The histogram has 2^3 buckets for each doubling of latency, which keeps a percentile within 7% of the true value. */
     private static final int STEP_BITS = 3;
 
     private static final int STEPS = 1 << STEP_BITS;
@@ -27,7 +27,7 @@ final class TrafficHistory {
         writes++;
     }
 
-    /** Ends a second. {@code reads} and {@code failed} count from the start of the node. */
+    /** Records the second that has just ended. {@code reads} and {@code failed} are totals since the node started. */
     void sample(long second, long reads, long failed) {
         if (samples.size() == SECONDS_MAX) {
             samples.removeFirst();

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Times the entries of each leader turn from append to commit, for the flight recorder. It costs a few memory stores
- * per turn, however many writes the turn has. Confined to the Raft agent's thread.
+ * Times the entries that a leader appends in each turn of its loop until they commit, for the report of slow writes. It costs a few memory
+ * stores per turn, however many writes the turn has. Confined to the Raft agent's thread.
  */
 final class CommitTimer {
-    /** If more turns than this have uncommitted entries, the later ones are counted as part of the last recorded turn. */
+    /** The most loop turns with uncommitted entries that are timed separately. Later ones are merged into the last of them. */
     static final int TURNS_MAX = 4096;
 
     /** The timings that all entries appended in one turn share. */
@@ -29,7 +29,7 @@ final class CommitTimer {
     /** A ring that is indexed by turn number. Its elements are allocated on first use. */
     private final Turn[] turns = new Turn[TURNS_MAX];
 
-    // The numbers of the first turn that is not committed, not synced locally, not on a majority, and not begun.
+    // Turn numbers, in order: the first uncommitted, the first unsynced, the first not on a majority, the next.
     private long uncommitted;
     private long unsynced;
     private long unreplicated;
@@ -38,7 +38,7 @@ final class CommitTimer {
     private long lastIndex;
     private long committedIndex;
 
-    /** The holder of a read lease that the entries up to {@link #heldIndex} were last seen to wait for. */
+    /** The follower with a read lease whose acknowledgement the entries up to {@link #heldIndex} were last seen to wait for. */
     private int holder;
 
     private long heldIndex;
@@ -75,7 +75,7 @@ final class CommitTimer {
         }
     }
 
-    /** A majority has the entries up to this index, but they wait for the holder of a read lease. Call it after {@link #endTurn}. */
+    /** Records that a majority has the entries up to {@code index}, but a follower with a read lease does not. Call it after {@link #endTurn}. */
     void onHeld(int awaited, long index) {
         holder = awaited;
         heldIndex = index;
@@ -116,7 +116,7 @@ final class CommitTimer {
 
     private void append(long logEnd) {
         if (uncommitted == next) {
-            forgetTurns(); // This way, a lightly loaded leader keeps reusing one Turn object.
+            forgetTurns(); // Restarting the ring lets a lightly loaded leader reuse one Turn object.
         }
         if (next - uncommitted < TURNS_MAX) {
             int slot = (int) (next++ % TURNS_MAX);

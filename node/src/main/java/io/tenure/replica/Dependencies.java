@@ -17,11 +17,11 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Everything outside a replica. A process supplies the real parts, and the simulator its own.
+ * The disk, clock, network and threads that a replica uses. A server passes real ones, and the simulator passes simulated ones.
  *
- * @param random the source of all jitter, and of the incarnation of a new data directory
- * @param afterDisk runs what follows finished disk work: at once, unless the disk's latency is simulated
- * @param background fills the key table while a snapshot or the log is read
+ * @param random the source of all jitter, and of the random ID of a new data directory
+ * @param afterDisk runs the completion callbacks of disk operations: at once in a server, and after a delay in the simulator
+ * @param background the executor that inserts keys into the store while a snapshot or the log is read
  */
 public record Dependencies(
         Disk disk,
@@ -54,7 +54,7 @@ public record Dependencies(
         }
     }
 
-    /** For a replica whose messages never leave the process. */
+    /** Creates the dependencies of a replica whose messages never leave the process. */
     public Dependencies(
             Disk disk,
             Clock clock,
@@ -66,7 +66,7 @@ public record Dependencies(
         this(disk, clock, random, bounds, links, afterDisk, background, new Tls(true, Map.of()));
     }
 
-    /** For a replica that runs on one thread, without a memory limit. */
+    /** Creates the dependencies of a replica that runs on one thread, without a memory limit. */
     public Dependencies(Disk disk, Clock clock, RandomGenerator random, Links links) {
         this(disk, clock, random, new Bounds(MemoryBounds.NONE), links, Runnable::run, Runnable::run);
     }

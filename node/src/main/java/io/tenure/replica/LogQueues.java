@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** The queues and counters between the Raft agent and the log stage. */
 final class LogQueues {
-    /** A short queue is enough, because each disk write takes everything that has accumulated. */
+    /** The capacity of the queue of log writes. It can be small, because each disk write takes everything that has accumulated. */
     private static final int PERSISTS_MAX = 8;
 
-    /** Enough for two log reads per peer and the chunks of one snapshot. */
+    /** The capacity of the queue of disk tasks: enough for two log reads per peer and the chunks of one snapshot. */
     private static final int DISK_TASKS_MAX = 128;
 
     final Inbox<Persist> persists;
@@ -25,7 +25,7 @@ final class LogQueues {
     final PendingClusterTime time;
     final AtomicLong commitIndex = new AtomicLong();
 
-    /** A backup waits for a snapshot that includes this index; 0 once the Raft agent has seen that. */
+    /** The index that a backup needs the next snapshot to include. The Raft agent resets it to 0 when it takes the request. */
     final AtomicLong wantedSnapshot = new AtomicLong();
 
     /** All writes up to this sequence number are synced. */

@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * the clock, step the core, publish the lease, and only then pass one batch to each consumer.
  */
 final class RaftAgent implements Stage {
-    /** Receives the results of a turn that pass through no queue. */
+    /** The parts that the agent calls directly: {@code snapshots} decides when a snapshot is due, and the others receive state and events. */
     record Observers(SnapshotSchedule snapshots, Published published, NodeListener listener) {}
 
     /** The parts that serve administrative requests, publish the members, and choose the leader among them. */
@@ -169,7 +169,7 @@ final class RaftAgent implements Stage {
         takeInputs();
         now = clock.nanoTime();
         meter.beginTurn(now);
-        // These come before the inputs, so that a response never refers to entries that this turn is about to commit.
+        // Handle side messages first, so that no response refers to entries that this turn is about to commit.
         sideMessages.forEach(this::onSideMessage);
         sideMessages.clear();
         for (Input input : inputs) {
@@ -321,7 +321,7 @@ final class RaftAgent implements Stage {
         }
     }
 
-    /** Requests stay in the ring while a downstream queue is full, or while leadership is being transferred. */
+    /** Takes client requests from their queue, except while a downstream queue is full, or while leadership is being transferred. */
     private void takeRequests() {
         if (takesRequests()) {
             requests.take(now, queues.clients().requests(), REQUESTS_PER_TURN);
@@ -360,7 +360,7 @@ final class RaftAgent implements Stage {
         sessions.onCommit(raft.commitIndex());
         queues.log().time.offer(raft.durableTime());
         if (handOverPersists()) {
-            // The commit index follows the writes, so that on disk it never covers an entry that is yet to be replaced.
+            // Publish the commit index after the writes, so that on disk it never covers an entry due for replacement.
             queues.log().commitIndex.set(raft.commitIndex());
         }
         handOverMessages(output);
@@ -419,7 +419,7 @@ final class RaftAgent implements Stage {
         }
     }
 
-    /** Local reads must see the end of a lease before any message lets another node lead (docs/internals/lease.md, 8.1). */
+    /** Publishes the leases. Readers must see a lease end before any message lets another node lead (docs/internals/lease.md, 8.1). */
     private void publishLease() {
         Lease lease = raft.lease();
         if (lease == null ? publishedLease != null : !lease.equals(publishedLease)) {
@@ -451,7 +451,7 @@ final class RaftAgent implements Stage {
                 NodeStatus.of(raft, publishedLease, queues.log().disk.get()));
     }
 
-    /** Returns whether all pending disk writes fit into the log stage's queue. */
+    /** Queues the pending disk writes for the log stage, and returns whether all of them fit. */
     private boolean handOverPersists() {
         while (queues.log().persists.hasRoom()) {
             Persist persist = raft.takePersist();

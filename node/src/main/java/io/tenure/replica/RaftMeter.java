@@ -85,7 +85,7 @@ public final class RaftMeter {
         turnNanos = now;
     }
 
-    /** Call it after the core has processed the input. */
+    /** Updates the metrics for an input that the Raft core has just processed. */
     void onStep(Input input) {
         if (raft.role() != Role.LEADER) {
             return;
@@ -170,12 +170,12 @@ public final class RaftMeter {
         }
     }
 
-    /** The total time for which entries on a majority still waited for this holder of a read lease. */
+    /** The total time for which entries on a majority still waited for this follower, because it had a read lease. */
     public long holderDelayNanos(int holder) {
         return holderDelayNanos.of(holder);
     }
 
-    /** How often this node's read lease was suspended because it delayed a commit for too long. */
+    /** How often the given follower's read lease was suspended because it delayed a commit for too long. */
     public long holderSuspensions(int holder) {
         return holderSuspensions.of(holder);
     }

@@ -27,12 +27,12 @@ record RaftQueues(
     static final int EVENTS_MAX = 256;
     static final int MEMBER_CALLS_MAX = 16;
 
-    /** The Raft agent adds one batch in each turn. */
+    /** The capacity of the applier's queue. The Raft agent adds at most one batch in each turn. */
     static final int APPLY_BATCHES_MAX = 1024;
 
     /**
-     * The core has at most a quarter as many requests in flight, and accepts none while the queue is half full. So every response
-     * fits, even if leadership ends and all requests are refused at once.
+     * The capacity of the response queue. The core has at most a quarter as many requests in flight, and accepts none while the queue is
+     * half full. So every response fits, even if leadership ends and all requests are refused at once.
      */
     static final int RESPONSES_MAX = 4 * SettingsLimits.OUTSTANDING_REQUESTS_HIGHEST;
 }

@@ -105,7 +105,7 @@ public final class Replica {
                 this::offerOptional,
                 responses,
                 storage.history,
-                new Inbox<>(RaftQueues.APPLY_BATCHES_MAX, () -> {}), // The response that follows wakes the gateway.
+                new Inbox<>(RaftQueues.APPLY_BATCHES_MAX, () -> {}), // The write's response wakes the gateway.
                 storage.backupReads,
                 new Inbox<>(RaftQueues.MEMBER_CALLS_MAX, wakeups.raft));
         raftAgent = newRaftAgent(
@@ -246,7 +246,7 @@ public final class Replica {
         return gateway;
     }
 
-    /** Records the traffic since the last call, and returns the nanoseconds until the next one. Call it on the gateway's thread. */
+    /** Records the traffic since the last call, and returns the nanoseconds until the next call is due. Only the gateway's thread may call it. */
     public long sampleTraffic() {
         return gateway.reports().sampleTraffic();
     }
@@ -267,7 +267,7 @@ public final class Replica {
         return published;
     }
 
-    /** The core. Only the Raft agent's thread or a simulator may read it. */
+    /** Returns the Raft core. Only the Raft agent's thread or a simulator may read it. */
     public Raft raft() {
         return raftAgent.raft();
     }
@@ -281,7 +281,7 @@ public final class Replica {
         return offer(new Input.Stop(patienceNanos)) ? raftAgent.resigned() : CompletableFuture.completedFuture(null);
     }
 
-    /** Passes an event to the core, and returns false if the queue is full. Any thread. */
+    /** Passes an event to the core, and returns false if the queue is full. Any thread may call it. */
     public boolean offer(Input event) {
         return events.offer(event);
     }
@@ -296,7 +296,7 @@ public final class Replica {
         return storage.journal.lastIndex();
     }
 
-    /** How often all files have been verified since the start. Any thread. */
+    /** How often all files have been verified since the start. Any thread may call it. */
     public long scrubPasses() {
         return storage.scrub.passes();
     }
@@ -313,7 +313,7 @@ public final class Replica {
         return new Part(gateway, wakeups.gateway);
     }
 
-    /** Closing this stage closes the journal and unlocks the data directory. */
+    /** Returns the stage that writes the log. Closing it closes the journal and unlocks the data directory. */
     public Part logStage() {
         return new Part(storage.log, wakeups.log);
     }
@@ -334,12 +334,12 @@ public final class Replica {
         return new Part(storage.backups, wakeups.backup);
     }
 
-    /** Empty without the {@code security} setting. */
+    /** Returns the stage that writes the audit log; empty without the {@code security} setting. */
     public Optional<Part> auditStage() {
         return storage.audit.map(audit -> new Part(audit, wakeups.audit));
     }
 
-    /** The requests and logins that were refused since the start. Any thread. */
+    /** The number of requests and logins that were refused since the start. Any thread may call it. */
     public long refusals() {
         return storage.audit.map(AuditLog::refusals).orElse(0L);
     }

@@ -89,7 +89,7 @@ public final class ReplicaRepair {
         stage = new QuarantineRecorder(repairing, quarantine, refusal, settings, repair.incarnation(), () -> true);
     }
 
-    /** Repaired entries may come from a leader that set the cluster time back, so the node must learn that time again. */
+    /** Deletes the stored cluster time, because the repaired entries may come from a leader that has set that time back. */
     private static void forgetTime(Settings settings, Dependencies dependencies, Repair repair) {
         try {
             new TimeFile(dependencies.disk(), settings.nodeFolder()).delete();

@@ -88,7 +88,7 @@ final class ReplicaStorage {
     final SnapshotSchedule schedule;
     final DumpWriter dump;
 
-    /** Empty without the {@code security} setting. */
+    /** The audit log; empty without the {@code security} setting. */
     final Optional<AuditLog> audit;
 
     /** The members and users after the previous batch. Only the applier's thread uses it. */
@@ -143,7 +143,7 @@ final class ReplicaStorage {
         queues.commitIndex.set(recovery.commitIndex());
         schedule = new SnapshotSchedule(
                 settings.snapshots().everyLogBytes(),
-                0, // The Raft agent sets this node's delay once it knows the members.
+                0, // The Raft agent sets the snapshot delay once it knows the members.
                 recovery.snapshot(),
                 journal.snapshotBytes(),
                 replay.committedBytes());
@@ -162,7 +162,7 @@ final class ReplicaStorage {
         backups = newBackupStage(responses);
     }
 
-    /** Returns a record of the peers that the log stage keeps on disk. */
+    /** Creates the table of the peers' known data directories, which the log stage persists. */
     KnownPeers newKnownPeers() {
         return new KnownPeers(storedPeers.get(), this::storePeers, storedPeers::get, formats, quarantine);
     }
@@ -171,7 +171,7 @@ final class ReplicaStorage {
         return published.status.get().lastIndex() == 0;
     }
 
-    /** The only voter could commit writes even while its peers refuse it, so a quarantine must stop it. */
+    /** Whether this node alone is a quorum. If so, it must stop when peers refuse its data directory, or it would keep committing. */
     private boolean isOnlyVoter() {
         return published.members.get().current().isQuorum(id -> id == settings.nodeId());
     }
@@ -192,13 +192,13 @@ final class ReplicaStorage {
         }
     }
 
-    /** Disk space for the rest of the next snapshot, and for deletions until that snapshot has freed the log. Any thread. */
+    /** Disk space for the rest of the next snapshot, and for deletions until that snapshot has freed the log. Any thread may call it. */
     private long compactionReserveBytes() {
         long snapshotBytes = store.snapshotBytes();
         return Math.max(0, snapshotBytes - snapshots.writtenBytes()) + snapshotBytes / DELETIONS_SHARE;
     }
 
-    /** The disk for files that nothing is recovered from. They must not take the space that compaction needs. */
+    /** Returns a view of the disk whose free space excludes what compaction needs. It is for files that recovery does not read. */
     private Disk withoutReserve() {
         return new ForwardingDisk(dependencies.disk()) {
             @Override

@@ -55,12 +55,12 @@ final class SnapshotSchedule {
         this.committedBytes = committedBytes;
     }
 
-    /** Spreads the members' delays evenly over one interval. No member gets a delay of zero. */
+    /** Returns a member's snapshot delay as a fraction of the snapshot interval. The delays are spread evenly, and none is zero. */
     static double delayFraction(int position, int members) {
         return (position + 0.5) / members;
     }
 
-    /** Derives this node's delay from its position among the members. */
+    /** Derives this node's snapshot delay from its position among the members. */
     void follow(Configuration members, int self) {
         delayFraction = delayFraction(
                 Math.max(0, members.slotOf(self)), members.members().size());

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  */
 final class SnapshotStage implements Stage {
     private static final int TURN_BYTES = 64 << 10;
-    /** Limits the pause after a turn. A longer turn was waiting for the disk, not using the CPU. */
+    /** The longest pause between two steps of writing. A step that took longer was waiting for the disk, not using the CPU. */
     private static final long PAUSE_NANOS_MAX = 10_000_000;
 
     /** A snapshot for a backup pauses this many times as long as it works, to spare the latency of writes. */
@@ -34,7 +34,10 @@ final class SnapshotStage implements Stage {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-    /** Where snapshots are written. One is abandoned below {@code freeBytesMin}, which may be less than the log's reserve because it frees log. */
+    /**
+     * Where snapshots are written, and how fast. A snapshot is abandoned if free space falls below {@code freeBytesMin}. That limit may be
+     * lower than the log's, because a finished snapshot frees disk space.
+     */
     record Destination(Disk disk, String directory, long bytesPerSecondMax, long freeBytesMin) {}
 
     /** The state machine, the executor that helps to load a snapshot into it, and the wakeup of the stage that applies entries. */
@@ -76,7 +79,7 @@ final class SnapshotStage implements Stage {
         return writtenBytes;
     }
 
-    /** A backup waits for a snapshot that includes this index. Any thread. */
+    /** Records that a backup waits for a snapshot that includes this index. Any thread may call it. */
     void onWantedForBackup(long index) {
         backupIndex = index;
     }
@@ -94,7 +97,7 @@ final class SnapshotStage implements Stage {
     @Override
     public int doWork() {
         if (loading == null && tasks.drain(this::take, 1) > 0) {
-            return 1; // One wake-up may have covered several tasks.
+            return 1; // Ask for another turn, because more tasks may be queued.
         }
         try {
             if (loading != null) {

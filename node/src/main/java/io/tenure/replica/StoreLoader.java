@@ -60,7 +60,7 @@ final class StoreLoader {
     void write(long bytes, Runnable step) {
         steps.add(bytes, () -> {
             step.run();
-            // Each write collects a fixed amount of garbage, so large writes leave more than they collect.
+            // Each write compacts only a fixed amount of the store's memory, which is too little for large writes.
             if (!store.compactUntilItFits()) {
                 throw outOfMemory.get();
             }

@@ -26,7 +26,7 @@ public final class BackupFile {
     private final String path;
     private final BackupHeader header;
 
-    /** Null unless the backup comes through a pipe. */
+    /** The open stream if the backup comes through a pipe, and otherwise null. */
     private final PushbackInputStream stream;
 
     /**

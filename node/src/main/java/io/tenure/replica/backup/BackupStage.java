@@ -31,21 +31,21 @@ import org.slf4j.LoggerFactory;
 public final class BackupStage implements Stage {
     private static final Logger LOGGER = LoggerFactory.getLogger(BackupStage.class);
 
-    /** Each download holds a file descriptor, and perhaps the disk space of a replaced snapshot. */
+    /** The limit on concurrent downloads. Each holds a file descriptor, and perhaps the disk space of a replaced snapshot. */
     public static final int DOWNLOADS_MAX = 4;
 
     private static final int PART_BYTES_MAX = 256 << 10;
 
-    /** Under a low rate limit the parts are smaller, so that no client times out while it waits for the next one. */
+    /** Parts are sized so that the rate limit allows this many per second. Otherwise a client could time out between two parts. */
     private static final int PARTS_PER_SECOND_MIN = 20;
 
     static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
     static final int ABANDONED_MAX = 3;
 
-    /** A client asks for the next part at once, so one that is idle for this long has probably gone. Another one may take its slot. */
+    /** A download that is idle for this long may be closed to admit another. A live client asks for the next part at once. */
     static final long REPLACEABLE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** A client that waits for a snapshot gets its response this late, so that it does not ask too often. */
+    /** The delay of the response "the snapshot is not ready yet", which keeps the client from polling too often. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final int POLLS_MAX = 64;
@@ -55,7 +55,7 @@ public final class BackupStage implements Stage {
     /**
      * The replica's own snapshots.
      *
-     * @param appliedIndex a snapshot can reach this far
+     * @param appliedIndex the highest index that a new snapshot can include
      * @param want asks for a snapshot that includes an index
      * @param abandoned counts the snapshots that were not finished
      * @param writtenBytes the size so far of the snapshot that is being written

@@ -39,8 +39,8 @@ import java.util.stream.Collectors;
  * Creates the data directory of a new one-member cluster from a {@link SavedState}. Until it is complete, the directory has a
  * marker that keeps a node from starting and lets the restore be repeated.
  *
- * <p>The new log begins at the wall clock in microseconds. No log grows by a million entries a second, so revisions and fencing tokens
- * are higher than any that the old cluster, or an earlier restore of the same backup, has issued.
+ * <p>The new log's starting index is the wall-clock time in microseconds. No log grows by a million entries a second, so revisions and
+ * fencing tokens are higher than any that the old cluster, or an earlier restore of the same backup, has issued.
  */
 public final class Restore {
     /** The clocks of the machines that take a backup and restore it may differ by this much. */
@@ -136,10 +136,7 @@ public final class Restore {
         }
     }
 
-    /**
-     * Marks the directory, then loads the old data, writes them, syncs them and reads them back. After any failure, the directory stays
-     * marked.
-     */
+    /** Marks the directory as incomplete, then loads, writes, syncs and verifies the old data. After any failure, the directory stays marked. */
     public Created run(Supplier<SavedState> source, RandomGenerator random) {
         try {
             directory.create();
@@ -186,7 +183,7 @@ public final class Restore {
         return new Created(state.store().size(), base.index(), namesOf(usersOf(state)));
     }
 
-    /** Leaves out removed users, whose {@code USER} records are kept. */
+    /** Returns the names of the current users. Removed users still have {@code USER} records, and are left out. */
     private static Set<String> namesOf(SortedMap<String, String> lines) {
         return Users.NONE.updatedTo(lines.values()).all().stream()
                 .map(User::name)
@@ -197,7 +194,7 @@ public final class Restore {
         return keepsUsers ? state.store().cluster().users() : ClusterState.NONE.users();
     }
 
-    /** Sessions and members are dropped. Keys keep their revisions, and keys from format 1, which have none, get one. */
+    /** Writes the new cluster's snapshot, without sessions or members. Keys keep their revisions; keys from format 1 get their first. */
     private void writeSnapshot(SavedState state, EntryId base) throws IOException {
         StateMachine store = state.store();
         if (store.switchIndex() == 0) {

@@ -61,7 +61,7 @@ final class StateLoader extends SnapshotReader.Ignoring {
         requireMemory();
     }
 
-    /** Large writes leave more garbage in the store than they clean up themselves. */
+    /** Compacts the store's memory, which large writes fill with garbage, and throws if the data still does not fit. */
     private void requireMemory() {
         if (!store.compactUntilItFits()) {
             throw new StorageException(HEAP_TOO_SMALL);

@@ -86,9 +86,9 @@ public final class Survivor {
     }
 
     /**
-     * Without {@code time.txt}, a node that starts would learn the cluster time from its peers. Here the snapshot has the only estimate,
-     * and zero would keep every lock for as long as the old cluster has run. The estimate is too high if a later leader has lost the
-     * time, which shows in a key that expires before it.
+     * Returns the loaded state with its cluster time. Without {@code time.txt}, the snapshot's time is the only estimate; zero
+     * would extend every TTL by the old cluster's age. The estimate is dropped if a later leader seems to have set the time back,
+     * because a key expires before it.
      */
     private SavedState withTime(StateLoader loader, SnapshotHeader snapshot, long committedIndex) {
         long recordedMillis =
@@ -133,7 +133,7 @@ public final class Survivor {
             return this;
         }
 
-        /** Corruption can change the number of lines. The first record of a segment has the index of the entry before it. */
+        /** Whether the segment's first index record confirms its expected first index. Earlier corruption can change the line count. */
         private boolean beginsWhereExpected() {
             try (DiskFile records = disk.openIfThere(segment.index())) {
                 IndexRecord first = new IndexRecord();

@@ -21,7 +21,7 @@ final class CheckCoordinator {
     private boolean isWanted;
     private long started;
     private long finished;
-    /** Null between checks. */
+    /** The check in progress, or null. */
     private CheckRound round;
 
     private CheckResult lastResult;
@@ -32,7 +32,7 @@ final class CheckCoordinator {
         this.send = send;
     }
 
-    /** A new request waits for the next check, because one in progress may not cover the client's last write. */
+    /** Returns a check's result, or the number to poll with. A new request waits for a new check, which covers the client's last write. */
     CheckReply serve(CheckRequest request) {
         long number = request.getNumber();
         if (request.getTerm() != term || number <= 0 || number > started) {
@@ -44,7 +44,7 @@ final class CheckCoordinator {
         return (finished >= number ? reply.setResult(lastResult) : reply).build();
     }
 
-    /** A member has caught up once it has applied what was committed when it last asked. */
+    /** Handles a member's request for a check, which is granted once it has applied all that was committed at its previous request. */
     void onWanted(int member, long appliedIndex) {
         Long catchUpIndex = catchUpIndexes.put(member, raft.commitIndex());
         isWanted |= round == null && catchUpIndex != null && appliedIndex >= catchUpIndex;
@@ -77,7 +77,7 @@ final class CheckCoordinator {
         if (round == null && isWanted) {
             isWanted = false;
             catchUpIndexes.clear();
-            // No member can have applied more than this, and the request leaves before any later commit.
+            // Hash at the last log index: no member has applied more, and the request is sent before any later commit.
             round = new CheckRound(++started, raft.log().lastIndex(), raft.configuration());
             requestHashes();
         }

@@ -20,7 +20,7 @@ public final class CheckFindings {
     private final int self;
     private final Clock clock;
     private final AtomicLong checks = new AtomicLong();
-    /** A later successful check does not reset this, because the wrong value may just have spread to all members. */
+    /** The number of checks that found a difference. It is never reset, because the wrong value may since have spread to all members. */
     private final AtomicLong differences = new AtomicLong();
 
     private volatile long differedAtIndex;

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /** One check at the leader: collects the hashes of the members, and decides who differs. */
 final class CheckRound {
-    // Limits count polls, not time, so that a pause of the leader is not blamed on a member.
+    // These timeouts count polls, not time, so that a pause of the leader is not blamed on a member.
     private static final int SILENT_POLLS_MAX = 4;
     private static final int WAITING_POLLS_MAX = 30;
     private static final int POLLS_MAX = 3600;
@@ -30,7 +30,7 @@ final class CheckRound {
         this.members = members;
     }
 
-    /** Returns the members to ask now. */
+    /** Counts a poll, and returns the members whose hash is still outstanding. */
     List<Integer> poll() {
         polls++;
         return members.idsOf(member -> !isFinal(member.id()));
@@ -112,7 +112,7 @@ final class CheckRound {
         return groups;
     }
 
-    /** Returns the number of groups if none has the member's hash. */
+    /** Returns the position of the group that has the member's hash, or {@code groups.size()} if none has. */
     private int groupOf(int member, List<List<Integer>> groups) {
         int group = 0;
         while (group < groups.size()
@@ -128,7 +128,7 @@ final class CheckRound {
                 && one.getExpiringKeys() == other.getExpiringKeys();
     }
 
-    /** Returns null if the member's hash can be compared. */
+    /** Returns why the member's hash cannot be compared, or null if it can. */
     private String whyNotChecked(int member) {
         if (isSilent(member)) {
             return "it did not respond to the leader; it is down, cut off, or runs a version without this check";

@@ -19,12 +19,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 /**
- * A member's part of the consistency check: it hashes when the leader asks, and records the results. While it leads, it also runs a
+ * A member's part of the consistency check: it hashes its data when the leader asks, and records the results. While it leads, it also runs a
  * {@link CheckCoordinator}. It only reads the core, and needs no timer because heartbeats cause turns. Confined to the Raft agent's thread.
  */
 public final class ConsistencyCheck {
     private static final long POLL_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
-    /** A node that cannot be compared after its start, for lack of memory for example, must not keep all members hashing. */
+    /** The most checks that a node requests after startup. Without a limit, a node that cannot hash its data would keep all others hashing. */
     private static final int START_ATTEMPTS_MAX = 3;
 
     private record Outgoing(int to, CheckFrame frame) {}
@@ -46,12 +46,12 @@ public final class ConsistencyCheck {
 
     private long jobNumber;
     private long resultNumber;
-    /** Null until the leader of this term has asked for a hash. */
+    /** The latest hash computation; null until the leader of this term has asked for one. */
     private HashJob job;
 
     private int askedBy;
     private HashJob.State reported;
-    /** Null unless this node leads. */
+    /** The leader's side of the check; null unless this node leads. */
     private CheckCoordinator coordinator;
 
     public ConsistencyCheck(
@@ -81,7 +81,7 @@ public final class ConsistencyCheck {
         return new Response.Administered(ticket, term, reply.toByteArray());
     }
 
-    /** Call it before the core gets the messages that arrived later. */
+    /** Handles a peer's message about the check. Call it before the Raft core gets any message that arrived later. */
     public void receive(long nowNanos, int from, CheckFrame frame) {
         now = nowNanos;
         followCore();
@@ -99,7 +99,7 @@ public final class ConsistencyCheck {
         }
     }
 
-    /** Call it once in each turn, before the core's messages are sent and its committed entries go to the applier. */
+    /** Advances the check. Call it once per turn, before the core's messages are sent and its committed entries go to the applier. */
     public void turn(long nowNanos, PeerSender sender) {
         now = nowNanos;
         followCore();

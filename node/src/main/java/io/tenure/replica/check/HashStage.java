@@ -7,9 +7,9 @@ import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
 import io.tenure.stage.Wakeable;
 
-/** Hashes images of the store on its own thread. It pauses for as long as it works, so it uses at most half a CPU. */
+/** Hashes point-in-time views of the store on its own thread. It pauses for as long as it works, so it uses at most half a CPU. */
 public final class HashStage implements Stage {
-    /** A short queue is enough, because all but the newest job are cancelled and end in their first step. */
+    /** The capacity of the job queue. It can be small, because all but the newest job are cancelled and end in their first step. */
     private static final int JOBS_MAX = 4;
     /** Limits the pause after a step. A longer step was waiting for a CPU, not using one. */
     private static final long PAUSE_NANOS_MAX = 10_000_000;
@@ -30,7 +30,7 @@ public final class HashStage implements Stage {
         this.raftWakeup = raftWakeup;
     }
 
-    /** Orders a hash of the state at this index. Call it on the Raft agent's thread, before the applier gets any later entry. */
+    /** Requests a hash of the state at this index. Call it on the Raft agent's thread, before the applier gets any later entry. */
     public HashJob hashAt(long index) {
         HashJob ordered = new HashJob(index, jobs::offer);
         applier.orderHash(ordered);
@@ -53,7 +53,7 @@ public final class HashStage implements Stage {
             return 0;
         }
         job = null;
-        applierWakeup.wake(); // The applier can now free the memory that the image has pinned.
+        applierWakeup.wake(); // The applier can now free the memory that the hash job has pinned.
         raftWakeup.wake();
         return 1;
     }

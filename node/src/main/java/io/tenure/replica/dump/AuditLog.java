@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes {@code audit.txt} on its own thread. Refusals are rate-limited, because anybody can cause them, and a flood would rotate the
- * administrative requests away. While the file cannot be written, lines wait in memory, and those that do not fit are counted.
+ * Writes {@code audit.txt} on its own thread. Lines about refused requests are rate-limited, or anybody could push administrative records
+ * out of the files. While the file cannot be written, lines wait in memory, and those that do not fit are counted.
  */
 public final class AuditLog implements Audit, Stage {
     static final int REFUSALS_A_MINUTE_MAX = 100;
@@ -50,7 +50,7 @@ public final class AuditLog implements Audit, Stage {
     private final AtomicLong refusals = new AtomicLong();
     private final AtomicLong leftOut = new AtomicLong();
 
-    /** Separate limits keep a flood of anonymous requests from hiding what authenticated callers have tried. */
+    /** The rate limit for lines about anonymous callers. It is separate, so that they cannot hide what authenticated callers tried. */
     private final Limit anonymous = new Limit();
 
     private final Limit authenticated = new Limit();
@@ -175,7 +175,7 @@ public final class AuditLog implements Audit, Stage {
     public void onClose() {
         write(clock.nanoTime(), true);
         if (unwritten.isEmpty()) {
-            write(clock.nanoTime(), true); // The first call may only have finished an earlier write.
+            write(clock.nanoTime(), true); // The first call may only have retried older lines.
         }
         try {
             file.close();
@@ -189,7 +189,7 @@ public final class AuditLog implements Audit, Stage {
         return "audit";
     }
 
-    /** Counts the refusals of the current minute. */
+    /** Limits how many refused requests are logged per minute. */
     private static final class Limit {
         private long beginNanos;
         private int taken;

@@ -4,13 +4,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the statements per second about entries and requests in {@code dump.txt}, and summarizes the dropped ones.
- * Under load nearly every entry passes through here, so it never blocks or allocates. Thread-safe.
+ * Limits the lines per second about entries and requests in {@code dump.txt}, and summarizes the dropped ones. Under load nearly every entry
+ * passes through here, so it never blocks or allocates. Thread-safe.
  */
 final class DumpBudget {
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The low bits of {@link #taken} count the statements, and its high bits identify the second. */
+    /** The low bits of {@link #taken} count the lines, and its high bits identify the second. */
     private static final int COUNT_BITS = 24;
 
     private static final long COUNT_MASK = (1L << COUNT_BITS) - 1;
@@ -28,7 +28,7 @@ final class DumpBudget {
         this.originNanos = now;
     }
 
-    /** Reserves up to {@code count} statements in the current second, and returns how many were granted. */
+    /** Reserves up to {@code count} lines in the current second, and returns how many were granted. */
     int take(int count, long now) {
         long second = (now - originNanos) / SECOND_NANOS;
         while (true) {
@@ -49,7 +49,7 @@ final class DumpBudget {
         return originNanos + ((now - originNanos) / SECOND_NANOS + 1) * SECOND_NANOS;
     }
 
-    /** Counts the dropped statements about this range of entries. Returns true if they are the first since the last report. */
+    /** Counts one dropped line for each log entry in this range. Returns true if none had been dropped since the last summary. */
     boolean leaveOut(long first, long last) {
         // The range is updated before the count, so that a concurrent report never omits a counted entry.
         firstIndex.accumulateAndGet(first, Math::min);
@@ -57,7 +57,7 @@ final class DumpBudget {
         return leaveOut(last - first + 1);
     }
 
-    /** Counts dropped statements that concern no entry. Returns true if they are the first since the last report. */
+    /** Counts dropped lines that are not about log entries. Returns true if none had been dropped since the last summary. */
     boolean leaveOut(long count) {
         return leftOut.getAndAdd(count) == 0;
     }
@@ -66,7 +66,7 @@ final class DumpBudget {
         return leftOut.get() > 0;
     }
 
-    /** Returns the summary of dropped statements, and resets it. Only one thread may call it at a time. */
+    /** Returns the summary of dropped lines, and resets it. Only one thread may call it at a time. */
     String report() {
         long count = leftOut.getAndSet(0);
         return DumpStatements.leftOut(count, firstIndex.getAndSet(Long.MAX_VALUE), lastIndex.getAndSet(Long.MIN_VALUE));

@@ -69,7 +69,7 @@ public final class DumpStatements {
         return "Node " + nodeId + " (leader) received an " + shown + " request.";
     }
 
-    /** Writes the statement about an applied entry to the start of {@code to} without allocating, and returns its length in bytes. */
+    /** Writes the {@code dump.txt} line for an applied entry to the start of {@code to} without allocating, and returns its length in bytes. */
     int committed(Entry entry, boolean leader, MutableDirectBuffer to) {
         byte[] before = leader ? committedByLeader : committed;
         byte[] after = leader ? TO_STATE_MACHINE_OF_LEADER : TO_STATE_MACHINE;
@@ -91,7 +91,7 @@ public final class DumpStatements {
         return at + after.length;
     }
 
-    /** Copies the line up to {@code end} without its values and token hashes, and returns the position after it. */
+    /** Copies the entry's log line up to {@code end} without its values and token hashes, and returns the position after it. */
     private static int putWithoutSecrets(Entry entry, int end, MutableDirectBuffer to, int start) {
         byte[] line = entry.bytes();
         boolean isUser = Operation.USER.begins(entry);
@@ -129,7 +129,7 @@ public final class DumpStatements {
         return end - from >= word.length && Arrays.equals(line, from, from + word.length, word, 0, word.length);
     }
 
-    /** Summarizes dropped statements. {@code firstIndex} exceeds {@code lastIndex} if none of them concerned an entry. */
+    /** Summarizes dropped lines. {@code firstIndex} exceeds {@code lastIndex} if none of them concerned an entry. */
     static String leftOut(long count, long firstIndex, long lastIndex) {
         String statements = "... " + count + (count == 1 ? " more statement" : " more statements");
         if (firstIndex > lastIndex) {
@@ -162,7 +162,7 @@ public final class DumpStatements {
         return cut;
     }
 
-    /** Escapes the text as in {@code logs.txt}, but only as much of it as a statement can show. */
+    /** Escapes the text as in {@code logs.txt}, but only as much of it as a line can show. */
     private static String field(String text) {
         int chars = Math.min(text.length(), OPERATION_BYTES_MAX + 1);
         if (chars < text.length() && Character.isHighSurrogate(text.charAt(chars - 1))) {

@@ -29,15 +29,14 @@ import org.slf4j.LoggerFactory;
  * Writes {@code dump.txt} off the consensus path. Producers put lines into one ring buffer, which keeps their order,
  * and never wait. This stage writes them in batches within {@value #LINGER_MILLIS} ms, and sleeps when there are none.
  *
- * <p>Half of the buffer is reserved for elections, votes, leases and step-downs, so that they are not dropped.
- * Statements about entries, requests and messages are limited per second, and one line summarizes the rest. The limit
- * is checked before a statement is formatted.
+ * <p>Half of the buffer is reserved for elections, votes, leases and step-downs, so that they are not dropped. Lines about entries, requests
+ * and messages are limited per second, and one line summarizes the rest. The limit is checked before a line is formatted.
  *
- * <p>If a write fails, or only the disk's reserve is left, that is logged once and the write is retried every second.
- * The node keeps running, and statements that do not fit the buffer are dropped and counted.
+ * <p>If a write fails, or only the disk's reserve is left, that is logged once and the write is retried every second. The node keeps
+ * running, and lines that do not fit the buffer are dropped and counted.
  */
 public final class DumpWriter implements NodeListener, Stage {
-    /** Longest time that a statement waits to be written, as long as the disk keeps up. */
+    /** Longest time that a line waits to be written, as long as the disk keeps up. */
     static final long LINGER_MILLIS = 90;
 
     static final long RETRY_MILLIS = 1_000;
@@ -48,13 +47,13 @@ public final class DumpWriter implements NodeListener, Stage {
     private static final int CHUNK_BYTES = 64 << 10;
     private static final int STATEMENT = 1;
 
-    /** The space in each chunk that is reserved for the summary of dropped statements. */
+    /** The space in each chunk that is reserved for the summary of dropped lines. */
     private static final int REPORT_BYTES_MAX = 128;
 
-    /** When the ring holds this much, it is written without waiting for the linger time. */
+    /** When this many bytes are buffered, they are written at once instead of after {@link #LINGER_MILLIS}. */
     private static final int CROWDED_BYTES = RING_BYTES / 4;
 
-    /** When the ring holds this much, it accepts only statements about elections, votes, leases and step-downs. */
+    /** When the buffer holds this much, it accepts only lines about elections, votes, leases and step-downs. */
     private static final int RESERVED_FROM_BYTES = RING_BYTES / 2;
 
     private final boolean enabled;
@@ -64,10 +63,10 @@ public final class DumpWriter implements NodeListener, Stage {
     private final DumpBudget budget;
     private final ManyToOneRingBuffer ring;
     private final RotatedFile file;
-    /** A reused buffer for statements about applied entries. Only the applier's thread uses it. */
+    /** A reused buffer for lines about applied entries. Only the applier's thread uses it. */
     private final MutableDirectBuffer statement = new ExpandableArrayBuffer();
 
-    /** The flag is clear only while the stage sleeps without a timer. Only then must a new statement wake it. */
+    /** Avoids needless wake-ups: a new line wakes this stage only while it sleeps without a timer. */
     private final WakeupFlag wakeupFlag = new WakeupFlag();
 
     private final AtomicLong errors = new AtomicLong();
@@ -197,7 +196,7 @@ public final class DumpWriter implements NodeListener, Stage {
         return failing ? writeAtNanos : Math.min(writeAtNanos, reportAtNanos);
     }
 
-    /** Writes the queued statements and the summary of dropped ones. */
+    /** Writes the queued lines and the summary of dropped ones. */
     @Override
     public void onClose() {
         long now = clock.nanoTime();
@@ -210,7 +209,7 @@ public final class DumpWriter implements NodeListener, Stage {
         }
     }
 
-    /** Whether to postpone the write, to collect more statements or to wait for the retry after an error. */
+    /** Whether to postpone the write, to collect more lines or to wait for the retry after an error. */
     private boolean isEarly(long now) {
         if (writeAtNanos == NEVER || now - writeAtNanos >= 0) {
             return false;
@@ -219,7 +218,7 @@ public final class DumpWriter implements NodeListener, Stage {
         return failing || (!reportDue && ring.size() < CROWDED_BYTES);
     }
 
-    /** Whether the ring and the rate limit allow one more optional statement. If not, counts it as dropped. */
+    /** Whether the buffer and the rate limit allow one more optional line. If not, counts it as dropped. */
     private boolean admitOptional() {
         if (!enabled) {
             return false;
@@ -275,7 +274,7 @@ public final class DumpWriter implements NodeListener, Stage {
         }
     }
 
-    /** Writes the ring's contents, and the summary if it is due. Returns whether anything was written without an error. */
+    /** Writes the buffered lines, and any due summary of dropped ones. Returns whether anything was written without an error. */
     private boolean writeAll(long now) {
         boolean wrote = false;
         do {
@@ -307,7 +306,7 @@ public final class DumpWriter implements NodeListener, Stage {
         }
     }
 
-    /** On an error the chunk stays as it is, for another attempt. */
+    /** Appends the chunk to the file, and returns whether that succeeded. After an error, the chunk is kept for a retry. */
     private boolean writeChunk() {
         chunk.flip();
         try {

@@ -80,7 +80,7 @@ final class RotatedFile implements AutoCloseable {
         }
     }
 
-    /** A crash may have left half a line; the next statement must not continue it. Returns the bytes added. */
+    /** Appends a line feed if a crash has left half a line at the end of the file. Returns the number of bytes added. */
     private int endLine(long end) throws IOException {
         ByteBuffer last = ByteBuffer.allocate(1);
         if (end == 0 || file.read(end - 1, last) != 1 || last.get(0) == '\n') {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Works out which configuration a client's request asks for. It is pure, and knows nothing of the health of members. */
 final class ChangePlan {
-    /** Fewer voters than this tolerate no failure. */
+    /** The fewest voters that tolerate a failure. Shrinking below this number needs the operator's confirmation. */
     private static final int SAFE_VOTERS_MIN = 3;
 
     /** The change can never be made as it was asked for. The message is a sentence for the operator. */
@@ -171,8 +171,7 @@ final class ChangePlan {
                 members.put(id, current.member(id).as(Member.Role.INCOMING));
             }
         }
-        // A replacement adds and removes in one step. If the new node votes and the old one remains, this is not a
-        // retry.
+        // A replacement is one step. So if the new node votes and the old one remains, this cannot be a retry.
         boolean addsNobody =
                 request.getAddCount() > 0 && request.getAddList().stream().allMatch(current::isVoter);
         for (int id : request.getRemoveList()) {
@@ -192,7 +191,7 @@ final class ChangePlan {
                         + ", and the cluster then stops if any voter fails. To do it anyway, confirm with --yes");
     }
 
-    /** Each holder that is replaced passes its read lease to a new voter, in its own region if there is one. */
+    /** Moves the read lease of each replaced member to a new voter, in the same region if there is one. */
     private void passOnReadLeases() {
         for (int id : current.idsOf(
                 member -> member.holdsReadLease() && request.getRemoveList().contains(member.id()))) {
@@ -204,7 +203,7 @@ final class ChangePlan {
         }
     }
 
-    /** A node may share its addresses only with a member that it replaces, or that has moved. {@code advice} is followed by that member's ID. */
+    /** Refuses an address of another member, unless that one is replaced or has moved. The error ends with {@code advice} and its ID. */
     private void requireOwnAddresses(Member member, String advice) throws RefusedException {
         require(
                 !member.peerAddress().equals(member.clientAddress()),
@@ -212,7 +211,7 @@ final class ChangePlan {
         for (Member other : current.members()) {
             boolean stays =
                     other.id() != member.id() && !request.getRemoveList().contains(other.id());
-            // Handshakes state only peer addresses, so a member that takes one over may take the client address too.
+            // Handshakes show only that a peer address has moved, so assume that the client address moved with it.
             boolean takesOver =
                     member.peerAddress().equals(other.peerAddress()) && hasLeft.test(other, other.peerAddress());
             for (String address : List.of(member.peerAddress(), member.clientAddress())) {
@@ -224,7 +223,7 @@ final class ChangePlan {
         }
     }
 
-    /** Founding members are checked too, because the settings allow more than a {@code MEMBERS} line can hold. */
+    /** Refuses a member that a {@code MEMBERS} entry cannot hold. Even a founding member can fail, because the settings allow more. */
     private static void requireValid(Member member) throws RefusedException {
         for (String address : List.of(member.peerAddress(), member.clientAddress())) {
             require(

@@ -69,7 +69,7 @@ public final class FormatUpgrade {
         return member == self ? formats.own() : formats.ofPeers().getOrDefault(member, Format.FIRST);
     }
 
-    /** Returns why format 3 must wait, or null. Older nodes get no entries after the upgrade, so the others must be able to commit alone. */
+    /** Returns why the upgrade to format 3 must wait, or null. Nodes that do not allow it get no more entries, so the rest must be a quorum. */
     Obstacle obstacle() {
         Configuration current = raft.configuration();
         IntPredicate storesWrites = id -> !isSilent(id) && !raft.isFull(id);
@@ -103,7 +103,7 @@ public final class FormatUpgrade {
                 + " upgraded and started without formatMax: " + Format.FIRST;
     }
 
-    /** Proposes {@code FORMAT 2} under the ticket of the transaction that needs it. */
+    /** Proposes {@code FORMAT 2} on behalf of the pending transaction that needs it. */
     public void beginSecond(Consumer<Input> step, long ticket, TransactionRequest request) {
         String detail = request.getStepsCount() == 0
                 ? ""
@@ -112,7 +112,7 @@ public final class FormatUpgrade {
         append(step, input, Format.SECOND, "a request other than a plain SET of text" + detail);
     }
 
-    /** Starts the upgrade for a write of this many keys if it can. Returns why the write is refused, or null if it should be retried. */
+    /** Tries to start the upgrade to format 3 for a write of many keys. Returns why the write is refused, or null if it should be retried. */
     public String beginThirdForWrite(Consumer<Input> step, int keys) {
         if (hasAppliedOwnEntry() && needsThird()) {
             String cause = "an atomic write of " + keys + " keys";
@@ -140,7 +140,7 @@ public final class FormatUpgrade {
         }
     }
 
-    /** Returns whether the core appended the entry. It does not during a leadership transfer, which may yet be abandoned. */
+    /** Passes a {@code FORMAT} entry to the core, and returns whether it was appended. It is not during a leadership transfer. */
     private boolean append(Consumer<Input> step, Input input, int format, String cause) {
         long lastIndex = raft.log().lastIndex();
         step.accept(input);

@@ -26,7 +26,7 @@ public final class MemberPublisher {
         this.logStage = logStage;
     }
 
-    /** Publishes the view, and returns whether it is new. */
+    /** Publishes the membership, and returns whether it has changed. */
     @SuppressWarnings(
             "ReferenceEquality") // The core makes a new instance for each change, and this runs in every turn.
     public boolean publish(MemberView view) {

@@ -88,8 +88,8 @@ public final class MemberRequests {
     }
 
     /**
-     * Has the first leader of a cluster put the read leases of its settings into the log. Grants follow the log alone, because the
-     * settings of two nodes may differ.
+     * On a cluster's first leader, appends the read leases from its settings to the log. Read leases are granted only according to the log,
+     * because the settings of two nodes may differ.
      */
     public void applySettings(Consumer<Input> step) {
         Configuration current = raft.configuration();
@@ -155,7 +155,7 @@ public final class MemberRequests {
                         : describeCommit(request, next));
     }
 
-    /** A member that the request removes is not waited for, or a machine that died before the upgrade could never be replaced. */
+    /** Refuses the change if a member does not allow format 3. Members being removed are exempt, so that a dead one can be replaced. */
     private void requireUpgradedMembers(MembersRequest request) throws ChangePlan.RefusedException {
         List<Integer> behind = upgrade.membersBehind(Format.THIRD);
         boolean mayBeLeftBehind = request.getRemoveList().containsAll(behind) && upgrade.isAllowedByQuorum();
@@ -167,7 +167,7 @@ public final class MemberRequests {
         }
     }
 
-    /** Whether a member's own handshake, or the settings of this node, place it elsewhere than at this address from the log. */
+    /** Whether a member has moved away from this address in the log, according to its handshake or to this node's settings. */
     private boolean hasLeft(Member member, String address) {
         String stated = statedAddress.apply(member.id());
         if (address.equals(stated)) {

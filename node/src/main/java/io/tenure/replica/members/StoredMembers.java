@@ -32,8 +32,7 @@ public record StoredMembers(Configuration founding, Configuration cached, Sorted
             return of(settings, file.configuration().founders(), file.configuration());
         }
         List<Integer> recorded = files.members().founders().orElse(settings.memberIds());
-        // The log is searched only if configuration.txt may have been lost. The core later reads the members from the
-        // log.
+        // Search the log only if configuration.txt may have been lost. The core reads the logged members later anyway.
         Optional<Configuration> logged = recorded.equals(settings.memberIds()) && !file.exists()
                 ? Optional.empty()
                 : LoggedMembers.find(disk, settings.nodeFolder());
@@ -45,13 +44,13 @@ public record StoredMembers(Configuration founding, Configuration cached, Sorted
         return new StoredMembers(settings.founding(settings.memberIds()), null, empty);
     }
 
-    /** The members for a node that does not replay its log. It changes nothing, and throws as {@link #open} does. */
+    /** Returns the members for a node that does not replay its log. It writes nothing, and throws as {@link #open} does. */
     public static MemberView read(Settings settings, Disk disk) {
         StateFiles files = StateFiles.of(disk, settings.nodeFolder(), settings.nodeId());
         ConfigurationFile file = requireNotRemoved(settings, files.configuration());
         Configuration known = file.configuration();
         if (known == null || known.members().size() == 1) {
-            // The file is not written while the disk is full, so only the log can say that this node is alone.
+            // A full disk can leave configuration.txt outdated, so only the log can show that this node is alone.
             known = LoggedMembers.find(disk, settings.nodeFolder()).orElse(known);
         }
         if (known != null) {

@@ -21,7 +21,7 @@ public record Distances(SortedMap<Integer, SortedMap<Integer, Long>> nanos) {
         return back == null ? UNKNOWN : back;
     }
 
-    /** The latency for a client next to a member, with this leader and these holders of read leases; null if a round trip is unknown. */
+    /** The latency for a client next to a member, with this leader and read leases on {@code holders}; null if a round trip is unknown. */
     public Placement.Waits waitsNear(int member, List<Integer> voters, int leader, List<Integer> holders) {
         return new WaitForecast(voters, holders, this, List.of(new ClientGroup(member, 1, 1, new TreeMap<>())))
                 .of(leader);

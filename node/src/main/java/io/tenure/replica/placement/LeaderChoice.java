@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 final class LeaderChoice {
     static final int NOBODY = -1;
 
-    /** A leadership that lasts this many settle times clears the member's failures. */
+    /** A member that leads for this multiple of {@link #settleNanos} has its earlier failures as leader forgotten. */
     private static final int STEADY = 10;
 
     private static final int DOUBLINGS_MAX = 6;
@@ -61,7 +61,7 @@ final class LeaderChoice {
         ledUntilNanos = now;
     }
 
-    /** A short leadership counts as a failure, unless the next leader has a higher rank. */
+    /** Rates the leadership that has ended. A short one counts as a failure, unless the next leader has a higher rank. */
     private void onLeadershipOver(int next) {
         if (ledUntilNanos - leadsSinceNanos >= STEADY * settleNanos) {
             failures.remove(leader);
@@ -70,7 +70,7 @@ final class LeaderChoice {
         }
     }
 
-    /** Doubles the settle time of a member that did not take over, or led only briefly. */
+    /** Doubles how long a member must be the better choice before it may lead, because it did not take over or led only briefly. */
     void onFailure(int node) {
         failures.put(node, Math.min(failures.getOrDefault(node, 0) + 1, DOUBLINGS_MAX));
         betterSinceNanos.remove(node);

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class LeaderPlacement {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeaderPlacement.class);
 
-    /** With fewer recent requests, the clients' locations are too uncertain to choose a leader by latency. */
+    /** The fewest recent requests that locate the clients well enough to choose a leader by latency. */
     private static final int REQUESTS_MIN = 100;
 
     private final SettingsPlacement wanted;
@@ -43,7 +43,7 @@ public final class LeaderPlacement {
     private final LeaderChoice choice;
     private final PeerRoundTrips roundTrips;
     private final LeadershipLog leadership = new LeadershipLog();
-    /** Only the voters, because a learner cannot lead. */
+    /** The members that could lead, which excludes learners. */
     private List<Member> members = List.of();
 
     private List<Integer> ids = List.of();
@@ -72,7 +72,7 @@ public final class LeaderPlacement {
         roundTrips.follow(configuration.ids());
     }
 
-    /** The round trips that were measured, by peer. Any thread. */
+    /** The round trips that were measured, by peer. Any thread may call it. */
     public SortedMap<Integer, LatencyHistogram> roundTrips() {
         return roundTrips.durations();
     }

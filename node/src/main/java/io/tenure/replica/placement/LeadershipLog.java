@@ -18,7 +18,7 @@ final class LeadershipLog {
     private boolean hasWarned;
     private long lastLeaderNanos;
 
-    /** Call it once in each turn. */
+    /** Logs a change of leader, or a long time without one. Call it once in each turn. */
     void turn(long now, Raft raft) {
         warnIfLeaderless(now, raft);
         if (raft.leader() == leader && (raft.currentTerm() == term || leader == Raft.NO_LEADER)) {

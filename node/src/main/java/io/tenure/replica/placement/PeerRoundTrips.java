@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class PeerRoundTrips {
     static final long EVERY_NANOS = 2_000_000_000L;
 
-    /** The minimum of this many samples is used, because load delays responses without changing the network distance. */
+    /** The number of recent pings whose minimum is the round-trip time. Load delays responses without changing the network distance. */
     private static final int SAMPLES_MAX = 9;
 
     private final int self;

@@ -10,8 +10,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Predicts the network latency for clients if a given member led. A read costs the round trip to the leader or to a nearer holder of a
- * read lease. A write costs the round trip to the leader, and the leader's to its nearest majority and its farthest holder. Disk and queue times are the same for any leader.
+ * Predicts the network latency for clients if a given member led. A read costs the round trip to the leader or to a nearer follower with a
+ * read lease. A write costs the round trip to the leader, and the leader's to its nearest majority and the farthest such follower. Disk and
+ * queue times are the same for any leader.
  */
 final class WaitForecast {
     private final List<Integer> members;
@@ -21,7 +22,7 @@ final class WaitForecast {
     private final double reads;
     private final double writes;
 
-    /** If the groups have made no requests, the forecast assumes one client next to each member whose distances are known. */
+    /** If the client groups have made no requests, the forecast assumes one client next to each member whose distances are known. */
     WaitForecast(List<Integer> members, List<Integer> holders, Distances distances, List<ClientGroup> groups) {
         this.holders = holders;
         this.members = members;

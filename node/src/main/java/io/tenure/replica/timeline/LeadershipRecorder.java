@@ -56,7 +56,7 @@ public final class LeadershipRecorder {
         publish();
     }
 
-    /** Call it after the core has processed the input. */
+    /** Updates the history for an input that the Raft core has just processed. */
     public void onStep(long now, Input input) {
         if (input instanceof Input.PeerGone gone) {
             onPeerGone(now, gone.peer());
@@ -113,7 +113,7 @@ public final class LeadershipRecorder {
         return raft.leader() == last.getLeader() && raft.currentTerm() == last.getTerm();
     }
 
-    /** Call it at the end of each turn, with the leases that were published. Each is null if the node has none. */
+    /** Updates the history at the end of a turn. Each lease is null if this node does not hold it. */
     public void endTurn(long now, Lease lease, Lease readLease, List<Event> events) {
         hasChanged |= leases.update(now, lease);
         hasChanged |= readLeases.update(now, readLease);
@@ -179,8 +179,8 @@ public final class LeadershipRecorder {
             if (!last.hasFirstLeaseMillis() && leases.isHeld()) {
                 last.setFirstLeaseMillis(millis(now));
             }
-            // An abandoned transfer clears the cause. A transfer without a known cause means the leader is being
-            // removed.
+            // The core holds requests only during a leadership transfer, so otherwise there is no cause to record. A
+            // transfer that no input has explained means that the leader is being removed from the cluster.
             cause = !raft.holdsRequests() ? End.END_UNKNOWN : cause == End.END_UNKNOWN ? End.END_REMOVAL : cause;
         }
     }

@@ -24,7 +24,7 @@ final class LeaseRecorder {
         this.startNanos = startNanos;
     }
 
-    /** Takes the lease at the end of a turn, or null, and returns whether the records have changed. */
+    /** Records the lease that this node now holds (null for none), and returns whether the records have changed. */
     boolean update(long now, Lease current) {
         Lease valid = current != null && current.endNanos() - now > 0 ? current : null;
         boolean hasEnded = held != null && (valid == null || valid.term() != held.term() || now - held.endNanos() >= 0);

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * Follows the {@code USER} lines of the log. A new leader may hold a committed revocation that it has not applied, so it must not
- * act on a check against the applied users until it has. Confined to the Raft agent's thread.
+ * Tracks whether the log has unapplied {@code USER} entries. One of them may revoke a right, so a leader must not trust a permission check
+ * until all are applied. Confined to the Raft agent's thread.
  */
 public final class UserLines {
     private final StoreReader store;
@@ -37,12 +37,12 @@ public final class UserLines {
         lastIndex.set(Math.min(lastIndex.get(), fromIndex - 1));
     }
 
-    /** A snapshot has replaced the log up to this index. */
+    /** Records that a snapshot has replaced the log up to this index. */
     public void onInstalled(long index) {
         lastIndex.set(index);
     }
 
-    /** Whether the applied users are those at the end of the log. */
+    /** Whether every {@code USER} entry in the log has been applied. */
     boolean areAllApplied() {
         return store.appliedIndex() >= lastIndex.get();
     }

@@ -63,7 +63,7 @@ public final class UserRequests {
         return next == null ? settled(ticket, request.getName(), users) : append(ticket, next, users, step);
     }
 
-    /** Without a lease this leader may have been replaced, and would report outdated users. */
+    /** Whether the leader's lease is valid. Without it, this leader may have been replaced, and would report outdated users. */
     private boolean holdsLease() {
         Lease lease = raft.lease();
         return lease != null && clock.nanoTime() - lease.endNanos() < 0;

@@ -38,7 +38,7 @@ public final class ClientRequests implements ClientRing.Handler {
     private final Expiry expiry;
     private final ClientTransactions transactions;
 
-    /** A transaction that outlasted the previous turn's budget, or null. It continues before any request in the ring. */
+    /** A transaction that was too much work for the previous turn, or null. It continues before any queued request. */
     private Postponed postponed;
 
     private record Postponed(long ticket, TransactionRequest transaction, long usersVersion) {}
@@ -84,7 +84,7 @@ public final class ClientRequests implements ClientRing.Handler {
         proposals.propose();
     }
 
-    /** Whether a request was taken from the ring, and needs another turn. */
+    /** Whether a request is partly processed, and needs another turn. */
     public boolean hasUnfinished() {
         return postponed != null || proposals.isEncoding();
     }
@@ -99,7 +99,7 @@ public final class ClientRequests implements ClientRing.Handler {
         return expiry.dueNanos();
     }
 
-    /** Handles a refusal by the core. Entries without a ticket are the deletions of expired keys. */
+    /** Handles a refusal by the Raft core. {@code NO_TICKET} means that no client waits, because the entry deletes expired keys. */
     public void onRefused(long ticket, Outcome outcome) {
         if (ticket == Input.NO_TICKET) {
             expiry.onRefused();
@@ -167,7 +167,10 @@ public final class ClientRequests implements ClientRing.Handler {
         }
     }
 
-    /** Looks up a request ID. A retry then waits for its earlier entry. Any result but NEW and FOUND, including null, has been refused. */
+    /**
+     * Looks up a request ID in the session table. On NEW, the caller proceeds. On FOUND, the request is a retry and now waits for its
+     * earlier entry. On any other result, including null, this method has refused the request.
+     */
     private SessionTable.Answer lookUp(long ticket, long session, long birthIndex, long number, long usersVersion) {
         // A restored cluster reuses the old cluster's session IDs, so this could match another client's write.
         if (birthIndex < sessions.restoredAt()) {
@@ -205,7 +208,7 @@ public final class ClientRequests implements ClientRing.Handler {
         pending.add(ticket, query);
         boolean isLeaseCurrent = raft.lease() != null && raft.log().term(raft.commitIndex()) == raft.currentTerm();
         if (isLeaseCurrent && mode != ReadMode.QUORUM && mode != ReadMode.SESSION) {
-            // The lease confirms this read. It needs the applier only for a consistent view between two batches.
+            // The lease makes this read safe. It goes to the applier only to see all its keys at one log index.
             step.accept(new Input.Confirm(ticket, 0));
             return;
         }
@@ -222,7 +225,7 @@ public final class ClientRequests implements ClientRing.Handler {
                 });
     }
 
-    /** The commit index becomes the session's birth index. It is confirmed like a read, because an old one could make the session seem expired. */
+    /** Opens a session at the current commit index. That index is confirmed like a read: a stale one could make the session seem expired. */
     @Override
     public void onOpenSession(long ticket, int owner) {
         pending.add(ticket, new PendingRequest.NewSession(owner));

@@ -71,7 +71,7 @@ final class ClientTransactions {
         this.pending = pending;
     }
 
-    /** Discards the pending state when the leadership ends, because another leader may truncate the entries behind it. */
+    /** Discards the pending state when the leadership ends, because another leader may truncate the entries that it reflects. */
     void beginTurn() {
         if (raft.role() != Role.LEADER || raft.currentTerm() != pendingStateTerm) {
             pendingState = null;
@@ -125,7 +125,7 @@ final class ClientTransactions {
         return true;
     }
 
-    /** Evaluates a transaction that is not in the log yet. Returns false if the budget ran out, and must then be called again next turn. */
+    /** Evaluates a transaction that is not in the log yet. Returns false if this turn's work limit is reached; call it again next turn. */
     boolean onNew(long ticket, TransactionRequest request) {
         if (unfinished != null) {
             return evaluate(ticket, request, unfinished);
@@ -146,7 +146,7 @@ final class ClientTransactions {
         return true;
     }
 
-    /** Brings the pending state of its keys up to date, and deletes those that have expired. Returns false if the budget ran out first. */
+    /** Updates the pending state of the transaction's keys, and deletes expired ones. Returns false if it needs another turn. */
     private boolean prepareKeys(TransactionRequest request) {
         if (unprepared == null) {
             unprepared = Transactions.keys(request);
@@ -180,7 +180,7 @@ final class ClientTransactions {
         return unfinished == null;
     }
 
-    /** A cluster's first transaction triggers the upgrade to format 2. That waits for a lease, which shows that a majority is connected. */
+    /** Starts the upgrade to format 2 that a transaction needs, once a lease shows that a majority is connected. The client must retry. */
     private void awaitSecondFormat(long ticket, TransactionRequest request) {
         String refusal = pendingState.hasSwitch() ? null : upgrade.refusalOfSecond();
         if (refusal != null) {
@@ -200,7 +200,7 @@ final class ClientTransactions {
             return;
         }
         if (evaluator.changes().size() > Format.SECOND_CHANGES_MAX && upgrade.needsThird()) {
-            // Nothing of the transaction is logged. After BUSY, the client retries it until the upgrade is applied.
+            // Nothing is logged for the transaction. After BUSY, the client retries it until format 3 is in effect.
             String refusal =
                     upgrade.beginThirdForWrite(step, evaluator.changes().size());
             if (refusal == null) {

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * decides, because an unapplied entry may have renewed a key. Confined to the Raft agent's thread.
  */
 final class Expiry {
-    /** With the pause, this deletes up to 50,000 keys per second, in entries small enough not to delay client writes. */
+    /** The most expired keys that one sweep deletes. That allows 50,000 per second, in entries too small to delay client writes. */
     private static final int KEYS_PER_SWEEP = 250;
 
     private static final long SWEEP_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);

@@ -25,7 +25,7 @@ final class Proposals {
     /** A batch is proposed once it has this size, which limits the wasted encoding if the core refuses it. */
     private static final int ENCODED_BYTES_MAX = 4 << 20;
 
-    /** When memory is full, writes that do not grow the data may still be in flight, up to the memory limit divided by this. */
+    /** Writes in flight that do not grow the data may exceed the memory limit by that limit divided by this. */
     private static final int SPARE_SHARE = 8;
 
     /** Limits {@link #keyHashes}, because a hash set that has grown once is slow to clear from then on. */
@@ -178,7 +178,10 @@ final class Proposals {
         }
     }
 
-    /** Reserves memory for a write if the limit is not near. Otherwise returns false, and {@link #reserveNearLimit} decides. */
+    /**
+     * Reserves memory for a write. Returns false if too little is left, or if low disk space allows only deletions; then
+     * {@link #reserveNearLimit} decides. A write that sets no value or new TTL adds 0 bytes and always fits, so deletions can free space.
+     */
     boolean reserve(long addedBytes) {
         if (encoder.count() == 0) {
             leftBytes = memoryLeftBytes();
@@ -190,8 +193,8 @@ final class Proposals {
     }
 
     /**
-     * Reserves memory near the limit, and returns the refusal or null. Only a write that does not grow the data is accepted. Even
-     * those are limited, because each needs memory until it is applied.
+     * Decides on a write that {@link #reserve} rejected, and returns the refusal or null. If only deletions are allowed, it is refused.
+     * Otherwise it is accepted if it does not grow the data, up to a limit, because it needs memory until it is applied.
      */
     Outcome reserveNearLimit(long addedBytes, boolean grows) {
         if (takesOnlyDeletions) {
@@ -208,7 +211,7 @@ final class Proposals {
         return fitsLater ? Outcome.BUSY : Outcome.MEMORY_FULL;
     }
 
-    /** The core counts an unapplied entry by its length. Once applied it can need several times that, because the trees copy its key. */
+    /** Returns the memory left for writes. Unapplied entries count several times their length, because applying them copies their keys. */
     private long memoryLeftBytes() {
         long left = raft.memoryLeftBytes();
         MemoryUse use = raft.memoryUse();

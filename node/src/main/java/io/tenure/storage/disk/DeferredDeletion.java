@@ -18,14 +18,14 @@ import org.slf4j.LoggerFactory;
 final class DeferredDeletion {
     private static final Logger LOGGER = LoggerFactory.getLogger(DeferredDeletion.class);
     private static final long LARGE_BYTES = 8 << 20;
-    /** Above the size of a log segment: segments are opened for each read, so closing them must not be deferred. */
+    /** The size from which even a read-only file is closed in the background. It is above that of log segments, which every read opens. */
     private static final long VERY_LARGE_BYTES = 128 << 20;
-    /** Each waiting file uses one of the node's limited file descriptors. Beyond this count, the caller closes the file. */
+    /** The most files that may wait to be closed, because each uses a file descriptor. Beyond that, the caller closes the file. */
     static final int WAITING_MAX = 3;
 
     private final Executor releasing;
     private final Semaphore waiting = new Semaphore(WAITING_MAX);
-    /** Very large files have their own permits, so that many log segments cannot crowd out a snapshot. */
+    /** Counts the very large files that wait to be closed. The limit is separate, so that log segments cannot crowd out a snapshot. */
     private final Semaphore waitingVeryLarge = new Semaphore(WAITING_MAX);
 
     DeferredDeletion(Executor releasing) {

@@ -46,7 +46,7 @@ public interface Disk {
         return open(path);
     }
 
-    /** Opens a file for reading, which reads as an empty one if it is missing. */
+    /** Opens a file for reading. A missing file reads as empty. */
     default DiskFile openIfThere(String path) throws IOException {
         return exists(path) ? openForReading(path) : new MissingFile();
     }

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 
 /** An open file of a {@link Disk}. Confined to one thread at a time. */
 public interface DiskFile extends AutoCloseable {
-    /** The operating system reads whole blocks, so one bad sector makes this many bytes unreadable. */
+    /** The size of the blocks that the operating system reads. One bad sector makes a whole block unreadable. */
     int BLOCK_BYTES = 4096;
 
     long size() throws IOException;
@@ -21,7 +21,7 @@ public interface DiskFile extends AutoCloseable {
     /**
      * Fills {@code target} from {@code position} on.
      *
-     * @throws EOFException if the file ends before
+     * @throws EOFException if the file ends before {@code target} is full
      */
     default void readFully(long position, ByteBuffer target) throws IOException {
         long at = position;

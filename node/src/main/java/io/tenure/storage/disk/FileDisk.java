@@ -36,7 +36,7 @@ public final class FileDisk implements Disk {
     /** A write may fail with less free space than this, because the file system needs some for its own metadata. */
     private static final long FREE_BYTES_MIN = 64 << 10;
 
-    /** What is needed to recognize a full disk. Java reports only the text of a system error, not its errno. */
+    /** Supplies the facts that identify a full disk. Java reports only the text of a system error, not its errno. */
     interface FreeSpace {
         /** The operating system's error messages for a full disk, in the locale of this process. */
         List<String> fullMessages();
@@ -188,7 +188,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public long usableBytes(String directory) throws IOException {
-        // File is fast, but returns 0 on an error. FileStore reports errors, but reads the mount table first.
+        // java.io.File is fast, but returns 0 on an error. FileStore reports errors, but reads the mount table.
         long usable = new File(directory).getUsableSpace();
         return usable > 0
                 ? usable

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
  */
 final class FileWithBadBlocks extends ForwardingDisk.ForwardingFile {
     /**
-     * This byte never occurs in UTF-8, and gives an index record an invalid, negative length. Zeros would look like a write lost
-     * in a power failure, and recovery tolerates a lost record where it rejects a corrupt one.
+     * The byte that is returned in place of unreadable data. It never occurs in UTF-8, and gives an index record an invalid, negative
+     * length. Zeros would look like a write lost in a power failure, and recovery tolerates a lost record where it rejects a corrupt one.
      */
     static final byte FILLER = (byte) 0xff;
 
@@ -72,7 +72,7 @@ final class FileWithBadBlocks extends ForwardingDisk.ForwardingFile {
 
     @Override
     public boolean isUnreadable(long from, long end) {
-        Long next = bad.isEmpty() ? null : bad.ceiling(from / BLOCK_BYTES); // Called for every log line.
+        Long next = bad.isEmpty() ? null : bad.ceiling(from / BLOCK_BYTES);
         return next != null && next * BLOCK_BYTES < end;
     }
 

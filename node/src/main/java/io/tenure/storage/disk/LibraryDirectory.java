@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 public final class LibraryDirectory {
     private LibraryDirectory() {}
 
-    /** Tries the temporary directory, {@code dataDir}, and its parent, because it may not exist before the first start. It blocks. */
+    /** Returns the first usable one of: the temporary directory, {@code dataDir}, and its parent (for the first start). It blocks on I/O. */
     public static Optional<String> find(String dataDir) {
         String parent = new File(dataDir).getAbsoluteFile().getParent();
         return Stream.of(System.getProperty("java.io.tmpdir"), dataDir, parent)

@@ -32,7 +32,7 @@ public final class PrivateDirectoryDisk extends ForwardingDisk {
         }
     }
 
-    /** A volume may belong to another user, which is no reason to keep the node from starting. */
+    /** Sets the directory's mode to 0700. A failure is only logged, because a mounted volume may belong to another user. */
     private void restrict() {
         Path path = FileNames.path(directory);
         PosixFileAttributeView view = Files.getFileAttributeView(path, PosixFileAttributeView.class);

@@ -22,7 +22,7 @@ final class ChronicleBytes extends GrowingBytes {
         bytes.writePosition(size);
     }
 
-    /** Avoids {@code bytes.write}, which looks up the JVM's array layout on every call. */
+    /** Appends the bytes without {@code bytes.write}, which looks up the JVM's array layout on every call. */
     @Override
     void write(byte[] source, int start, int length) {
         long at = bytes.writePosition();

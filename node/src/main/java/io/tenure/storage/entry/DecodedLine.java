@@ -20,7 +20,7 @@ final class DecodedLine {
     private int at;
     private boolean isMalformed;
 
-    /** Begins to decode the entry. Nothing else may use the decoder for as long as this is in use. */
+    /** Begins to decode the entry. Nothing else may use the decoder while this object is in use. */
     DecodedLine(Entry entry, FieldDecoder decoder) {
         this.entry = entry;
         this.decoder = decoder;
@@ -35,7 +35,7 @@ final class DecodedLine {
         return entry == other;
     }
 
-    /** Whether it has decoded the whole line, and found every field well-formed. */
+    /** Whether the whole line has been decoded, and every field is well-formed. */
     boolean isComplete() {
         return at == end && !isMalformed;
     }

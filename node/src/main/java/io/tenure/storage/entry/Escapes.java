@@ -14,7 +14,7 @@ final class Escapes {
     /** The flag of a byte that may begin a multi-byte character. */
     static final int LEAD = 1;
 
-    /** The flag of a byte that may continue one. It is {@link #LEAD} shifted left by one. */
+    /** The flag of a byte that may continue a multi-byte character. It is {@link #LEAD} shifted left by one. */
     static final int CONTINUATION = 2;
 
     /** The flag of every byte that is not ASCII. */

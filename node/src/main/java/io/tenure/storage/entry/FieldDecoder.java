@@ -7,7 +7,7 @@ import java.util.Arrays;
  * of each string. Confined to one thread.
  */
 final class FieldDecoder {
-    /** Input is processed in chunks, because the JIT compiles many short calls sooner than one long loop. */
+    /** The input size for one call of the inner loop. The JIT compiles many short calls sooner than one long loop. */
     private static final int CHUNK_BYTES = 1024;
 
     private static final int BYTE_ESCAPE_BYTES = 4;

@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 
 /** Escapes keys and values as {@link LineFormat} describes. Confined to one thread. */
 final class FieldEncoder {
-    /** Input is processed in chunks, because the JIT compiles many short calls sooner than one long loop. */
+    /** The input size for one call of the inner loop. The JIT compiles many short calls sooner than one long loop. */
     private static final int CHUNK_BYTES = 512;
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);

@@ -30,7 +30,7 @@ public final class Format {
 
     private Format() {}
 
-    /** Whether the entry is the upgrade to format 2, whose index is the lowest of all revisions. */
+    /** Whether the entry is {@code FORMAT 2}. Revisions begin with that entry, so no key has a revision below its index. */
     public static boolean isUpgradeToSecond(Entry entry) {
         return upgradeOf(entry) == SECOND;
     }
@@ -44,8 +44,8 @@ public final class Format {
     }
 
     /**
-     * Whether the entry needs format 3. Unlike {@link #of}, this parses nothing. It misses a large {@code TXN}, but a node that is not sent
-     * {@code FORMAT 3} accepts no entry after it.
+     * Whether the entry needs format 3. Unlike {@link #of}, this parses nothing. It returns false for a large {@code TXN}. That is safe:
+     * such an entry follows {@code FORMAT 3}, and a node that lacks that entry accepts no later one.
      */
     public static boolean isThird(Entry entry) {
         return entry.keyHash() == Entry.MANY_KEYS
@@ -64,7 +64,7 @@ public final class Format {
             return THIRD;
         }
         if (SessionTag.isTransactional(entry.session()) && entry.length() > LineParser.STEP_BYTES) {
-            return SECOND; // Too long to parse for each message. Transactions only ever follow the format upgrade.
+            return SECOND; // Parsing so long a line is slow, and every transaction needs at least format 2.
         }
         LineParser parser = new LineParser();
         return parser.tryParse(entry) ? parser.format() : LATEST;

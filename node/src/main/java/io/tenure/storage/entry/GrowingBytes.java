@@ -33,7 +33,7 @@ abstract class GrowingBytes {
     private static final class Choice {
         static final boolean CHRONICLE_WORKS = chronicleWorks();
 
-        /** Finds out by trying, because the JVM cannot be asked. Chronicle's classes fail during their initialization. */
+        /** Whether Chronicle Bytes works on this JVM. The only test is to try it: if it does not work, its classes fail to initialize. */
         private static boolean chronicleWorks() {
             try {
                 new ChronicleBytes(1).write((byte) 0);

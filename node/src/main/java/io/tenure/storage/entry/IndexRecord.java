@@ -82,7 +82,7 @@ public final class IndexRecord {
         return isWrite || syncedBefore > 0 || matchesAnotherSyncedIndex(previousChecksum, line, lineOffset, index);
     }
 
-    /** Both fields may really be 0 for a NO-OP at the start of the log. The record is torn only if another synced index fits its checksum. */
+    /** Whether the checksum fits a nonzero {@link #syncedUpTo}. That distinguishes a torn record from a NO-OP whose field really is 0. */
     private boolean matchesAnotherSyncedIndex(int previousChecksum, byte[] line, int lineOffset, long index) {
         boolean sealed = false;
         for (long syncedUpTo = 1; syncedUpTo <= index && !sealed; syncedUpTo++) {

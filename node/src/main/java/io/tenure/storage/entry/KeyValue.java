@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  * expiry time (8 each), then key and value, unescaped. A class would cost one more object and cache miss.
  */
 public final class KeyValue {
-    /** A longer value is never a {@link #number}. */
+    /** The length of the longest value that {@link #number} accepts. */
     public static final int NUMBER_BYTES_MAX = Long.toString(Long.MIN_VALUE).length();
 
     private static final int REVISION = Integer.BYTES;
@@ -51,7 +51,7 @@ public final class KeyValue {
         return KEY_START;
     }
 
-    /** Where the key ends and the value starts, which reaches to the end of the array. */
+    /** Returns the offset at which the key ends and the value starts. The value extends to the end of the array. */
     public static int valueStart(byte[] keyValue) {
         return KEY_START + (int) INTS.get(keyValue, 0);
     }
@@ -80,7 +80,7 @@ public final class KeyValue {
         return made;
     }
 
-    /** The index of the key's last change; 0 before the format upgrade. */
+    /** Returns the log index of the key's last change, or 0 if the key was written in storage format 1. */
     public static long revision(byte[] keyValue) {
         return (long) LONGS.get(keyValue, REVISION);
     }

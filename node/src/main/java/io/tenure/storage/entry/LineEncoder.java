@@ -14,7 +14,7 @@ import org.agrona.DirectBuffer;
  * The entries of a batch share their arrays, as {@link TaggedLines}. Confined to one thread.
  */
 public final class LineEncoder {
-    /** Encodes the entries that the core appends by itself. */
+    /** Encodes the entries that the Raft core appends by itself. */
     public static final EntryFactory FOR_CORE = new EntryFactory() {
         @Override
         public Entry noOp(long term) {
@@ -72,7 +72,7 @@ public final class LineEncoder {
         return ofLeader(Operation.MEMBERS, ConfigurationText.of(configuration), term);
     }
 
-    /** The entry for a user; {@code text} is the name and the other fields, as {@link LineParser#text} returns them. */
+    /** Encodes a {@code USER} entry; {@code text} is the name and the other fields, as {@link LineParser#text} returns them. */
     public static Entry user(String text, long term) {
         return ofLeader(Operation.USER, text, term);
     }
@@ -170,7 +170,7 @@ public final class LineEncoder {
             return true;
         }
 
-        /** Returns how many bytes of the change it has consumed. */
+        /** Encodes the next part of a change, and returns how many bytes of its {@link KeyValue} were consumed. */
         private int appendNext(Change change, int valueBytesMax) {
             byte[] keyValue = change.keyValue();
             int from = at;

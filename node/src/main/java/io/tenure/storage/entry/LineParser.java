@@ -18,7 +18,7 @@ public final class LineParser {
 
     private final FieldDecoder decoder = new FieldDecoder();
 
-    /** What {@link #decodeSome} is working on or has finished; null once another line is parsed. */
+    /** The line that {@link #decodeSome} is working on or has finished; null once another line is parsed. */
     private DecodedLine prepared;
 
     private byte[] line;
@@ -70,9 +70,9 @@ public final class LineParser {
     }
 
     /**
-     * Does the next part of the work of {@link #parse(Entry)}, and returns whether only a little is left. Decoding a binary value
-     * of 1 MiB at once would stall the thread that renews the lease. This invalidates the getters, and starts over if another
-     * line was parsed in between.
+     * Unescapes the next part of a long entry, and returns true once {@link #parse(Entry)} will be quick. Decoding a binary
+     * value of 1 MiB at once would stall the thread that renews the lease. This invalidates the getters, and starts over if
+     * another line was parsed in between.
      */
     public boolean decodeSome(Entry entry) {
         if (entry.length() <= STEP_BYTES) {
@@ -84,7 +84,7 @@ public final class LineParser {
         return prepared.decodeSome(STEP_BYTES);
     }
 
-    /** Returns false if the entry is malformed. Callers need not report that: the node stops when it tries to apply the entry. */
+    /** Parses the entry, or returns false if it is malformed. Callers need not report that: the node stops when it applies the entry. */
     public boolean tryParse(Entry entry) {
         try {
             parse(entry);
@@ -172,7 +172,7 @@ public final class LineParser {
         }
     }
 
-    /** What a MEMBERS or USER line has between its first word and its term, as it is written. */
+    /** Returns the text of a MEMBERS or USER line between its first word and its term, without unescaping it. */
     public String text() {
         int textStart = start + operation.start().length();
         return new String(line, textStart, operationEnd - textStart, StandardCharsets.UTF_8);

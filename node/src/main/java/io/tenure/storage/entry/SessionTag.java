@@ -9,12 +9,12 @@ public final class SessionTag {
     private static final long TRANSACTIONAL = 1L << 63;
     private static final long FAILED = 1L << 62;
 
-    /** The tag of entries that the leader appends without a client. A tag of 0 would look as if it had been lost in a power failure. */
+    /** The session tag of entries that the leader appends without a client. It is not 0, which marks a tag lost in a power failure. */
     public static final long LEADER = TRANSACTIONAL;
 
     private SessionTag() {}
 
-    /** Returns the tag for a transaction of that session, given whether its conditions succeeded. */
+    /** Returns the session ID with the flag bits of a transaction whose conditions succeeded or failed. */
     public static long ofTransaction(long session, boolean succeeded) {
         return session | TRANSACTIONAL | (succeeded ? 0 : FAILED);
     }

@@ -9,9 +9,9 @@ import java.nio.ByteOrder;
 import java.util.stream.LongStream;
 
 /**
- * A batch of entries in wire layout: one array of lines, and one of tags as in {@code Batch.tags} of
- * {@code peer.proto}. Each instance covers the entries of one term, but positions and line ends count from the start of
- * the whole batch. The arrays must not be modified.
+ * A batch of entries in wire layout: one array of lines, and one of tags (fixed-size entry headers) as in {@code Batch.tags} of
+ * {@code peer.proto}. Each instance covers the entries of one term, but positions and line ends count from the start of the whole batch. The
+ * arrays must not be modified.
  */
 public final class TaggedLines implements EntryBatch {
     /** The size of an entry's tag: the end offset of its line within the batch, its key hash, session and request number. */
@@ -51,7 +51,7 @@ public final class TaggedLines implements EntryBatch {
         return new Entry(new TaggedLines(term, bytes, offset, tag, 0), 0);
     }
 
-    /** Writes the tag of the batch's entry at {@code position}, counted from 0. The first tag is at the start of the array. */
+    /** Writes the fixed-size header (tag) of entry number {@code position}, counted from 0, into {@code tags}. */
     public static void putTag(byte[] tags, int position, int lineEnd, long keyHash, long session, long number) {
         int at = position * TAG_BYTES;
         INTS.set(tags, at, lineEnd);

@@ -14,10 +14,10 @@ public final class UnescapedLength {
     private static final long EACH = 0x0101010101010101L;
     private static final long LOW_BITS = 0x7f * EACH;
 
-    /** Each 8-byte word is examined together with the four bytes after it. */
+    /** The bytes that one step reads: an 8-byte word and the four bytes after it. */
     private static final int LOOKAHEAD_BYTES = Long.BYTES + 4;
 
-    /** Input is processed in chunks, because the JIT compiles many short calls sooner than one long loop. */
+    /** The input size for one call of the inner loop. The JIT compiles many short calls sooner than one long loop. */
     private static final int CHUNK_BYTES = 1024;
 
     /** An upper bound on the text after a value: {@code UNTIL}, an expiry time and the term. */

@@ -21,7 +21,7 @@ final class ChecksummedFile {
     private final String directory;
     private final String name;
 
-    /** The lines that were last read or written; null if there should be no file. */
+    /** The file's lines that were last read or written; null if there should be no file. */
     private volatile String expected;
 
     private volatile boolean needsRepair;

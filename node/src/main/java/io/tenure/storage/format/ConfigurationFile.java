@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * {@code configuration.txt}: the newest configuration that the node has heard of. It says whom to connect to while the log is empty or
- * corrupt. Votes and commits are never counted by it. The file exists once the members have changed. Not thread-safe.
+ * corrupt. Quorums are never computed from it. The file exists once the members have changed. Not thread-safe.
  *
  * <pre>
  * members 19 2 uid=...
@@ -74,7 +74,7 @@ public final class ConfigurationFile {
         return exists;
     }
 
-    /** Null if the file is missing or corrupt. */
+    /** Returns the stored configuration, or null if the file is missing or corrupt. */
     public Configuration configuration() {
         return configuration;
     }
@@ -92,7 +92,7 @@ public final class ConfigurationFile {
         return members.current().isFounding() ? null : members.current();
     }
 
-    /** Replaces the file durably. It is deleted if the first change of members was truncated from the log. */
+    /** Replaces the file durably, or deletes it if nothing is left to record because the only membership change was truncated. */
     public void write(MemberView members) throws IOException {
         Configuration next = storedOf(members);
         String text = (next == null ? "" : MEMBERS + ConfigurationText.withPosition(next) + '\n')

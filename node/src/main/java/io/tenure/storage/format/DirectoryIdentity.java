@@ -14,7 +14,7 @@ public record DirectoryIdentity(String clusterId, int nodeId) {
     private static final Pattern UPGRADED = Pattern.compile("(.*)(?:" + Pattern.quote(SECOND) + "|"
             + Pattern.quote(THIRD) + "([1-9]\\d{0,17})" + Pattern.quote(AFTER_SECOND) + ")(\\d{1,18})\\)");
 
-    /** Returns the format upgrades in this directory. They are recorded first, so the latest may not be in the log yet. */
+    /** Returns the log indexes of the format upgrades, parsed from the cluster ID's suffix. The latest may not be in the log yet. */
     public FormatUpgrades upgrades() {
         Matcher name = UPGRADED.matcher(clusterId);
         return name.matches()

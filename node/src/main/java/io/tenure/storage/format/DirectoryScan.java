@@ -151,7 +151,7 @@ public final class DirectoryScan {
         }
     }
 
-    /** A corrupt segment's size is unreliable, so the next segment's offset is taken from its own first index record if possible. */
+    /** Returns the start of the segment after a corrupt one, whose size is unreliable. It prefers the offset in the first index record. */
     private Segment startAfterCorruption(Segment corrupt, LogDirectory.SegmentPaths files) throws IOException {
         Segment next = corrupt.next();
         try (DiskFile records = disk.openIfThere(files.index())) {

@@ -13,12 +13,12 @@ import io.tenure.storage.entry.Format;
 public record FormatUpgrades(long secondIndex, long thirdIndex) {
     public static final FormatUpgrades NONE = new FormatUpgrades(0, 0);
 
-    /** The upgrades that a snapshot includes. */
+    /** Returns the format upgrades that a snapshot includes. */
     public static FormatUpgrades of(SnapshotHeader header) {
         return new FormatUpgrades(header.switchIndex(), header.cluster().upgradeIndex());
     }
 
-    /** The upgrade that this entry makes; {@link #NONE} for any other entry. */
+    /** Returns the format upgrade that a {@code FORMAT} entry makes, or {@link #NONE} for any other entry. */
     public static FormatUpgrades of(long index, Entry entry) {
         return switch (Format.upgradeOf(entry)) {
             case Format.SECOND -> new FormatUpgrades(index, 0);
@@ -36,7 +36,7 @@ public record FormatUpgrades(long secondIndex, long thirdIndex) {
                         others.thirdIndex > 0 ? others.thirdIndex : thirdIndex);
     }
 
-    /** Returns the upgrades that remain after the log is truncated from {@code index} on. */
+    /** Returns the format upgrades that remain after the log is truncated from {@code index} on. */
     public FormatUpgrades before(long index) {
         return new FormatUpgrades(secondIndex < index ? secondIndex : 0, thirdIndex < index ? thirdIndex : 0);
     }

@@ -73,7 +73,7 @@ public final class LogDirectory {
     /** The commit marker of a rewrite. Once it exists, all rewritten files are complete, and replace the originals even after a crash. */
     private static final String REWRITE_COMMITTED = "/rewrite-is-whole";
 
-    /** While it exists, the directory has only a part of a restored cluster, and no node may start from it. */
+    /** The marker file of an unfinished restore. No node may start from a directory that contains it. */
     private static final String RESTORE_UNFINISHED = "/restore-unfinished";
 
     private final Disk disk;
@@ -245,7 +245,7 @@ public final class LogDirectory {
         }
     }
 
-    /** Deletes all log files, which are closed. */
+    /** Deletes all log files. The caller must have closed them. */
     public void deleteAll() throws IOException {
         for (String name : disk.list(path)) {
             if (isOfLog(name)) {
@@ -313,7 +313,7 @@ public final class LogDirectory {
         deleteAll();
     }
 
-    /** Lets a node start from the directory, whose files are synced. */
+    /** Deletes the marker of an unfinished restore, so that a node can start. All restored files must have been synced. */
     public void finishRestore() throws IOException {
         delete(path + RESTORE_UNFINISHED);
     }
@@ -322,7 +322,7 @@ public final class LogDirectory {
         return disk.exists(path + RESTORE_UNFINISHED);
     }
 
-    /** A node that started from an unfinished restore would lack keys, and would issue old fencing tokens again. */
+    /** Throws if a restore is unfinished. A node that started from it would lack keys, and would issue old fencing tokens again. */
     public void requireNoUnfinishedRestore() throws IOException {
         if (hasUnfinishedRestore()) {
             throw new StorageException(path + " is incomplete, because \"tenure restore\" or \"tenure recover\" has not"
@@ -357,7 +357,7 @@ public final class LogDirectory {
         }
     }
 
-    /** Whether a node has written anything here. */
+    /** Whether the directory contains a snapshot or any log data. */
     public boolean isUsed() throws IOException {
         return disk.exists(snapshot()) || !rolled().isEmpty() || size(text()) > 0 || size(index()) > 0;
     }

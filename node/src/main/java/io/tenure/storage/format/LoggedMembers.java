@@ -57,7 +57,7 @@ public final class LoggedMembers {
                             .configuration()
                     : null;
         } catch (CorruptSnapshotException e) {
-            return null; // The repair reports it.
+            return null; // The repair reports the corrupt snapshot.
         }
     }
 

@@ -144,7 +144,7 @@ public final class MembersFile {
         }
     }
 
-    /** Whether the node has no entries, known peers or term. Nothing can depend on its list then, so a wrong one may be corrected. */
+    /** Whether the node has no entries, known peers or term. Nothing can depend on its member list then, so a wrong list may be corrected. */
     private boolean hasNeverParticipated() throws IOException {
         LogDirectory files = new LogDirectory(disk, directory);
         for (String name : disk.list(directory)) {
@@ -170,7 +170,10 @@ public final class MembersFile {
         }
     }
 
-    /** Without this file, the list must include every peer in the metadata. Commits without any peer imply a cluster of one. */
+    /**
+     * The check if {@code members.txt} is missing: the list must include every peer in the metadata. A node that has committed entries
+     * without any peer must be the only member listed.
+     */
     private void checkAgainstMetadata(SortedSet<Integer> listed, String settingsFile) throws IOException {
         if (!disk.exists(directory)) {
             return;
@@ -210,7 +213,7 @@ public final class MembersFile {
         return ids.stream().map(String::valueOf).collect(Collectors.joining(" "));
     }
 
-    /** Returns null if the file is missing or corrupt. */
+    /** Returns the file's contents, or null if it is missing or corrupt. */
     private Contents read() throws IOException {
         String path = directory + '/' + LogDirectory.MEMBERS;
         if (!disk.exists(path)) {

@@ -62,7 +62,7 @@ public record Metadata(
                 identity, newIncarnation, 0, state, committed, tagsLostUpTo, logStart, install, peers, write);
     }
 
-    /** See {@link DirectoryIdentity#upgrades}. */
+    /** Returns a copy whose identity records these format upgrades. */
     public Metadata withUpgrades(FormatUpgrades upgrades) {
         return new Metadata(
                 identity.with(upgrades),
@@ -116,7 +116,7 @@ public record Metadata(
                 identity, incarnation, bootCount, hardState, committed, tagsLostUpTo, logStart, install, copy, write);
     }
 
-    /** Returns the index that the snapshot must reach, because the log lacks the entries up to it, or soon will; 0 if it lacks none. */
+    /** Returns the index that the snapshot must reach, because the log begins after it (or will, after an installation); 0 if none. */
     public long snapshotNeeded() {
         return install != null ? install.index() : logStart.base().index();
     }

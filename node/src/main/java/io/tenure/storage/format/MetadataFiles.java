@@ -109,8 +109,8 @@ public final class MetadataFiles {
     }
 
     /**
-     * Records the format upgrades in both copies: before such an entry or a later snapshot is stored, and after such an entry has been
-     * durably removed. Returns the new metadata.
+     * Records the format upgrades in both copies: before a {@code FORMAT} entry or a snapshot that includes it is stored, and after such an
+     * entry has been durably removed. Returns the new metadata.
      */
     public Metadata writeUpgrades(Metadata metadata, FormatUpgrades upgrades) throws IOException {
         return metadata.identity().upgrades().equals(upgrades) ? metadata : write(metadata.withUpgrades(upgrades));

@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A node that is joining a cluster. It syncs the incarnation of its future data directory before it asks to join, so a retry after a
- * crash gets the same node ID. The file is next to the data directories, because the ID may not be known yet. Not thread-safe.
+ * A node that is joining a cluster. It syncs the incarnation (random ID) of its future data directory before it asks to join, so a retry
+ * after a crash gets the same node ID. The file is next to the data directories, because the node ID may not be known yet. Not thread-safe.
  */
 public final class PendingJoin {
     private static final Pattern TEXT = Pattern.compile("incarnation ([1-9]\\d{0,18})\n");
@@ -22,7 +22,7 @@ public final class PendingJoin {
     private final String dataDir;
     private final ChecksummedFile file;
 
-    /** Reads and writes nothing yet. {@code nodeId} is the one in the settings, which lets several nodes share {@code dataDir}. */
+    /** Does no I/O. {@code nodeId}, from the settings, is part of the file name, so that several nodes can share {@code dataDir}. */
     public PendingJoin(Disk disk, String dataDir, OptionalInt nodeId) {
         this.disk = disk;
         this.dataDir = dataDir;
@@ -30,7 +30,7 @@ public final class PendingJoin {
                 disk, dataDir, nodeId.isPresent() ? "joining_node_" + nodeId.getAsInt() + ".txt" : "joining.txt");
     }
 
-    /** Whether a node has been started from that directory, or it was prepared for one. */
+    /** Whether the directory already belongs to a member: it has metadata, data or an unfinished restore. */
     public static boolean isOfMember(Disk disk, String path) throws IOException {
         LogDirectory directory = new LogDirectory(disk, path);
         return disk.exists(path)
@@ -39,12 +39,12 @@ public final class PendingJoin {
                         || disk.list(path).stream().anyMatch(MetadataFiles.NAMES::contains));
     }
 
-    /** Whether an earlier attempt may have registered this node. */
+    /** Whether an earlier attempt to join may have registered this node with the cluster. */
     public boolean hasBegun() throws IOException {
         return disk.exists(file.path());
     }
 
-    /** Returns the incarnation of an earlier attempt, or a new one once it is durable. */
+    /** Returns the random directory ID (incarnation) that an earlier attempt to join saved, or saves and returns a new one. */
     public long begin(RandomGenerator random) throws IOException {
         Matcher earlier = TEXT.matcher(hasBegun() ? Objects.requireNonNullElse(file.read(), "") : "");
         if (earlier.matches()) {
@@ -74,7 +74,7 @@ public final class PendingJoin {
         end();
     }
 
-    /** Deletes the file, if it is there. A later join with an empty directory must not be taken for this node. */
+    /** Deletes the saved directory ID. A later join with an empty directory must get a new ID, or the cluster would take it for a retry. */
     public void end() throws IOException {
         file.delete();
     }

@@ -26,7 +26,7 @@ public final class RecordReader {
         return slots;
     }
 
-    /** Reads the record in {@code slot}; false if the file ends before. */
+    /** Reads record number {@code slot}, counted from 0. Returns false if the file has no such record. */
     public boolean read(long slot, IndexRecord record) throws IOException {
         if (slot >= slots) {
             return false;

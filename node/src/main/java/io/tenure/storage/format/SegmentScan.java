@@ -24,7 +24,7 @@ import java.nio.ByteBuffer;
  * unreadable record counts as lost.
  */
 public final class SegmentScan {
-    /** The message for an entry that is {@link Findings#missing}. */
+    /** The problem text for an entry that is reported to {@link Findings#missing}. */
     public static final String MISSING = "the file ends before this line";
 
     /** Receives what a scan finds. */
@@ -36,8 +36,8 @@ public final class SegmentScan {
         void corruption(long line, long index, String problem) throws IOException;
 
         /**
-         * The text ends before these entries; {@code line} is that of the first. In a restored cluster the range can have 10^15 entries,
-         * so an implementation whose {@link #corruption} does not throw must override this.
+         * Reports entries that are missing because the text file ends too early; {@code line} is that of the first. In a restored cluster
+         * the range can have 10^15 entries, so an implementation whose {@link #corruption} does not throw must override this.
          */
         default void missing(long line, long first, long last) throws IOException {
             for (long index = first; index <= last; index++) {
@@ -260,7 +260,7 @@ public final class SegmentScan {
         return text.isUnreadable(lines.position(), end);
     }
 
-    /** Returns the first slot from {@code slot} on whose record's checksum matches its line, or 0 if there is none. */
+    /** Returns the number of the first index record from {@code slot} on whose checksum matches its line, or 0 if there is none. */
     private long nextProven(long slot) throws IOException {
         long textSize = text.size();
         for (long at = slot; !nothingProven && records.read(at - 1, record); at++) {
@@ -298,7 +298,7 @@ public final class SegmentScan {
         return records.read(slot, record) ? record.checksum() : 0;
     }
 
-    /** Skips to a valid slot, and reports the entries in between as corrupt. {@link #record} then holds the record before that slot. */
+    /** Skips to the valid entry at {@code slot}, and reports those in between as corrupt. It loads the preceding index record. */
     private Segment skipTo(long slot, Segment good, Findings findings) throws IOException {
         for (long between = good.count() + 1; between < slot; between++) {
             corruption(between, "it is in the same corrupt range as the previous line", findings);

@@ -18,7 +18,7 @@ public final class TimeFile {
     private static final Logger LOGGER = LoggerFactory.getLogger(TimeFile.class);
     private static final Pattern LINE = Pattern.compile("time (\\d{1,16}) term (-1|\\d{1,18})\n");
 
-    /** A step back in time of this size is logged. A leader change or a restart loses less. */
+    /** A warning is logged if the cluster time goes back by at least this much. A leader change or a restart sets it back by less. */
     private static final long LOST_MILLIS_MIN = 10_000;
 
     private final ChecksummedFile file;

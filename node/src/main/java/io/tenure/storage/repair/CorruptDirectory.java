@@ -29,7 +29,7 @@ final class CorruptDirectory {
     /** The newer valid copy of the metadata; null if both are corrupt or were never written. */
     Metadata metadata;
 
-    /** Whether a used directory has lost both copies. {@link #metadata} is then a substitute that exists only in memory. */
+    /** Whether a used directory has lost both copies of its metadata. {@link #metadata} is then an in-memory substitute. */
     final boolean metadataLost;
 
     /** The snapshot's header; null if the snapshot is missing or corrupt. */

@@ -134,7 +134,7 @@ final class CorruptSegment implements SegmentScan.Findings {
         }
     }
 
-    /** A rolled segment can be repaired only if its range of indexes is certain. */
+    /** Stores the scan's result. It throws if a rolled segment's range of indexes is uncertain, because it cannot be repaired then. */
     @Override
     public void end(SegmentScan.Result found) {
         result = found;

@@ -36,7 +36,7 @@ enum LogAgreement {
         long term = peer.at(index).term();
         Entry peerNext = peer.at(index + 1);
         if (nextTerm < term) {
-            // The next local entry is older than the committed one. If it is kept, the next scan reports it as corrupt.
+            // The next local entry has a lower term than the peer's entry. If kept, it fails the next scan.
             return canTruncate ? CONTRADICTS : before(index, false, scan, replaced, peer);
         }
         // The logs match if one leader wrote both this entry and the next, or if they agree on the next entry's term.

@@ -75,7 +75,7 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
         return scan(disk, directory, identity);
     }
 
-    /** A node that seems to be the only member needs an intact log: a corrupt entry may have added members that it has voted for. */
+    /** Throws if the log is corrupt on a node that seems to be the only member, because a corrupt entry may have added members. */
     private static void requireIntactLog(CorruptDirectory scan, Metadata made) throws IOException {
         if (made.install() != null) {
             return;
@@ -147,8 +147,8 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
     }
 
     /**
-     * Whether the node must {@link #discardLostState} and rejoin, once the others have shown that they can continue without it. That is so
-     * if all metadata is lost, or if the end of the log, which may have been acknowledged, is unreadable or truncated.
+     * Whether the node must discard its lost state and rejoin, once the others have shown that they can continue without it. That is so if
+     * all metadata is lost, or if the end of the log, which may have been acknowledged, is unreadable or truncated.
      *
      * <p>With two members, a truncated log needs no rejoin and is restored from the peer. The peer has every acknowledged write,
      * and neither node can lead without the other's vote.

@@ -218,7 +218,7 @@ public final class Repair implements AutoCloseable {
         }
     }
 
-    /** An unreadable copy is skipped, because the peers may still have the entries. */
+    /** Reads the wanted entries from a stray copy of the log. An unreadable copy is skipped, because the peers may have the entries. */
     private List<Entry> readCopy(String name, MissingData.Entries wanted) {
         try {
             return source.readCopy(name, wanted.firstIndex(), wanted.lastIndex(), COPY_BYTES);
@@ -266,7 +266,7 @@ public final class Repair implements AutoCloseable {
         return accepted;
     }
 
-    /** Discards the lost state and marks the node as rejoining. Call it only once {@link MissingData.Majority} is satisfied. */
+    /** Discards the lost state and marks the node as rejoining. Call it only once intact peers form a majority. */
     public void discardLostState() {
         diskFull.attempt("repair", () -> {
             lost.discardLostState(scan);

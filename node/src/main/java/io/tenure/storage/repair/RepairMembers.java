@@ -54,12 +54,12 @@ public final class RepairMembers {
         return (reported == null ? stored.current() : reported).isQuorum(each -> each != self && id.test(each));
     }
 
-    /** Returns whether the node is new among {@link #others}. */
+    /** Adds a node to the peers to ask, unless it is this node or was removed. Returns whether it was added. */
     boolean onHeard(int node) {
         return node != self && (reported == null || !reported.hasRemoved(node)) && others.add(node);
     }
 
-    /** Returns whether the configuration, which may be null, is the newest that was reported. */
+    /** Adopts a configuration that a peer has reported, and returns true, unless it is null or no newer than an earlier one. */
     boolean onReport(Configuration committed) {
         if (committed == null || (reported != null && !committed.isNewerThan(reported))) {
             return false;

@@ -31,7 +31,7 @@ public final class RepairSource {
     private final LogDirectory directory;
     private final CorruptDirectory scan;
 
-    /** Opened when a peer first requests the snapshot. */
+    /** The snapshot files, which are opened when a peer first requests the snapshot. */
     private SnapshotFiles snapshots;
 
     private boolean foundCorruptSnapshot;
@@ -159,7 +159,7 @@ public final class RepairSource {
             }
             return snapshots.read(peer, wanted, offset, bytesMax);
         } catch (CorruptionException e) {
-            foundCorruptSnapshot = true; // The next scan of the directory finds it too.
+            foundCorruptSnapshot = true; // The next directory scan finds the corruption too.
             return null;
         } catch (IOException e) {
             throw JournalFailure.of("read the snapshot", directory.path(), e);

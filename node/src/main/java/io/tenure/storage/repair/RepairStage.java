@@ -41,7 +41,7 @@ public final class RepairStage implements Stage {
     private static final int MESSAGES_PER_TURN = 256;
     private static final int ROUNDS_BEFORE_SNAPSHOT = 5;
 
-    /** The rounds before falling back to a snapshot if peers have the entries, but these cannot be verified as the originals. */
+    /** The rounds of requests after which a snapshot is requested, if the peers' entries cannot be verified as the originals. */
     private static final int REFUSED_ROUNDS_BEFORE_SNAPSHOT = 25;
 
     /** After this many unanswered requests for one chunk, the snapshot transfer restarts with another peer. */
@@ -163,7 +163,7 @@ public final class RepairStage implements Stage {
         }
     }
 
-    /** Retries periodically, because another process may free disk space. Waiting loses no data. */
+    /** Retries a step that failed on a full disk periodically, because another process may free disk space. Waiting loses no data. */
     private void awaitSpace(long now) {
         if (!reportedFull) {
             reportedFull = true;
@@ -228,7 +228,7 @@ public final class RepairStage implements Stage {
                 || (areRefused && rounds >= REFUSED_ROUNDS_BEFORE_SNAPSHOT);
     }
 
-    /** If no peer has the entries, rounds alternate between requesting them and a snapshot, which would replace the local log. */
+    /** Builds the next request. If no peer has the entries, it alternates between them and a snapshot, which would replace the log. */
     private RepairMessage.Request request(MissingData need) {
         if (need instanceof MissingData.Majority majority) {
             return RepairMessage.Request.entries(peers.get(current).indexToShow(majority.lastIndex()));
@@ -266,7 +266,7 @@ public final class RepairStage implements Stage {
         }
     }
 
-    /** Says where to restore a copy. If the extent of the loss is unknown, each node needs its own; otherwise one copy repairs all. */
+    /** Returns the advice on which nodes to restore: a majority if the extent of the loss is unknown, and otherwise just one. */
     private String whereTo() {
         return need() instanceof MissingData.Majority
                 ? " on the members whose copy is corrupt, until a majority is intact, and restart those nodes."
@@ -274,7 +274,7 @@ public final class RepairStage implements Stage {
                         + " and restart that node. The others repair themselves from it.";
     }
 
-    /** Points out stray copies of the log, because a misconfigured logrotate may have renamed it. */
+    /** Returns a hint for the operator about stray copies of the log, which a misconfigured logrotate may have left. */
     private String copiesHere() {
         try {
             List<String> copies = repair.source().copies();

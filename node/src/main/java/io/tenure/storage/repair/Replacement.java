@@ -13,7 +13,7 @@ import java.util.List;
 /**
  * An entry from a peer that replaces a corrupt one.
  *
- * @param entry the entry, with the request ID of its original index record if they could be recovered
+ * @param entry the entry, with the request ID of its original index record if that could be recovered
  * @param syncedUpTo the last synced index in its record
  * @param checksum the checksum of its record
  * @param endOffset the log-wide offset at which its line ends

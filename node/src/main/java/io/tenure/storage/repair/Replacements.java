@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
  * all but a few thousand go to temporary files, which the next start deletes after a crash. Confined to one thread.
  */
 final class Replacements implements AutoCloseable {
-    /** A stored replacement has: position, length, checksum, session, request number, last synced index, end offset, CRC32C of the line. */
+    /** The size of a stored record: position, length, checksum, session, request number, last synced index, end offset, line CRC32C. */
     private static final int RECORD_BYTES = 52;
 
     private final Disk disk;

@@ -21,7 +21,7 @@ final class ReceiptText {
         };
     }
 
-    /** Returns null if the text is not a valid receipt. */
+    /** Parses a receipt (the saved result of a write), or returns null if the text is invalid. */
     static Receipt parse(String text) {
         long amount;
         try {

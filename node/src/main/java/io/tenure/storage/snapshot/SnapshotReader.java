@@ -34,7 +34,7 @@ import org.agrona.collections.IntArrayList;
 public final class SnapshotReader implements AutoCloseable {
     private static final int READ_BYTES = 32 << 10;
 
-    /** A part ends at the first line boundary after 64 KiB, and its lines have the same limit as log lines. */
+    /** The size limit of one checksummed part. A part ends with the first line that passes 64 KiB, which may be as long as a log line. */
     private static final int PART_BYTES_MAX = (128 << 10) + LineFormat.LINE_BYTES_MAX;
 
     private static final int END_LINE_BYTES_MAX = 64;
@@ -89,7 +89,7 @@ public final class SnapshotReader implements AutoCloseable {
     private long switchIndex;
     private long timeMillis;
 
-    /** Null unless the snapshot has format 3. */
+    /** The header lines that format 3 adds; null for a snapshot of an older format. */
     private ThirdFormatHeader third;
 
     private EntryId last = EntryId.NONE;
@@ -460,7 +460,7 @@ public final class SnapshotReader implements AutoCloseable {
         return new SessionRecord(numbers[0], numbers[1], numbers[2], numbers[3], indexes, receipts);
     }
 
-    /** Parses the receipts in a session's fields, and strips them so that only the log indexes remain. */
+    /** Parses the receipts (saved results of writes) in a session's fields, and strips them so that only the log indexes remain. */
     private List<Receipt> takeReceipts(String[] fields) {
         int count = Math.max(0, fields.length - 4);
         Receipts receipts = new Receipts(count);
@@ -479,7 +479,7 @@ public final class SnapshotReader implements AutoCloseable {
         return SessionRecord.listOf(count, receipts::get);
     }
 
-    /** The numbers after {@code word}, each as {@link Long#toString} writes it. */
+    /** Parses the numbers after {@code word}. Each must have the form that {@link Long#toString} produces. */
     private long[] numbers(String text, String word) {
         return numbers(fields(text, word));
     }

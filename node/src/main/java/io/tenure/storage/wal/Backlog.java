@@ -18,7 +18,7 @@ import java.util.List;
  * Every step either changes nothing until it completes, or can be repeated.
  */
 final class Backlog {
-    /** The log does not roll with less free disk space than this. */
+    /** The free disk space that is needed to start a new log segment. */
     private static final long ROLL_BYTES_MIN = 64 << 10;
 
     private static final long EARLY_ROLL_BYTES_MIN = 16 << 10;

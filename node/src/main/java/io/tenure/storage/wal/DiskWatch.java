@@ -63,9 +63,7 @@ public final class DiskWatch {
         return this;
     }
 
-    /**
-     * The disk has just refused a write. Until the next attempt, reports carry this time, so that they cannot hide a disk that has stalled since.
-     */
+    /** Records when a write failed on a full disk. Reports carry this time until the next attempt, so a disk that stalls is noticed. */
     void onRefusal() {
         refusedNanos = clock.nanoTime();
     }

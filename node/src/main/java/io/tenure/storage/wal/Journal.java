@@ -171,7 +171,7 @@ public final class Journal implements AutoCloseable {
         writeUnlessFull("write metadata", () -> metadataFiles.write(metadata));
     }
 
-    /** Repairs what the scrub found in {@code stateFiles}. If the disk is full, the next pass finds it again. */
+    /** Rewrites the state files that the scrub found corrupt. If the disk is full, the next scrub reports them again. */
     void repairStateFiles(StateFiles stateFiles) {
         writeUnlessFull("repair members.txt, formats.txt or time.txt", () -> {
             stateFiles.repair();

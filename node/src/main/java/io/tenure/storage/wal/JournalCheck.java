@@ -103,7 +103,7 @@ public final class JournalCheck {
         }
     }
 
-    /** Refuses a missing directory, and the parent that {@code dataDir} names, which would look corrupt. */
+    /** Throws if the directory is missing, or is the parent of a node's data directory, which would otherwise be reported as corrupt. */
     public static void requireDataDirectory(Disk disk, String directory) throws IOException {
         if (!disk.exists(directory)) {
             throw new StorageException(directory + " does not exist");
@@ -210,7 +210,7 @@ public final class JournalCheck {
         return LogStart.after(rolled.isEmpty() ? snapshot : new EntryId(rolled.get(0) - 1, 0));
     }
 
-    /** Returns the last entry that the snapshot includes. */
+    /** Verifies the snapshot, and returns the last index that it includes. */
     private long checkSnapshot(Metadata metadata) throws IOException {
         String file = directory.snapshotOf(metadata.install());
         CountingValues values = new CountingValues();

@@ -62,7 +62,7 @@ final class JournalRecovery {
     private long tagsLostUpTo;
     private FormatUpgrades upgrades;
 
-    /** The scan result of the segment that was read last, which is finally the active segment. */
+    /** The scan result of the segment that was read last. Once the whole log is read, that is the active segment. */
     private SegmentScan.Result found;
 
     record Opened(

@@ -79,7 +79,7 @@ public final class LogAgent implements Stage {
     /** Up to this index, the entries on disk are committed, and no pending write will replace them. */
     private long settledIndex;
 
-    /** While the disk is nearly full, the log is rolled once per snapshot. This is the last such snapshot, and otherwise null. */
+    /** The snapshot after which low disk space last caused an early roll, so that each causes only one. Null while space is ample. */
     private EntryId rolledAfter;
 
     private long indexDueNanos = NEVER;
@@ -143,7 +143,7 @@ public final class LogAgent implements Stage {
             Supplier<MemberView> members,
             ConfigurationFile configurationFile) {}
 
-    /** Supports expiry by persisting the cluster time, and watches by passing the entries that {@code history} requests to {@code read}. */
+    /** What the stage needs to persist the cluster time for TTLs, and to read old entries for watches. {@code read} receives those. */
     public record Keys(
             PendingClusterTime time, TimeFile timeFile, HistoryFeed history, Consumer<HistoryFeed.Entries> read) {}
 
@@ -181,7 +181,7 @@ public final class LogAgent implements Stage {
         snapshots.dropNeedless();
         repairSmallFiles();
         recordPeers();
-        // If a group was blocked on a full disk, more writes may be queued behind it.
+        // If a group commit was blocked on a full disk, more writes may be queued behind it.
         boolean allTaken = !waited && taken < TURN_COUNT_MAX && group.isEmpty();
         settledIndex =
                 Math.max(settledIndex, allTaken ? Math.min(commit, journal.lastIndex()) : journal.storedCommit());
@@ -252,7 +252,7 @@ public final class LogAgent implements Stage {
         // Record the members first, so that their file is not older than the log unless the disk is full.
         journal.recordMembers(peers.configurationFile(), peers.members().get());
         TimeReading time = keys.time().wanted();
-        // Only a cluster time that has moved back must be stored before the entries. Others must not delay them.
+        // Only a cluster time that has moved back must be stored before the entries. A later time can wait.
         if (taken == 0 || waited || time.millis() < keys.timeFile().stored().millis()) {
             journal.recordTime(keys.timeFile(), time);
         }

@@ -188,7 +188,7 @@ public final class LogFiles implements AutoCloseable {
         open();
     }
 
-    /** Reads from {@code firstIndex} on, as {@link Journal#read} says. */
+    /** Reads from {@code firstIndex} on; see {@link Journal#read} for the limits. */
     List<Entry> read(long firstIndex, int bytesMax) throws IOException {
         List<Entry> entries = new ArrayList<>();
         long bytes = 0;
@@ -218,7 +218,7 @@ public final class LogFiles implements AutoCloseable {
         return new LogStart(new EntryId(last.lastIndex(), term), last.endOffset(), last.checksum());
     }
 
-    /** See {@link Journal#firstIndexKeeping}. */
+    /** Returns the first index of the newest segments that together hold at least {@code bytes}, or of all if they hold less. */
     long firstIndexKeeping(long bytes) {
         long kept = active.textBytes();
         long firstIndex = active.firstIndex();

@@ -151,7 +151,7 @@ public final class Rejoin {
         }
     }
 
-    /** Keeps the longest promised lease from the old metadata. Its peers are dropped, because an old copy may list stale incarnations. */
+    /** Keeps the longest promised lease from the old metadata. The peers' directory IDs are dropped, because they may be stale. */
     private void takeOver(Metadata last) {
         if (last == null) {
             return;

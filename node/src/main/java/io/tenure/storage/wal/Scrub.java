@@ -27,7 +27,7 @@ public final class Scrub implements AutoCloseable {
     /** Each step counts as at least this many bytes, so that the rate limit also applies to many small steps. */
     private static final int STEP_BYTES_MIN = 4096;
 
-    /** After a failed check, this many entries are verified one by one to locate the corruption. It must cover one bulk read. */
+    /** After a failed check, this many entries are verified one by one to locate the corruption. A bulk read has no more. */
     private static final int CAREFUL_ENTRIES = 1024;
 
     /** Identifies the current set of log files, to detect a roll, compaction or installation during a check. */

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 final class SnapshotWork {
     /** The additional log that is kept for a peer that is being sent a snapshot. */
     private static final long HELD_LOG_BYTES = 64 << 20;
-    /** The log deleted between two group commits, rounded up to whole segments. The total can be as large as a snapshot. */
+    /** The amount of log that compaction deletes between two group commits, rounded up to whole segments. */
     static final long DROPPED_BYTES_PER_TURN = 4 << 20;
 
     /** The pause between deletions. Freeing much space at once stalls all fsyncs, especially on a file system mounted with discard. */
