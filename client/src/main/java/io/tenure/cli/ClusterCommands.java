@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -73,8 +74,9 @@ final class ClusterCommands {
                 return unhealthy(conflict.get());
             }
             Answers.printHealthy(kv.out(), kv.format(), leader);
-            status.map(CheckStatus::warnings)
-                    .orElse(List.of())
+            status.stream()
+                    .flatMap(each -> Stream.concat(
+                            CheckStatus.warnings(each).stream(), Diagnosis.ofVotersWithoutVote(each).stream()))
                     .forEach(line -> kv.err().println("kv: " + line));
             return Kv.DONE;
         }

@@ -32,7 +32,7 @@ public final class KnownPeers {
     private static final String WAY_OUT =
             "it has lost its votes, lease promises and acknowledged writes. To recover: stop"
                     + " that node and check that its disk is mounted. If its own data directory is"
-                    + " gone, run \"tenure rejoin --conf FILE\" there. Then start it again";
+                    + " gone or was replaced by a copy, run \"tenure rejoin --conf FILE\" there. Then start it again";
 
     private static final String OLD_COPY = " its data directory was restored from an old copy, so " + WAY_OUT;
 

@@ -30,13 +30,33 @@ public final class Diagnosis {
         if (available > voters / 2) {
             return Optional.of("no leader responds, although " + available + " of " + voters + " voters do"
                     + (missing.isEmpty() ? "" : ": " + describe(missing))
-                    + ". If this lasts, check the logs of the nodes, and the network between them and to this client");
+                    + ". " + adviceDespiteMajority(status, missing));
         }
         boolean isAnyDown = missing.stream().anyMatch(node -> node.report().isEmpty());
         return Optional.of("no majority: " + available + " of " + voters + " voters " + (available == 1 ? "is" : "are")
                 + " available, and " + (voters / 2 + 1) + " are needed: " + describe(missing)
                 + (isAnyDown ? ". Start the nodes that are down, or repair the network" : "")
                 + ". If the majority is lost for good, see 'tenure recover' in docs/backup.md");
+    }
+
+    /** Returns a warning for each voter that responds but cannot vote, so that one more failure may stop a healthy cluster. */
+    public static List<String> ofVotersWithoutVote(ClusterStatus status) {
+        return missingVoters(status).stream()
+                .filter(node -> node.report().isPresent())
+                .map(node -> "warning: " + describe(List.of(node)))
+                .toList();
+    }
+
+    private static String adviceDespiteMajority(ClusterStatus status, List<ClusterStatus.Node> missing) {
+        List<ClusterStatus.Report> reports =
+                status.nodes().stream().flatMap(node -> node.report().stream()).toList();
+        if (!missing.isEmpty() && reports.stream().allMatch(report -> report.lastIndex() == 0)) {
+            return "A new cluster waits for all of its members. Start the missing ones, or see 'tenure begin --help'";
+        }
+        return "If this lasts, check the logs of the nodes, and the network between them and to this client"
+                + (reports.stream().anyMatch(report -> report.leader() >= 0)
+                        ? ". If the leader has moved, run 'kv members update' with its new client address as --cluster"
+                        : "");
     }
 
     private static List<ClusterStatus.Node> missingVoters(ClusterStatus status) {

@@ -139,7 +139,8 @@ final class CheckRound {
         }
         return switch (hash.getState()) {
             case HASHED -> null;
-            case WAITING -> "it did not reach the index in time; wait until it has caught up";
+            case WAITING ->
+                "it did not reach the index in time; wait until it has caught up, or see whether 'kv status' shows it as full";
             case MISSED -> "it missed the index; run the check again";
             case SHORT_OF_MEMORY -> "it stopped hashing because its memory ran short";
             case HASHING, UNRECOGNIZED -> "it did not finish hashing";

@@ -65,7 +65,7 @@ public final class MemberPublisher {
         if (!flags.isEmpty()) {
             LOGGER.warn(
                     "the settings of this node differ from the cluster's member list, which clients and leader placement follow."
-                            + " Change the settings, or run \"kv members update {}{}\"",
+                            + " Change the settings, or, unless this is a clone of a running member, run \"kv members update {}{}\"",
                     inLog.id(),
                     flags);
         }

@@ -20,6 +20,7 @@ import io.tenure.storage.format.StorageException;
 import io.tenure.storage.wal.JournalCheck;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +66,12 @@ final class RejoinSafety {
                     + ". Nothing was changed. Check that this is the right host, and start node "
                     + settings.nodeId() + " again. If this directory is an old copy, do not start it: add --force");
         }
-        return List.copyOf(problems.values());
+        List<String> warnings = new ArrayList<>(problems.values());
+        if (statuses.isEmpty()) {
+            warnings.add(
+                    "no member could confirm that the cluster can spare this directory. If this is the wrong host, do not start the node, and see docs/failures.md");
+        }
+        return warnings;
     }
 
     /** Whether a running node has lost its data, so that it cannot help to elect a leader. Older versions do not say. */

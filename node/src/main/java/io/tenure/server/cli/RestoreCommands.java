@@ -101,7 +101,7 @@ final class RestoreCommands {
             }
             out.println(
                     "Next, start the node with these settings, or with \"tenure join\" if they do not list it. Then restart all clients,"
-                            + " and add members (docs/members.md).");
+                            + " and add members (docs/members.md). Make sure that no node of the old cluster starts again at an address that the clients use.");
             out.flush();
             return CommandLine.ExitCode.OK;
         }

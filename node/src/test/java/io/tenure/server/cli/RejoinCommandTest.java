@@ -62,6 +62,7 @@ final class RejoinCommandTest {
                         "Node 0 of cluster test will rejoin with an empty data directory: " + data + "\n",
                         "The previous data directory is kept as " + data + ".old-1\n",
                         "Warning: node 1 does not respond at localhost:",
+                        "no member could confirm",
                         "10 s have passed",
                         "\"has rejoined\"");
         assertThat(folder.resolve("data/logs_node_0.old-1/metadata.txt")).exists();

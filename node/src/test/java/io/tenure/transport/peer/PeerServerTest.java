@@ -38,7 +38,7 @@ class PeerServerTest {
     private static final String WAY_OUT =
             "it has lost its votes, lease promises and acknowledged writes. To recover: stop"
                     + " that node and check that its disk is mounted. If its own data directory is"
-                    + " gone, run \"tenure rejoin --conf FILE\" there. Then start it again";
+                    + " gone or was replaced by a copy, run \"tenure rejoin --conf FILE\" there. Then start it again";
 
     private PeerNode node;
 

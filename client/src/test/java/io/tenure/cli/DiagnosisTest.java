@@ -1,0 +1,43 @@
+package io.tenure.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.cli.status.Diagnosis;
+import io.tenure.client.ClusterStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+
+/** The advice for a cluster in which nodes 0 and 1 respond, and node 2 does not. */
+final class DiagnosisTest {
+    @Test
+    void aNewClusterWaitsForItsMissingFounder() {
+        assertThat(Diagnosis.ofMissingLeader(status(-1, 0, 0)).orElseThrow()).contains("node 2", "tenure begin");
+    }
+
+    @Test
+    void aLeaderThatOnlyItsFollowersReachMayHaveMoved() {
+        assertThat(Diagnosis.ofMissingLeader(status(2, 9, 0)).orElseThrow()).contains("kv members update", "--cluster");
+        assertThat(Diagnosis.ofMissingLeader(status(-1, 9, 0)).orElseThrow()).doesNotContain("moved", "tenure begin");
+    }
+
+    @Test
+    void refusedVotersGetAWarning() {
+        assertThat(Diagnosis.ofVotersWithoutVote(status(2, 9, 0))).isEmpty();
+        assertThat(Diagnosis.ofVotersWithoutVote(status(2, 9, 1)))
+                .hasSize(2)
+                .contains("warning: node 0 at a:1 cannot vote (trouble)");
+    }
+
+    private static ClusterStatus status(int leader, long lastIndex, long refused) {
+        Optional<ClusterStatus.Report> report = Optional.of(new ClusterStatus.Report(
+                "FOLLOWER", 1, leader, -1, lastIndex, 0, 0, Optional.empty(), "trouble", Map.of("refused", refused)));
+        List<ClusterStatus.Node> nodes = List.of(
+                new ClusterStatus.Node(OptionalInt.of(0), "a:1", report, ""),
+                new ClusterStatus.Node(OptionalInt.of(1), "b:1", report, ""),
+                new ClusterStatus.Node(OptionalInt.of(2), "c:1", Optional.empty(), "connection refused"));
+        return new ClusterStatus("test", OptionalInt.empty(), nodes, Optional.empty(), List.of(0, 1, 2), Map.of());
+    }
+}
