@@ -87,15 +87,43 @@ final class Batch {
     /** Messages are published even if the connection has closed meanwhile, because the commit stands. */
     CompletableFuture<Result> send() {
         if (messages != null) {
-            RedisNode node = session.port().node();
-            return new Publisher(
-                            node.broker(),
-                            node.forwarder(),
-                            session.caller(),
-                            session.port().timeoutMillis())
-                    .publish(transaction(), messages);
+            return publish(transaction())
+                    .thenCompose(result ->
+                            needsFormat2(result) ? publishAfterSteps() : CompletableFuture.completedFuture(result));
         }
         return plansWithData == 0 ? CompletableFuture.completedFuture(NO_DATA) : sendSteps();
+    }
+
+    private CompletableFuture<Result> publish(TransactionRequest transaction) {
+        RedisNode node = session.port().node();
+        return new Publisher(
+                        node.broker(),
+                        node.forwarder(),
+                        session.caller(),
+                        session.port().timeoutMillis())
+                .publish(transaction, messages);
+    }
+
+    /** Whether a cluster that is held at format 1 has refused steps which it accepts outside a transaction. */
+    private boolean needsFormat2(Result result) {
+        return result instanceof Result.Failed failed
+                && failed.failure() == Result.Failure.INVALID
+                && failed.reason().contains("data are refused until")
+                && plansWithData == 1
+                && (isPlainSet() || (!writes && conditions.isEmpty()));
+    }
+
+    /** The messages follow in a request of their own, so they are not ordered with other clients' commits. */
+    private CompletableFuture<Result> publishAfterSteps() {
+        messages.forEach(message -> message.receivers = Message.UNKNOWN);
+        return sendSteps()
+                .thenCompose(result -> result instanceof Result.Failed
+                        ? session.port()
+                                .node()
+                                .broker()
+                                .publishAfter(result, messages)
+                                .thenApply(done -> result)
+                        : publish(TransactionRequest.getDefaultInstance()).thenApply(published -> result));
     }
 
     private CompletableFuture<Result> sendSteps() {

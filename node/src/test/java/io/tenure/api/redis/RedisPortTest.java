@@ -603,4 +603,22 @@ final class RedisPortTest {
             assertThat(old.log(0)).containsExactly("NO-OP 0", "SET a 1 0", "SET b 2 0");
         }
     }
+
+    @Test
+    void aPlainSetCanPublishInAClusterThatIsHeldAtFormat1(@TempDir Path other) throws IOException {
+        try (ClusterWithPorts old = new ClusterWithPorts(other, 1, "formatMax: 1");
+                RespClient subscriber = new RespClient(old.redisPort(0));
+                RespClient client = new RespClient(old.redisPort(0))) {
+            playAtOnce(client, "SET a 1 | +OK");
+            playAtOnce(subscriber, "SUBSCRIBE c | [\"subscribe\", \"c\", :1]");
+            playAtOnce(client, """
+                    MULTI | +OK
+                    SET a 2 | +QUEUED
+                    PUBLISH c 2 | +QUEUED
+                    EXEC | [+OK, :1]
+                    GET a | "2"
+                    PUBLISH c 3 | :1
+                    """);
+        }
+    }
 }
