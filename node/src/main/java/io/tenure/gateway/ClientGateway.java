@@ -59,6 +59,7 @@ public final class ClientGateway implements Stage {
     private final ReplicaView replica;
     private final ClientRing ring;
     private final KeyReservations reservations;
+    private final GatewayLimits limits;
     private final RequestValidator validator;
     private final LocalRead localRead;
     private final ReadPrefetch readPrefetch;
@@ -95,6 +96,7 @@ public final class ClientGateway implements Stage {
         this.replica = replica;
         this.ring = queues.requests();
         this.reservations = new KeyReservations(queues, clock, limits, this::refuseAfterWaiting, this::onQueued);
+        this.limits = limits;
         this.validator = new RequestValidator(limits);
         this.localRead =
                 new LocalRead(replica.published().freshness::get, replica.store(), clock, replica.clockDriftMax());
