@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 final class DeferredDeletion {
     private static final Logger LOGGER = LoggerFactory.getLogger(DeferredDeletion.class);
     private static final long LARGE_BYTES = 8 << 20;
-    /** The size from which even a read-only file is closed in the background. It is above that of log segments, which every read opens. */
+    /** The size from which a read-only file is closed in the background. It is high, because each read of a rolled segment opens it. */
     private static final long VERY_LARGE_BYTES = 128 << 20;
     /** The most files that may wait to be closed, because each uses a file descriptor. Beyond that, the caller closes the file. */
     static final int WAITING_MAX = 3;

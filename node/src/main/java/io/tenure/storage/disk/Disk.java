@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The file system operations that a node needs. Only its implementations touch files, so a simulation can replace it.
+ * The file system operations that a node needs. The log and snapshots use no others, so a simulation can replace the disk.
  * Paths are strings joined by {@code /}; the directories {@code .} and {@code /} always exist.
  *
  * <p>After a crash, a file's bytes and size are guaranteed as of its last {@link DiskFile#sync} (fsync), and a
@@ -51,10 +51,10 @@ public interface Disk {
         return exists(path) ? openForReading(path) : new MissingFile();
     }
 
-    /** Renames a file within its directory, replacing any existing file of the new name. */
+    /** Renames a file or directory within one file system, replacing any existing file of the new name. */
     void rename(String from, String to) throws IOException;
 
-    /** Deletes a file that exists. */
+    /** Deletes an existing file or empty directory. */
     void delete(String path) throws IOException;
 
     /** Fsyncs a directory, which makes the creation, renaming and deletion of its files durable. */

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 final class FileWithBadBlocks extends ForwardingDisk.ForwardingFile {
     /**
      * The byte that is returned in place of unreadable data. It never occurs in UTF-8, and gives an index record an invalid, negative
-     * length. Zeros would look like a write lost in a power failure, and recovery tolerates a lost record where it rejects a corrupt one.
+     * length. Zeros would look like a write lost in a power failure, which recovery tolerates, so they could hide the corruption.
      */
     static final byte FILLER = (byte) 0xff;
 
@@ -25,7 +25,7 @@ final class FileWithBadBlocks extends ForwardingDisk.ForwardingFile {
     private final NavigableSet<Long> bad = new TreeSet<>();
 
     /**
-     * Wraps a file whose reads fail at a bad block, and then leave the target buffer unchanged.
+     * Wraps {@code file}, which must leave the target buffer unchanged when a read fails.
      *
      * @param isOfBadBlock whether an error means a bad block
      * @param found receives the position of each failed read

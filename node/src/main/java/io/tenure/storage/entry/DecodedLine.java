@@ -5,7 +5,7 @@ import java.util.Arrays;
 
 /**
  * All fields of one long log line, unescaped in short steps so that the thread can do other work in between. The fields lie one after
- * the other in the decoder's buffer. It knows nothing of the grammar: words and numbers are fields too. Confined to one thread.
+ * the other in the decoder's buffer. The grammar is ignored: words and numbers are fields too. Confined to one thread.
  */
 final class DecodedLine {
     private final Entry entry;
@@ -74,7 +74,7 @@ final class DecodedLine {
         return lineStarts[field + 1] - 1;
     }
 
-    /** Where a field starts in the decoder's buffer, which is where the one before it ends. */
+    /** Where a field starts in the decoder's buffer, which is where the previous field ends. */
     int decodedStart(int field) {
         return decodedStarts[field];
     }

@@ -5,7 +5,7 @@ import java.util.HexFormat;
 
 /**
  * How each byte is written in a field of {@link LineFormat} when it is not part of a multi-byte character. Binary data makes every
- * branch on the kind of a byte unpredictable, so {@link FieldEncoder} and {@link FieldDecoder} look it up here instead.
+ * branch on the kind of a byte unpredictable, so {@link FieldEncoder} and {@link FieldDecoder} use this table instead.
  */
 final class Escapes {
     /** The maximum length of one escaped byte or character. */

@@ -45,14 +45,14 @@ public final class Format {
 
     /**
      * Whether the entry needs format 3. Unlike {@link #of}, this parses nothing. It returns false for a large {@code TXN}. That is safe:
-     * such an entry follows {@code FORMAT 3}, and a node that lacks that entry accepts no later one.
+     * such an entry follows {@code FORMAT 3}, and a node that lacks {@code FORMAT 3} accepts no later entry.
      */
     public static boolean isThird(Entry entry) {
         return entry.keyHash() == Entry.MANY_KEYS
                 && (Operation.MEMBERS.begins(entry) || Operation.USER.begins(entry) || upgradeOf(entry) == THIRD);
     }
 
-    /** Returns the lowest format that a node must support to accept the entry. */
+    /** Returns the lowest format that allows the entry, except that a long {@code TXN} counts as format 2 (see {@link #isThird}). */
     public static int of(Entry entry) {
         if (entry.keyHash() == Entry.NO_KEY) {
             return entry.session() == Entry.NO_SESSION ? FIRST : SECOND;

@@ -4,7 +4,7 @@ package io.tenure.storage.entry;
  * A growable byte buffer on the heap. Confined to one thread at a time.
  *
  * <p>It uses Chronicle Bytes where it can. That needs memory access through {@code sun.misc.Unsafe}, which JVMs after
- * 25 refuse by default; there it uses plain arrays. A process loads only one of the two, so the choice costs nothing.
+ * 25 refuse by default; there it uses plain arrays. A process uses only one implementation, so the choice costs nothing.
  */
 abstract class GrowingBytes {
     static GrowingBytes allocate(int bytes) {

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /**
  * Parses log lines in place. It accepts exactly what {@link LineEncoder} writes, so that an entry has only one text: an
  * unnecessary escape, a leading zero or a second space is an error. The getters describe the last line parsed, whose
- * array must not have changed. It is reusable, allocates only requested strings, and is confined to one thread.
+ * array must not have changed. A parser reuses its buffer from line to line, and is confined to one thread.
  */
 public final class LineParser {
     private static final Operation[] OPERATIONS = Operation.values();
@@ -178,7 +178,7 @@ public final class LineParser {
         return new String(line, textStart, operationEnd - textStart, StandardCharsets.UTF_8);
     }
 
-    /** Validates all changes of a TXN. A change begins with a letter, and the term that follows the last one with a digit. */
+    /** Validates all changes of a TXN. Each change begins with a letter, so a digit marks the term at the end of the line. */
     private void parseChanges() {
         int count = 0;
         do {
@@ -396,7 +396,7 @@ public final class LineParser {
 
     /**
      * Validates the field that begins at {@code from}, and returns where it ends: before a space or, if it is the last one, at
-     * {@code end}. A change whose fields are all plain, as most are, is not copied.
+     * {@code end}. A change whose fields are ASCII without escapes, as most are, is not copied.
      */
     private int parseField(int from, int end, boolean isLast, String name) {
         int plainEnd = LineFormat.endOfPlain(line, from, end);

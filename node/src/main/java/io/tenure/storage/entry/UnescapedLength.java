@@ -60,8 +60,8 @@ public final class UnescapedLength {
     }
 
     /**
-     * Counts escapes eight bytes at a time, and stops before a word with one of the rare escapes: a backslash, or a character beyond ASCII. The few letters that can follow a
-     * backslash differ in single bits, which are shifted to the high bit of their byte.
+     * Counts the escapes of one chunk in 8-byte words, but stops before a word with an escaped backslash or non-ASCII character.
+     * The few letters that can follow a backslash differ in single bits, which are shifted to the high bit of their byte.
      */
     private void skipWords() {
         int last = Math.min(end - LOOKAHEAD_BYTES, at + CHUNK_BYTES);

@@ -70,7 +70,7 @@ final class ChecksummedFile {
 
     /**
      * Returns what is wrong with the file, or null, and marks a bad file for {@link #repair}. Any thread may call it: a write replaces
-     * the file by a rename, so a reader sees the old or the new one whole.
+     * the file by a rename, so a reader never sees a partly written file.
      */
     String verify() {
         String problem = problem();

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * {@code configuration.txt}: the newest configuration that the node has heard of. It says whom to connect to while the log is empty or
- * corrupt. Quorums are never computed from it. The file exists once the members have changed. Not thread-safe.
+ * corrupt. The Raft core computes no quorum from it. The file exists once the members have changed. Not thread-safe.
  *
  * <pre>
  * members 19 2 uid=...
@@ -74,7 +74,7 @@ public final class ConfigurationFile {
         return exists;
     }
 
-    /** Returns the stored configuration, or null if the file is missing or corrupt. */
+    /** Returns the stored configuration, or null if the file is missing, is corrupt or records only this node's removal. */
     public Configuration configuration() {
         return configuration;
     }

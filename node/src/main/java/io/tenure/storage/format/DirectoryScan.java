@@ -38,7 +38,7 @@ public final class DirectoryScan {
         return disk.exists(file) ? new SnapshotReader(disk, file).read(visitor) : null;
     }
 
-    /** Returns the paths of the corrupt files among the small state files, which a node can start without. */
+    /** Returns the paths of those of {@code members.txt}, {@code formats.txt} and {@code time.txt} that are corrupt. */
     public List<String> corruptStateFiles() throws IOException {
         List<String> corrupt = new ArrayList<>();
         for (String name : List.of(LogDirectory.MEMBERS, LogDirectory.FORMATS, LogDirectory.TIME)) {
@@ -91,9 +91,9 @@ public final class DirectoryScan {
     }
 
     /**
-     * Works out where the log files begin, for a directory that has lost its metadata. The first record of a segment has the index of the
-     * entry before it. That entry's term is known only if the snapshot ends there. Otherwise the first line's term is used, which is too
-     * high if that line began its term.
+     * Works out where the log files begin, for a directory that has lost its metadata. A segment's first record gives, as last synced, the
+     * entry before the segment. That entry's term is known only if the snapshot ends there. Otherwise the first line's term is used,
+     * which is too high if that line began its term.
      *
      * @param snapshot the last entry of the snapshot, or {@link EntryId#NONE}
      * @return null if the first line or its record is corrupt

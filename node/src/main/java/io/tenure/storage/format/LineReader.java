@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Reads a log file line by line, into arrays of a few hundred lines each. The arrays are never reused, so entries can
+ * Reads a log file line by line, into arrays of usually 256 KiB. The arrays are never reused, so entries can
  * keep references to them.
  */
 final class LineReader {
@@ -14,7 +14,7 @@ final class LineReader {
     enum Found {
         /** A line that ends in a line feed and holds no NUL. */
         LINE,
-        /** Bytes that do not form a line; {@link #problem} says why. Reading cannot continue past them. */
+        /** Bytes that do not form a line; {@link #problem} says why. Only {@link #seek} gets past them. */
         BROKEN,
         /** The end of the file, with no partial line before it. */
         END

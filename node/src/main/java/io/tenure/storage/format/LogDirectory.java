@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Names the log files in a data directory, and rolls and unrolls segments. The directory is synced after every step,
+ * Names the log files in a data directory, and rolls and unrolls segments (F is a segment's first index). Every step is synced,
  * so a crash leaves one of these states. Rolling passes through them in this order, and unrolling in reverse:
  *
  * <pre>
@@ -106,7 +106,7 @@ public final class LogDirectory {
 
     /**
      * Creates the directory and any missing parents, and fsyncs it. A killed process may have left a rename only in the page
-     * cache, and no later step may become durable before that one.
+     * cache, and no later step may become durable before that rename.
      */
     public void create() throws IOException {
         for (int at = path.indexOf('/', 1); at >= 0; at = path.indexOf('/', at + 1)) {
@@ -120,7 +120,7 @@ public final class LogDirectory {
         return disk.usableBytes(path);
     }
 
-    /** Fsyncs this directory and its parent, {@code dataDir}. */
+    /** Fsyncs this directory and its parent, which is the {@code dataDir} of the settings. */
     public void syncWithParent() throws IOException {
         disk.syncDirectory(path);
         disk.syncDirectory(Disk.parent(path));
@@ -169,8 +169,8 @@ public final class LogDirectory {
     /**
      * The file names of one log segment.
      *
-     * @param last the last entry that a rolled segment must hold, given where the next one begins; 0 if there is no
-     *     next
+     * @param last the last entry that a rolled segment must hold, given where the next rolled segment begins; 0 if no
+     *     rolled segment follows
      */
     public record SegmentPaths(String text, String index, boolean isRolled, long last) {}
 

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code members.txt}: the IDs of the founding members of a data directory's cluster. Until the log changes the members, a node
- * that is started with another list is refused: majorities of two lists need not overlap, so both could elect a leader and acknowledged writes would be
+ * {@code members.txt}: the IDs of the founding members of a data directory's cluster. Until the log changes the members, a node that is started
+ * with another list is refused: majorities of two lists need not overlap, so both could elect a leader and acknowledged writes would be
  * lost. Addresses may change, and so may the list of a node that has not participated yet.
  *
  * <pre>
@@ -48,7 +48,7 @@ public final class MembersFile {
     }
 
     /**
-     * Validates the members in the settings against the stored list, and stores them if there is no list yet.
+     * Validates the members in the settings against the stored list, and stores them if there is no list or it may still change.
      *
      * @param members the IDs in the settings, including this node's
      * @param settingsFile the file to name in the error message
@@ -171,7 +171,7 @@ public final class MembersFile {
     }
 
     /**
-     * The check if {@code members.txt} is missing: the list must include every peer in the metadata. A node that has committed entries
+     * Without a valid {@code members.txt}, the list must include every peer in the metadata. A node that has committed entries
      * without any peer must be the only member listed.
      */
     private void checkAgainstMetadata(SortedSet<Integer> listed, String settingsFile) throws IOException {

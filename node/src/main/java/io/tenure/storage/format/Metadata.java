@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
  * The contents of {@code metadata.txt}, which are stored as {@code key value} lines and a checksum.
  *
  * @param incarnation the random ID of the data directory, never 0
- * @param bootCount how often the directory was opened
+ * @param bootCount how often the directory was opened under this incarnation
  * @param committed the index up to which entries are committed <em>and</em> synced on this node
  * @param tagsLostUpTo the last index whose request ID was lost in a power failure, or 0
  * @param install the snapshot that is replacing the log, or null

@@ -65,7 +65,7 @@ public final class MetadataFiles {
         }
     }
 
-    /** Problems with the copies, empty if both are valid. */
+    /** Describes the corrupt copies, or returns an empty string if there are none. A missing copy is not reported. */
     public String problems() throws IOException {
         StringBuilder problems = new StringBuilder();
         read(NAME, problems);

@@ -15,9 +15,9 @@ import java.nio.ByteBuffer;
 /**
  * Validates every line of one log segment by the recovery rules (docs/internals/storage.md), without changing it.
  *
- * <p>An index record is trusted only if its checksum matches the previous stored checksum and its line. What it says
- * about earlier lines is also trusted if its neighbour agrees. So one corrupt line or record invalidates only itself
- * and its successor, and later records still count as evidence about it.
+ * <p>An index record is trusted only if its checksum matches the previous stored checksum and its line. Its last synced
+ * index is also trusted as far as an adjacent record confirms it. So one corrupt line or record invalidates only itself
+ * and its successor, and later records still count as evidence that both were synced.
  *
  * <p>Only the text is synced before an acknowledgement, so an acknowledged line may have a missing or torn record. Such
  * a line is kept, without its request ID. A complete record that does not match its line means that the line is corrupt. An
@@ -57,12 +57,12 @@ public final class SegmentScan {
     /**
      * The result of a scan.
      *
-     * @param good the entries that are kept
-     * @param lastTerm the term of the last of them
-     * @param firstLost the first slot without a valid record; {@code good.count()} if there is none
+     * @param good the extent of the segment without a torn write at its end; it includes corrupt and missing entries
+     * @param lastTerm the term of the last valid entry
+     * @param firstLost the position, counted from 0, of the first entry without a valid record; {@code good.count()} if there is none
      * @param provenBytes the size of the entries up to the last synced index
-     * @param torn why the text is truncated, or null if it is not
-     * @param readable if the end is lost, the entries before it, and otherwise null; an unknown number of acknowledged
+     * @param torn what is wrong with the text after {@code good}, or null if there is no such text
+     * @param readable if the end of the file is lost, the entries before the loss, and otherwise null; an unknown number of acknowledged
      *     entries may have followed
      * @param isTruncated whether the end is lost because the file is too short, rather than unreadable
      * @param lastCorrupt the last corrupt entry, or 0

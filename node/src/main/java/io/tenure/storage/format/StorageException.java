@@ -3,8 +3,8 @@ package io.tenure.storage.format;
 import java.io.IOException;
 
 /**
- * A data directory is unusable: it is corrupt, in use, or belongs to another node. No entry was repaired or truncated.
- * The message is for the operator and gives the file, the line and how to recover.
+ * A data directory is unusable: it is corrupt, in use, or belongs to another node. A disk error at startup counts too.
+ * The message is for the operator and gives, as far as they are known, the file, the line and how to recover.
  */
 public class StorageException extends RuntimeException {
     /** Advice for corruption that the node cannot repair by itself. Leave it out while an automatic repair may still succeed. */

@@ -54,7 +54,7 @@ public final class TimeFile {
         return stored;
     }
 
-    /** Returns the time last read or written. The stored time may be lower, but never higher. */
+    /** Returns the time last read or passed to {@link #write}. After a full disk, the file's time may be lower, but never higher. */
     public TimeReading stored() {
         return stored;
     }

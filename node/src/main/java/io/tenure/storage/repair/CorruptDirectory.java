@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The corruption found in a data directory. The log is not examined if the metadata is lost, and only the snapshot is
- * examined while one is being installed.
+ * The corruption found in a data directory. The log is examined only once there is metadata, or a substitute for it,
+ * and not while a snapshot is being installed.
  */
 final class CorruptDirectory {
     final Disk disk;
@@ -26,7 +26,7 @@ final class CorruptDirectory {
     private final DirectoryScan walk;
     private final long lastKnown;
 
-    /** The newer valid copy of the metadata; null if both are corrupt or were never written. */
+    /** The newer valid copy of the metadata, or the substitute given to {@link #readLog}; null if there is neither. */
     Metadata metadata;
 
     /** Whether a used directory has lost both copies of its metadata. {@link #metadata} is then an in-memory substitute. */
@@ -111,7 +111,7 @@ final class CorruptDirectory {
         return next < segments.size() ? segments.get(next) : null;
     }
 
-    /** Lowest index that a snapshot must reach, 0 if none is needed. */
+    /** Returns the index that a peer's snapshot must reach to replace a corrupt, missing or outdated local snapshot, and otherwise 0. */
     long snapshotNeeded() {
         if (metadata == null) {
             return 0;

@@ -6,7 +6,7 @@ import io.tenure.raft.EntryId;
 import java.io.IOException;
 
 /**
- * Whether a corrupt log matches a peer's log at an entry that the peer has committed. By Log Matching (paper, 5.3),
+ * Whether a corrupt log matches a peer's log at an entry that the peer has committed. By Log Matching (Raft paper, 5.3),
  * logs with the same term at an index are identical up to there, so the neighbours of the corrupt entry can decide.
  */
 enum LogAgreement {
@@ -36,7 +36,7 @@ enum LogAgreement {
         long term = peer.at(index).term();
         Entry peerNext = peer.at(index + 1);
         if (nextTerm < term) {
-            // The next local entry has a lower term than the peer's entry. If kept, it fails the next scan.
+            // The next local entry has a lower term than the peer's entry. A log with both fails the next scan.
             return canTruncate ? CONTRADICTS : before(index, false, scan, replaced, peer);
         }
         // The logs match if one leader wrote both this entry and the next, or if they agree on the next entry's term.

@@ -123,7 +123,7 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
     }
 
     /**
-     * Where the log begins, or null if only the snapshot is kept. A node that rejoins keeps its log only if the term before it is certain,
+     * Where the log begins, or null if only the snapshot is kept. A node that rejoins keeps its log only if the log's base term is certain,
      * because its peers have the entries. The only member of a cluster must keep every entry after the snapshot.
      */
     private LogStart logStartOfFiles(CorruptDirectory scan) throws IOException {

@@ -10,7 +10,7 @@ public sealed interface MissingData {
 
     /**
      * Proof that other members with intact files form a majority. Only then may this node discard what it may have
-     * acknowledged or voted for; if they had lost it too, nobody would notice. Until then, nothing is truncated or
+     * acknowledged or voted for; otherwise a majority could lose a write unnoticed. Until then, nothing is truncated or
      * recreated.
      *
      * @param lastIndex the last entry that this node is known to have had

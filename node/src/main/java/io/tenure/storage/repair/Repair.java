@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Repairs a corrupt data directory with data from peers. The caller requests the {@link #needs} and offers the
  * responses until {@link #isDone}, then closes this and opens the {@link Journal}. Meanwhile the node does not vote,
- * acknowledge or serve clients, but it may give intact data to peers. Only data that is proven wrong is truncated or
- * replaced. Confined to one thread.
+ * acknowledge or serve clients, but it may give intact data to peers. Intact entries are dropped only if they were never committed,
+ * a snapshot covers them, or the node rejoins. Confined to one thread.
  */
 public final class Repair implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Repair.class);

@@ -112,7 +112,7 @@ final class RepairPeer {
     }
 
     /**
-     * Returns the first index to request. If a healthy peer's log ends before the corrupt entry, that is its commit index: a
+     * Returns the first index to request. If a healthy peer's log ends before the corrupt entry, that is the peer's commit index: a
      * conflict there proves that the corrupt entry was never committed.
      */
     long firstIndexToAsk(long firstWanted) {
@@ -131,7 +131,7 @@ final class RepairPeer {
 
     /**
      * Evaluates a response to the health check. The peer counts as intact if it is neither repairing nor rejoining, and has just
-     * read its last committed entry from disk.
+     * read its last committed entry from disk, has that entry in its snapshot, or has committed nothing.
      */
     void onHealthReply(RepairMessage.Reply reply) {
         long shown = reply.log().firstIndex();

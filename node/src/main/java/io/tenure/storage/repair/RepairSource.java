@@ -58,7 +58,7 @@ public final class RepairSource {
         return scan.snapshotNeeded() >= index || scan.corruptSegment(index) != null;
     }
 
-    /** Whether this node's own snapshot is corrupt or missing. */
+    /** Whether this node's own snapshot is corrupt, or is missing although the log needs it. */
     public boolean isSnapshotCorrupt() {
         return foundCorruptSnapshot || scan.snapshotNeeded() > 0;
     }

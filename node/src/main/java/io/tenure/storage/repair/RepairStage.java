@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>One request is in flight at a time, with a timeout that adapts to the peer. A peer that helps is asked again, and
  * a snapshot transfer resumes after a lost response. The stage waits indefinitely for unreachable peers. If all peers
- * have responded and none can help, it throws {@link StorageException}.
+ * have responded and the repair cannot succeed ({@link RepairFeasibility}), it throws {@link StorageException}.
  */
 public final class RepairStage implements Stage {
     private static final Logger LOGGER = LoggerFactory.getLogger(RepairStage.class);
@@ -419,7 +419,7 @@ public final class RepairStage implements Stage {
         snapshotOffset = 0;
     }
 
-    /** Sends the next request to the peer that has just helped. */
+    /** Directs the next request to the peer that has just helped. */
     private void onProgress(RepairPeer helpful, long now) {
         rounds = 0;
         hopelessSinceNanos = NEVER;

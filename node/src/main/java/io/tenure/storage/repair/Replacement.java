@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * An entry from a peer that replaces a corrupt one.
+ * An entry that replaces a corrupt entry. It comes from a peer, or is recovered from local files.
  *
  * @param entry the entry, with the request ID of its original index record if that could be recovered
  * @param syncedUpTo the last synced index in its record

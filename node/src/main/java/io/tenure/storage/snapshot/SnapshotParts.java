@@ -10,7 +10,7 @@ import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /**
- * Verifies the checksums of a snapshot file's parts just before they are sent to a peer; the receiver validates the
+ * Verifies a snapshot file's parts (runs of lines with one checksum) just before they are sent to a peer; the receiver validates the
  * contents. It can start at any offset, and then leaves the first incomplete part to the receiver too. Confined to one
  * thread.
  */
@@ -61,7 +61,7 @@ public final class SnapshotParts {
     }
 
     /**
-     * Verifies everything before offset {@code end}, reading at most one part further.
+     * Verifies everything before offset {@code end}, reading at least to the end of the part that contains it.
      *
      * @throws CorruptSnapshotException if the file is corrupt
      */

@@ -28,8 +28,8 @@ import java.util.zip.CRC32C;
 import org.agrona.collections.IntArrayList;
 
 /**
- * Reads a snapshot file with one part in memory at a time, and verifies each part before passing on its contents. It
- * accepts exactly what {@link SnapshotWriter} writes. Confined to one thread.
+ * Reads a snapshot file one part (a run of lines with one checksum) at a time, and verifies each part before passing on its contents.
+ * {@link SnapshotWriter} defines the format. Confined to one thread.
  */
 public final class SnapshotReader implements AutoCloseable {
     private static final int READ_BYTES = 32 << 10;
@@ -162,7 +162,7 @@ public final class SnapshotReader implements AutoCloseable {
         fileSize = file.size();
     }
 
-    /** Whether the path still names the file that is being read. A snapshot is never modified, but it can be replaced. */
+    /** Returns false only if the path now names another snapshot with a valid header. Snapshots are replaced, but never modified. */
     public boolean isCurrent() throws IOException {
         if (file == null || !disk.exists(path)) {
             return true;

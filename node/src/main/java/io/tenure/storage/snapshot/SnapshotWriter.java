@@ -18,10 +18,10 @@ import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /**
- * Writes {@code snapshot.tmp}, which the journal adopts when it is finished: first the sessions, least recently used
- * first, then the values in key order. It runs on any one thread, and shares no state or file with the journal.
+ * Writes {@code snapshot.tmp}, which the journal later makes the current snapshot. It holds a header, the sessions, least recently used
+ * first, then the values in key order. The writer runs on any one thread, and shares no state or open file with the journal.
  *
- * <p>It syncs after every {@value #CHUNK_BYTES} bytes, so that a log fsync never waits behind a large one. A disk error
+ * <p>It syncs about every {@value #CHUNK_BYTES} bytes, so that the log's fsync never waits behind much snapshot data. A disk error
  * is fatal only for this file: close the writer and start a new snapshot later.
  */
 public final class SnapshotWriter implements AutoCloseable {

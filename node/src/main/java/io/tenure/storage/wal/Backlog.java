@@ -18,7 +18,7 @@ import java.util.List;
  * Every step either changes nothing until it completes, or can be repeated.
  */
 final class Backlog {
-    /** The free disk space that is needed to start a new log segment. */
+    /** With less free disk space than this, a full segment keeps growing instead of being rolled. {@link #rollEarly} ignores this limit. */
     private static final long ROLL_BYTES_MIN = 64 << 10;
 
     private static final long EARLY_ROLL_BYTES_MIN = 16 << 10;
@@ -109,7 +109,7 @@ final class Backlog {
                     "entries from " + persist.firstIndex() + " on; the journal goes on at " + next);
         }
         boolean allSynced = batch.count() == 0 && log.lastIndex() == log.syncedIndex();
-        // A new segment needs disk space for its files. Without that, the active one grows past its limit.
+        // A new segment needs disk space for its files. Without it, the active segment grows past its limit.
         if (allSynced && log.active().textBytes() >= segmentBytes && directory.usableBytes() >= ROLL_BYTES_MIN) {
             log.roll();
         }

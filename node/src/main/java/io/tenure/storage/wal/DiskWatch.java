@@ -14,13 +14,13 @@ import java.util.function.LongSupplier;
 /**
  * Checks whether the disk is full, which means that its free space is below the reserve for votes, leases and accepted writes. It
  * checks after every batch of writes. Other programs use the disk too, so it also checks every {@value #CHECK_MILLIS} ms, or every
- * {@value #FULL_CHECK_MILLIS} ms while the disk is full. Confined to the log stage's thread.
+ * {@value #FULL_CHECK_MILLIS} ms while the disk is full or nearly full. Confined to the thread of {@link LogAgent}.
  */
 public final class DiskWatch {
     /** The interval between checks while there is enough space. It is long, because each check wakes an idle node. */
     public static final long CHECK_MILLIS = 1_000;
 
-    /** The interval between checks while the disk is full. It is short, because writes are waiting. */
+    /** The interval between checks while the disk is full or nearly full. It is short, because writes may be waiting. */
     public static final long FULL_CHECK_MILLIS = 100;
 
     private final Disk disk;
@@ -97,7 +97,7 @@ public final class DiskWatch {
         checkAtNanos = now + TimeUnit.MILLISECONDS.toNanos(isShort() ? FULL_CHECK_MILLIS : CHECK_MILLIS);
     }
 
-    /** Whether the disk was full or nearly full at the last check. */
+    /** Whether the disk was last reported as full or nearly full. */
     boolean isShort() {
         return full || isScarce();
     }

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Verifies a peer's snapshot as it arrives, because reading it all at the end would block votes and promises for
- * seconds. An error means that the received bytes were bad, not that this disk is corrupt. Confined to one thread.
+ * Verifies a peer's snapshot as it arrives, because reading it all at the end would block votes and lease promises for
+ * seconds. Corruption is blamed on the transfer, not on this disk. Confined to one thread.
  */
 final class IncomingSnapshotCheck extends SnapshotReader.Ignoring implements AutoCloseable {
     /** Verification waits for this many new bytes, because fewer rarely contain a complete checksummed part. */

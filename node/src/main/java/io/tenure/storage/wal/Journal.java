@@ -96,12 +96,12 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Performs the writes in order as one group commit: one write and one fsync of {@code logs.txt}, unless entries are
-     * truncated. Only the last hard state is written, after everything else. A crash may therefore leave the log ahead of the
+     * Performs the writes in order as one group commit: usually one fsync of {@code logs.txt}, and more for a truncation or
+     * a snapshot installation. Only the last hard state is written, after everything else. A crash may therefore leave the log ahead of the
      * stored term, which recovery corrects.
      *
      * @return true if everything is durable; false if the disk is full. No record is torn then, and {@link #finishWrite} must
-     *     succeed before anything else is written
+     *     succeed before the next call of this method
      * @throws JournalFailure if the disk failed
      * @throws IllegalStateException if a write does not fit this log
      */
@@ -127,7 +127,7 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Reads entries from disk for a lagging peer: at least one, and then up to {@code bytesMax} or the entry limit of a message.
+     * Reads entries from disk: at least one, and then up to {@code bytesMax} or about the entry limit of a message.
      * Returns none if {@code firstIndex} is past the end of the log, or has been compacted.
      *
      * @throws JournalFailure if the disk failed
@@ -254,7 +254,7 @@ public final class Journal implements AutoCloseable {
      * Durably makes the finished {@code snapshot.tmp} the current snapshot, or deletes it if a newer one has come from a peer.
      *
      * <p>It is enough that the log has synced the snapshot's last entry with the same term, because the log never changes up to
-     * there. So this does not wait for writes that are blocked on a full disk, which often need the space that it frees.
+     * there. So this does not wait for writes that are blocked on a full disk, which often need the space that compaction then frees.
      *
      * @return the current snapshot's last entry, or null to retry later. That happens if the disk is full, or if the entry is not
      *     synced here yet, because peers committed it first or it has yet to replace a conflicting entry
@@ -296,7 +296,7 @@ public final class Journal implements AutoCloseable {
 
     /**
      * Returns the first index that compaction must keep to retain at least {@code bytes} of log. It also keeps the entries after
-     * a snapshot that is being sent, or the peer would need another one at once. That extra log is limited to the larger of
+     * a snapshot that is being sent, or the peer would need another snapshot at once. That extra log is limited to the larger of
      * {@code heldBytes} and twice the snapshot's size, beyond which a new snapshot is cheaper to send.
      */
     public long firstIndexKeeping(long bytes, long heldBytes) {
@@ -395,7 +395,7 @@ public final class Journal implements AutoCloseable {
         T run() throws IOException;
     }
 
-    /** Runs a write that can be postponed. On a full disk it is skipped, and a later call makes up for it. */
+    /** Runs a write that can be postponed. On a full disk it is skipped, and it is up to the caller to try again. */
     private void writeUnlessFull(String what, DiskWork<Metadata> write) {
         metadata = run(what, () -> {
             try {

@@ -20,7 +20,7 @@ import java.util.List;
 
 /**
  * Verifies a whole data directory by the same rules as recovery, without changing it. It is meant for a stopped node;
- * on a running one, the last lines may look like a torn write.
+ * on a running node, the last lines may look like a torn write.
  */
 public final class JournalCheck {
     private static final int PROBLEMS_MAX = 100;
@@ -77,7 +77,7 @@ public final class JournalCheck {
             return !problems.isEmpty();
         }
 
-        /** Whether the node needs a repair from its peers before it can start. */
+        /** Whether there is a problem that stops recovery, so that the node needs its peers or an operator before it can start. */
         public boolean needsRepair() {
             return problems.stream().anyMatch(problem -> !problem.isRepairedAtStart());
         }

@@ -199,7 +199,7 @@ final class JournalRecovery {
     }
 
     /**
-     * Records this boot. The term is raised to the log's, because the power may have failed between their fsyncs. The snapshot's
+     * Records this boot. The stored term is raised to the last entry's, because entries are synced before the metadata. The snapshot's
      * index is not recorded as committed here, because the index records up to it may not be synced yet.
      */
     private void boot() throws IOException {

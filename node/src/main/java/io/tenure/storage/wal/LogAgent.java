@@ -31,20 +31,20 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The stage that owns the journal. It writes all queued entries with one fsync and publishes their sequence number. It then reads for
- * slow followers. It syncs {@code logs.idx} within {@value #INDEX_SYNC_MILLIS} ms of a write, records the commit index at most every
+ * The log stage, which owns the journal. It writes queued entries as a group commit and publishes their sequence number. It then reads for
+ * slow followers. It syncs {@code logs.idx} about {@value #INDEX_SYNC_MILLIS} ms after a write, records the commit index at most every
  * {@value #COMMIT_RECORD_MILLIS} ms, and does both at shutdown.
  *
- * <p>The core publishes the commit index only <em>after</em> it has queued the {@link Persist} of the same turn, and this stage reads it
- * <em>before</em> it takes the writes. So a recorded commit index never covers an entry that is about to be replaced.
+ * <p>The core publishes the commit index only <em>after</em> it has queued the {@link Persist} of the same turn, and this stage reads
+ * the index <em>before</em> it takes the writes. So a recorded commit index never covers an entry that is about to be replaced.
  *
  * <p>{@link #doWork} throws {@link JournalFailure} on any disk failure, and the node must then stop.
  */
 public final class LogAgent implements Stage {
-    /** The longest time that a record in {@code logs.idx} stays unsynced. */
+    /** The delay after which new records in {@code logs.idx} are due for an fsync. */
     public static final long INDEX_SYNC_MILLIS = 100;
 
-    /** The shortest interval between two writes of the commit index to the metadata. */
+    /** The shortest interval between two periodic writes of the commit index to the metadata. */
     public static final long COMMIT_RECORD_MILLIS = 1_000;
 
     /** The pause before a group commit is retried on a full disk. */
@@ -79,7 +79,7 @@ public final class LogAgent implements Stage {
     /** Up to this index, the entries on disk are committed, and no pending write will replace them. */
     private long settledIndex;
 
-    /** The snapshot after which low disk space last caused an early roll, so that each causes only one. Null while space is ample. */
+    /** Limits early rolls on a nearly full disk to one per snapshot: the snapshot that was current at the last attempt, or null. */
     private EntryId rolledAfter;
 
     private long indexDueNanos = NEVER;
@@ -143,7 +143,7 @@ public final class LogAgent implements Stage {
             Supplier<MemberView> members,
             ConfigurationFile configurationFile) {}
 
-    /** What the stage needs to persist the cluster time for TTLs, and to read old entries for watches. {@code read} receives those. */
+    /** What the stage needs to persist the cluster time for TTLs, and to read old entries for watches, which go to {@code read}. */
     public record Keys(
             PendingClusterTime time, TimeFile timeFile, HistoryFeed history, Consumer<HistoryFeed.Entries> read) {}
 

@@ -20,7 +20,7 @@ import java.util.List;
 
 /**
  * The log segments of an open journal, of which the last is written to. It locates entries, and appends, truncates,
- * rolls and drops segments. It retries nothing, and its state is undefined after an error.
+ * rolls and drops segments. It retries nothing, and its state is undefined after any error but a full disk.
  */
 public final class LogFiles implements AutoCloseable {
     private final Disk disk;
@@ -145,7 +145,7 @@ public final class LogFiles implements AutoCloseable {
 
     /**
      * Truncates from a corrupt entry whose predecessor is intact. Its line is invalidated first: if the power failed between
-     * truncating the two files, recovery would accept it as a valid line that has only lost its record.
+     * truncating the two files, recovery would otherwise accept the entry as a valid line that has only lost its record.
      */
     void truncateCorrupt(long from) throws IOException {
         Segment segment = segmentOf(from);

@@ -27,10 +27,10 @@ final class SegmentScrub implements AutoCloseable {
     private long next;
 
     /**
-     * Opens a segment.
+     * Opens both files of a segment for reading. Entries that are appended later are not verified.
      *
-     * @param start where the segment starts; its counts are ignored
-     * @param next the first index to verify
+     * @param start gives the segment's first index, log-wide offset and preceding checksum; its other fields are ignored
+     * @param next the log index of the first entry to verify
      * @param commitIndex the last index to verify in the active segment; a rolled segment is verified to its end
      */
     SegmentScrub(Disk disk, LogDirectory.SegmentPaths files, Segment start, long next, long commitIndex)
@@ -63,7 +63,7 @@ final class SegmentScrub implements AutoCloseable {
      * Verifies some entries, at least one.
      *
      * @return bytes read
-     * @throws CorruptionException if one is corrupt
+     * @throws CorruptionException if an entry is corrupt
      */
     long step(int bytesMax) throws IOException {
         int count = reader.verify(next, bytesMax);

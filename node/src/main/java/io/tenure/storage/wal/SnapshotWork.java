@@ -12,11 +12,11 @@ import io.tenure.stage.Stage;
 import java.util.function.Consumer;
 
 /**
- * The log stage's work on snapshots. It adopts those that this node has written and compacts the log, reads chunks for
+ * The log stage's work on snapshots. It makes each snapshot that this node writes the current one, compacts the log, reads chunks for
  * followers, and stores and verifies chunks from the leader. Confined to the log stage's thread.
  */
 final class SnapshotWork {
-    /** The additional log that is kept for a peer that is being sent a snapshot. */
+    /** The extra log kept for a peer that is being sent a snapshot is limited to this size, or to twice the snapshot's if that is more. */
     private static final long HELD_LOG_BYTES = 64 << 20;
     /** The amount of log that compaction deletes between two group commits, rounded up to whole segments. */
     static final long DROPPED_BYTES_PER_TURN = 4 << 20;

@@ -84,7 +84,7 @@ final class TailRecovery {
             if (!buffer.hasRemaining()) {
                 flush();
             }
-            // A segment's first record always has the index before the segment. DirectoryScan relies on that.
+            // DirectoryScan needs the first record's syncedUpTo to be the index of the entry before the segment.
             long syncedUpTo = index == firstIndex ? index - 1 : index;
             record.set(offset, entry.length(), entry.session(), entry.number(), entry.keyHash(), syncedUpTo);
             checksum = record.seal(checksum, entry.bytes(), entry.offset());
