@@ -72,7 +72,7 @@ final class Backpressure {
         }
     }
 
-    /** Resumes clients in the order in which they were paused. A resumed client may deliver requests and be paused again at once. */
+    /** Resumes, in pause order, the clients with at most half their limit in flight. A resumed client may be paused again at once. */
     void resumePaused() {
         for (int left = paused.size(); left > 0 && hasCapacity() && !paused.isEmpty(); left--) {
             GatewayClient client = paused.poll();
@@ -85,7 +85,7 @@ final class Backpressure {
         }
     }
 
-    /** Whether an eighth of the request slots is free, and at least one. This is true on an idle node, so no client stays paused forever. */
+    /** Whether at least an eighth of the request slots, and at least one slot, is free. An idle node passes, so no pause lasts forever. */
     private boolean hasCapacity() {
         return tickets.used() < limits.ticketsMax() && tickets.used() <= limits.ticketsMax() - limits.ticketsMax() / 8;
     }

@@ -27,7 +27,7 @@ public interface ClientConnection {
         send(Responses.evaluated(requestId, nodeId, evaluated));
     }
 
-    /** Called when this client's transaction is queued for the Raft agent. These calls therefore come in log order. */
+    /** Called when this client's transaction is queued for the Raft agent, which appends transactions to the log in the same order. */
     default void onQueued() {}
 
     /** Whether the client has read most earlier responses, so that a watch may send more. */

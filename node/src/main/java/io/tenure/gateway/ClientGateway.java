@@ -176,7 +176,7 @@ public final class ClientGateway implements Stage {
 
     private boolean deny(GatewayClient client, long id, Refusal refusal) {
         if (refusal != null) {
-            // A node that is cut off may not know a user's newest rights, so the client must ask another one.
+            // A node that is cut off may not know a user's newest rights, so the client must ask another node.
             boolean mayBeOutdated = gate.usersVersion() != Users.ANY_VERSION && !leads() && !isInSync();
             sender.sendDirect(
                     client,
@@ -239,7 +239,7 @@ public final class ClientGateway implements Stage {
     }
 
     /**
-     * Reads a key without a request message, for the other ports of this node.
+     * Reads a key without a request message, for the Redis port of this node.
      *
      * @param leastIndex the log index that a stale read must include
      * @param ageMillisMax the allowed staleness, or 0 for a linearizable read
@@ -274,7 +274,6 @@ public final class ClientGateway implements Stage {
         return replica.store().appliedIndex() >= 0;
     }
 
-    /** What this node knows of its cluster's identity. */
     public ClusterIdentity clusterIdentity() {
         return new ClusterIdentity(
                 cluster.clusterId(),
@@ -410,7 +409,7 @@ public final class ClientGateway implements Stage {
     }
 
     private void onStatus(GatewayClient client, long id, StatusRequest request) {
-        // The count is the client's claim, so one report adds no more than its connection can have in flight.
+        // The client's count cannot be verified, so cap it at the requests that one connection can have in flight.
         reports.onFailed(Math.min(Integer.toUnsignedLong(request.getFailedRequests()), limits.ticketsPerClientMax()));
         if (request.getRoundTripsCount() > 0) {
             origins.add(clock.nanoTime(), request.getRoundTripsList(), client.reads, client.writes);

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * @param core wakes the consumer of {@code requests}
  * @param transfers passes a leadership transfer to the core ahead of {@code requests}, and returns false if its queue is full
  * @param history committed entries, for watches
- * @param commitTimes timings of some writes, each added before its response
+ * @param commitTimes timings of sampled writes, each queued before that write's response
  */
 public record ClientQueues(
         ClientRing requests,

@@ -68,7 +68,7 @@ public final class ClientRing {
 
     private final ManyToOneRingBuffer ring;
 
-    /** The queued requests with many keys, kept as objects to avoid parsing them twice. They may use as many bytes as the ring. */
+    /** Queued transactions, scans and multi-key reads, as objects to avoid parsing them twice. Their memory limit is the ring's size. */
     private final Queue<Parsed> parsed = new ConcurrentLinkedQueue<>();
 
     private final AtomicLong parsedBytes = new AtomicLong();

@@ -22,7 +22,7 @@ public final class FlightRecorder {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-    /** The p99 estimate is multiplied by this for each slower write. It takes 99 faster writes to undo that. */
+    /** Each write slower than the p99 estimate multiplies the estimate by this factor. It takes 99 faster writes to undo one rise. */
     private static final double RISE = 1.1;
 
     private static final double FALL = Math.pow(RISE, -1.0 / 99);
@@ -49,7 +49,7 @@ public final class FlightRecorder {
     private final ArrayDeque<TimedWrite> slowestBySecond = new ArrayDeque<>();
     private double p99Nanos = 1_000_000;
 
-    // The following counters cover only the slowest 1% of writes.
+    // The following counters cover only the slowest 1% of the sampled writes.
     private final CountsByNode closedBy = new CountsByNode();
     private long queueNanos;
     private long commitNanos;
@@ -61,7 +61,7 @@ public final class FlightRecorder {
     /** Records a successful write. {@code times} is null unless the Raft agent has sampled this write. */
     void onResponse(long arrivedAtNanos, CommitTimes times, long now) {
         writes.add(now - arrivedAtNanos);
-        // A retry or a failed condition waits for an entry that was appended before it arrived. Skip those.
+        // Skip a request that arrived after its entry was appended, as a retry or a failed condition can.
         if (times != null && times.appendedAtNanos() - arrivedAtNanos >= 0) {
             TimedWrite write = new TimedWrite(arrivedAtNanos, times, now);
             keep(write);

@@ -85,7 +85,7 @@ public final class GatewayMeter {
         return reads[mode.getNumber()][indexOf(end)];
     }
 
-    /** The number of plain SETs, and of transaction steps that write a value, received as leader. */
+    /** The number of SETs, compare-and-sets and transaction steps that write a value, received as leader. */
     public long sets() {
         return sets;
     }
@@ -100,7 +100,7 @@ public final class GatewayMeter {
         return transactions;
     }
 
-    /** The number of writes that this leader refused, or whose outcome is unknown. */
+    /** The number of queued writes that were refused or whose outcome is unknown. Redirects to the leader do not count. */
     public long failedWrites() {
         return failedWrites;
     }

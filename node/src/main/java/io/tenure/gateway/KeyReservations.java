@@ -23,11 +23,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /**
- * Puts writes into the {@link ClientRing}, and delays those whose keys a script has reserved. Without that, a script could never commit on
- * a key that other clients write all the time. A reservation may end at any moment, because the commit still validates the script's reads.
+ * Puts writes into the {@link ClientRing}, and delays those whose keys a Lua script has reserved. Otherwise, a script might never commit on a
+ * key that other clients keep writing. Ending a reservation early is safe, because the commit still validates the script's reads.
  *
- * <p>Scripts and writes take turns. While a request waits, no reservation begins. When the last one has ended, the delayed writes run, and
- * then the next reservations begin. So no write waits longer than {@link #NANOS_MAX}. Confined to the network thread.
+ * <p>No reservation begins while a request is delayed. When all reservations have ended, the delayed writes are queued first, and then the
+ * waiting scripts. So a write is delayed for about {@link #NANOS_MAX} at most. Confined to the network thread.
  */
 final class KeyReservations {
     /** The longest reservation: enough for a read across regions and a script, and a third of a Redis command's default timeout. */
@@ -134,7 +134,7 @@ final class KeyReservations {
         return proceed(ticket, request, usersVersion);
     }
 
-    /** Queues a request of a script that has a reservation, or returns false. It is never delayed, so two scripts cannot deadlock. */
+    /** Queues a request of a script with a reservation, without delay so that scripts cannot deadlock. Returns false if the ring is full. */
     private boolean proceed(long ticket, ClientRequest request, long usersVersion) {
         if (!queue(ticket, request, usersVersion)) {
             return false;

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * A linearizable read under the leader's lease, which needs no disk, peer or other thread (docs/internals/lease.md,
+ * A linearizable read under the leader's lease or a follower's read lease. It needs no disk, peer or other thread (docs/internals/lease.md,
  * 8.1). Each step reads shared state once, so that a test can change that state between any two steps:
  *
  * <ol>
@@ -15,12 +15,12 @@ import java.util.function.ToLongFunction;
  *   <li>Check that the applied index has reached the lease's minimum index.
  *   <li>Read the map, while no transaction is half applied.
  *   <li>Read the clock itself, not a cached time. It must be before the lease's end.
- *   <li>Load the lease again. It must have the same leadership and epoch, and must not have been shortened.
+ *   <li>Load the lease again. It must have the same term and epoch, and must still cover the time of step 4.
  * </ol>
  *
  * <p>The read takes effect at step 3. The lease was still valid at step 4, so no other leader had committed anything,
  * and the map had every write acknowledged before the request. A pause at any point makes the response late, not stale.
- * If a check fails, the read needs a quorum. One thread runs one read at a time, while lease and store change freely.
+ * If a check fails, the caller must read another way. One thread runs one read at a time, while lease and store change freely.
  */
 public final class LeaseRead {
     private enum Step {

@@ -14,8 +14,8 @@ public interface PublishHost {
     boolean hasRoom();
 
     /**
-     * Takes the messages of one request. The gateway runs their transaction, or else an empty linearizable read, as a request of the returned
-     * connection. The host later calls {@code onReply} once, and then wakes the gateway's stage.
+     * Takes the messages of one request, and returns an internal connection. On that connection, the gateway runs the request's transaction,
+     * or an empty linearizable read if there is none. The host later calls {@code onReply} once, and then wakes the gateway's stage.
      */
     ClientConnection begin(List<ChannelMessage> messages, Consumer<ClientReply> onReply);
 }

@@ -106,7 +106,7 @@ final class RequestGate {
 
     /**
      * Records an administrative request that the last check has admitted. Clients repeat these requests until they are complete, so
-     * one that is the same as the connection's {@code previous} one is not recorded again.
+     * a repeat of the connection's {@code previous} action is not recorded, except for a transfer or a new consistency check.
      *
      * @return the value of {@code previous} for the connection's next request
      */

@@ -1,6 +1,6 @@
 package io.tenure.gateway;
 
-/** Is notified of each valid SET and GET that reaches a node while it leads, for {@code dump.txt}. */
+/** Is notified of the valid writes and key reads, but not the scans, that reach a node while it leads, for {@code dump.txt}. */
 @FunctionalInterface
 public interface RequestListener {
     /** A longer value is truncated before it is decoded. This is a little more than a line of {@code dump.txt} shows. */

@@ -22,10 +22,7 @@ import io.tenure.security.UserRules;
 import io.tenure.storage.entry.Operation;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * Validates one request at a time. Each method returns what is wrong, as a sentence for the client,
- * or null. Confined to one thread.
- */
+/** Validates one request at a time. Each check returns what is wrong, as a sentence for the client, or null. Confined to one thread. */
 final class RequestValidator {
     private static final int MEMBERS_BYTES_MAX = 4096;
 
@@ -74,7 +71,7 @@ final class RequestValidator {
         return wrongWithWrite();
     }
 
-    /** The last validated request if it was a plain write, otherwise null. */
+    /** The last validated request if it was a plain SET or came as a {@link SetFrame}, otherwise null. */
     Write write() {
         return write;
     }
@@ -104,7 +101,7 @@ final class RequestValidator {
 
     private String validateGet(GetRequest get) {
         keyRead = ByteStrings.of(get.getKey());
-        // The fixed limit applies, so that a key stays readable after the configured limit is lowered.
+        // Use the protocol's limit, so that a key stays readable after the configured limit is lowered.
         String wrong = Limits.tooLong("key", keyRead.length, Limits.KEY_BYTES_MAX);
         wrong = wrong == null && !get.getAnyBytes() ? notText("key", get.getKey()) : wrong;
         return wrong == null ? wrongWithMode(get) : wrong;

@@ -195,7 +195,7 @@ final class ResponseSender {
         client.connection.send(reply);
     }
 
-    /** Replaces a read's response with BUSY if the users have changed, because its data may be newer than the reader's revocation. */
+    /** Replaces a read's response with BUSY if the users have changed, because the data may have been written after a revocation. */
     ClientReply unlessUsersChanged(long usersVersion, ClientReply reply) {
         return gate.isCurrent(usersVersion) ? reply : responses.usersChanged(reply.getId());
     }

@@ -29,7 +29,7 @@ final class CommitTimer {
     /** A ring that is indexed by turn number. Its elements are allocated on first use. */
     private final Turn[] turns = new Turn[TURNS_MAX];
 
-    // Turn numbers, in order: the first uncommitted, the first unsynced, the first not on a majority, the next.
+    // Turn numbers: the first uncommitted, the first not synced here, the first not on a majority, and the next.
     private long uncommitted;
     private long unsynced;
     private long unreplicated;
@@ -38,7 +38,7 @@ final class CommitTimer {
     private long lastIndex;
     private long committedIndex;
 
-    /** The follower with a read lease whose acknowledgement the entries up to {@link #heldIndex} were last seen to wait for. */
+    /** The follower with a read lease that most recently delayed the commit of the entries up to {@link #heldIndex}. */
     private int holder;
 
     private long heldIndex;
@@ -81,7 +81,7 @@ final class CommitTimer {
         heldIndex = index;
     }
 
-    /** Reports the timings of the oldest write that this turn has committed, and starts timing the entries that it has appended. */
+    /** Reports the timings of the oldest write committed in this turn, and starts timing the entries appended in this turn. */
     void endTurn(long now, long logEnd, long commitIndex, List<Output.Ready> ready) {
         Output.Ready first = oldestWrite(ready);
         committedIndex = commitIndex;

@@ -43,7 +43,7 @@ public record Dependencies(
     /**
      * Limits that are not settings.
      *
-     * @param leaseMillisMax no member asks for a longer lease, so a node that has lost its promises waits this long
+     * @param leaseMillisMax the longest lease that any member asks for; a node that has lost its record of leases waits this long
      * @param sentMax how many messages a leader remembers the send time of
      * @param memory this replica's share of the heap
      */
@@ -78,8 +78,8 @@ public record Dependencies(
          * Returns the sender for messages to the peers.
          *
          * @param known the data directory that each peer had when it last connected
-         * @param peers receives their messages
-         * @param linkEvents may drop events, because the core learns the same from messages a little later
+         * @param peers receives the peers' messages
+         * @param linkEvents receives changes of the connections; it may drop them, because the core learns the same from messages a little later
          */
         PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox peers, Consumer<Input> linkEvents);
     }

@@ -25,7 +25,7 @@ final class LogQueues {
     final PendingClusterTime time;
     final AtomicLong commitIndex = new AtomicLong();
 
-    /** The index that a backup needs the next snapshot to include. The Raft agent resets it to 0 when it takes the request. */
+    /** The index that a backup needs the next snapshot to include. The Raft agent resets the value to 0 on taking the request. */
     final AtomicLong wantedSnapshot = new AtomicLong();
 
     /** All writes up to this sequence number are synced. */

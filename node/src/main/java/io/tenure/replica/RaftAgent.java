@@ -200,7 +200,7 @@ final class RaftAgent implements Stage {
         }
     }
 
-    /** Whether another turn is needed at once. A consumer with a full queue wakes this stage when it has capacity again. */
+    /** Whether another turn is needed at once. A full queue needs no polling, because its consumer wakes this stage after draining it. */
     private boolean hasMoreWork() {
         boolean clientsWait = (!queues.clients().requests().isEmpty()
                         || !queues.clients().admin().isEmpty()
@@ -321,7 +321,7 @@ final class RaftAgent implements Stage {
         }
     }
 
-    /** Takes client requests from their queue, except while a downstream queue is full, or while leadership is being transferred. */
+    /** Takes client requests from their queue, except while a downstream queue lacks capacity, or while leadership is being transferred. */
     private void takeRequests() {
         if (takesRequests()) {
             requests.take(now, queues.clients().requests(), REQUESTS_PER_TURN);

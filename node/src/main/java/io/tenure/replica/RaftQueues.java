@@ -21,7 +21,7 @@ record RaftQueues(
         ClientQueues clients,
         LogQueues log,
         Inbox<ApplyBatch> applier) {
-    /** The queue length for each peer. A leader has at most half as many messages with entries in flight. */
+    /** The queue length for each peer: twice the number of messages with entries that a leader may have in flight to one follower. */
     static final int PEER_MESSAGES_MAX = 512;
 
     static final int EVENTS_MAX = 256;
@@ -31,8 +31,8 @@ record RaftQueues(
     static final int APPLY_BATCHES_MAX = 1024;
 
     /**
-     * The capacity of the response queue. The core has at most a quarter as many requests in flight, and accepts none while the queue is
-     * half full. So every response fits, even if leadership ends and all requests are refused at once.
+     * The capacity of the response queue: four times the highest limit on requests in flight. The Raft agent takes no requests while this
+     * queue is more than half full. So every response fits, even if leadership ends and all requests are refused at once.
      */
     static final int RESPONSES_MAX = 4 * SettingsLimits.OUTSTANDING_REQUESTS_HIGHEST;
 }

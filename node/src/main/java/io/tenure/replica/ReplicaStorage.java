@@ -55,12 +55,12 @@ final class ReplicaStorage {
 
     private static final int SNAPSHOT_TASKS_MAX = 64;
 
-    /** Backups are limited to the snapshot rate divided by this, to protect the latency of writes. */
+    /** Backups get the snapshot rate divided by this, to protect write latency. {@link #backupBytesPerSecondMax} raises very low rates. */
     private static final int BACKUP_RATE_SHARE = 8;
 
     private static final long BACKUP_BYTES_PER_SECOND_MIN = 1 << 20;
 
-    /** Deletions may use disk space of up to the size of a snapshot divided by this. */
+    /** The disk space reserved for the log entries of deletions is the size of a snapshot divided by this. */
     private static final int DELETIONS_SHARE = 4;
 
     /** The limit for each of the three buffers of watches: recent changes, older changes and queued entries. */

@@ -18,7 +18,7 @@ final class ScrubStage implements Stage {
     private static final Logger LOGGER = LoggerFactory.getLogger(ScrubStage.class);
     private static final int STEP_BYTES = 64 << 10;
 
-    /** The interval between the starts of two passes is at least this many times the duration of a pass. */
+    /** The interval between the starts of two passes is at least this many times the time that a pass needs at the rate limit. */
     private static final long PERIOD_FACTOR = 4;
 
     private static final long LOG_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);

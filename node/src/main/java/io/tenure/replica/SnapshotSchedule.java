@@ -6,13 +6,12 @@ import io.tenure.raft.EntryId;
 import java.util.List;
 
 /**
- * Decides when this node takes its next snapshot: after a set amount of committed log, but at least the last snapshot's
- * size, so that snapshots cost no more than the log. The very first one, and the first after an installed snapshot, is
- * delayed by a share that differs per member. Otherwise all members would write at once, and no majority would be
- * unaffected.
+ * Decides when this node takes its next snapshot: after a set amount of committed log, but at least the last snapshot's size, so that
+ * snapshots write about as much as the log at most. A node's first snapshot, and its first after installing a leader's, is delayed by a
+ * different amount on each member. Otherwise, all members would write snapshots at once, which would slow down every majority.
  *
- * <p>Only one snapshot is in progress at a time, because it owns {@code snapshot.tmp} until the log stage reports the
- * outcome. Confined to the Raft agent's thread.
+ * <p>Only one snapshot is in progress at a time, because it owns {@code snapshot.tmp} until the log stage reports the outcome. Confined to
+ * the Raft agent's thread.
  */
 final class SnapshotSchedule {
     /** When disk space is low, a snapshot must free at least the size of the data divided by this. */
@@ -34,7 +33,7 @@ final class SnapshotSchedule {
 
     /** The peak size of the data since low disk space last triggered a snapshot. */
     private long scarceDataBytes;
-    /** Whether the last snapshot was abandoned. */
+
     private boolean wasAbandoned;
 
     /**
@@ -83,7 +82,7 @@ final class SnapshotSchedule {
         }
     }
 
-    /** Requests a snapshot for a follower. If the last one was abandoned, the follower waits for the next regular one. */
+    /** Requests a snapshot for a follower, unless the last snapshot was abandoned. The follower then waits for the next scheduled snapshot. */
     void onWantedByFollower(long index) {
         if (!wasAbandoned) {
             onWanted(index);
@@ -126,7 +125,7 @@ final class SnapshotSchedule {
             wasAbandoned = bytes == 0;
             snapshotBytes = bytes > 0 ? bytes : snapshotBytes;
             lastIndex = bytes > 0 ? Math.max(lastIndex, last.index()) : lastIndex;
-            // An abandoned snapshot is retried only on a new request.
+            // Clear all requests, so that an abandoned snapshot is not retried until it is requested or due again.
             wantedIndex = 0;
         }
     }

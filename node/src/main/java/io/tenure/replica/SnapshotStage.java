@@ -21,12 +21,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Writes snapshots in the background, and loads installed ones while the applier waits. Writing is rate-limited so that
- * log fsyncs are not delayed, and pauses for as long as it works, so that it uses at most half a CPU.
+ * Writes snapshots in the background, and loads a leader's snapshot while the applier waits. Writing is rate-limited to protect log fsyncs,
+ * and pauses after each step for as long as the step took, so that it uses about half a CPU at most.
  */
 final class SnapshotStage implements Stage {
     private static final int TURN_BYTES = 64 << 10;
-    /** The longest pause between two steps of writing. A step that took longer was waiting for the disk, not using the CPU. */
+    /** The most time that one step counts as CPU work when its pause is computed. A longer step was probably waiting for the disk. */
     private static final long PAUSE_NANOS_MAX = 10_000_000;
 
     /** A snapshot for a backup pauses this many times as long as it works, to spare the latency of writes. */
@@ -121,7 +121,6 @@ final class SnapshotStage implements Stage {
         }
     }
 
-    /** Abandons a snapshot in progress. */
     @Override
     public void onClose() {
         try {
@@ -210,7 +209,7 @@ final class SnapshotStage implements Stage {
         writtenBytes = 0;
     }
 
-    /** Abandons the snapshot in progress, because the leader has sent one, the disk is full, or the node stops. */
+    /** Abandons the snapshot in progress, because the leader has sent its own snapshot, the disk is full, or the node stops. */
     private void abandon() throws IOException {
         if (writing == null) {
             return;

@@ -32,7 +32,7 @@ public final class BackupFile {
     /**
      * Reads the first line.
      *
-     * @throws CorruptionException if it is not the first line of a backup; the message says why
+     * @throws CorruptionException if that line is not a backup header; the message says why
      * @throws StorageException if the file cannot be read
      */
     public BackupFile(Disk disk, String path) {

@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves {@code snapshot.txt} to clients that take a backup, and asks for a new snapshot if that one is too old. A download keeps its
+ * Serves {@code snapshot.txt} to clients that take a backup, and asks for a new snapshot if the file is too old. A download keeps its
  * file open, so a newer snapshot does not disturb it. All downloads share one rate limit.
  */
 public final class BackupStage implements Stage {

@@ -88,7 +88,7 @@ public final class Restore {
         requireEmpty();
     }
 
-    /** Sets whether the new cluster has the users of the old one, which is the default. */
+    /** Sets whether the new cluster has the users of the old cluster, which is the default. */
     public Restore withUsers(boolean keeps) {
         keepsUsers = keeps;
         return this;
@@ -106,7 +106,7 @@ public final class Restore {
         }
     }
 
-    /** Refuses a clock that is clearly behind the one of the machine that took the backup. */
+    /** Refuses to restore if this machine's clock is more than {@link #CLOCK_SKEW_MAX} behind the time of the backup. */
     public void requireClockAfter(Instant backupTime) {
         requireClockAfter(backupTime.minus(CLOCK_SKEW_MAX), "the backup was taken at " + backupTime);
     }
@@ -136,7 +136,7 @@ public final class Restore {
         }
     }
 
-    /** Marks the directory as incomplete, then loads, writes, syncs and verifies the old data. After any failure, the directory stays marked. */
+    /** Marks the directory as incomplete, then loads, writes, syncs and verifies the old data. The mark is removed only on success. */
     public Created run(Supplier<SavedState> source, RandomGenerator random) {
         try {
             directory.create();
@@ -194,7 +194,7 @@ public final class Restore {
         return keepsUsers ? state.store().cluster().users() : ClusterState.NONE.users();
     }
 
-    /** Writes the new cluster's snapshot, without sessions or members. Keys keep their revisions; keys from format 1 get their first. */
+    /** Writes the new cluster's snapshot, without sessions or members. Keys keep their revisions; format 1 data gets the base index. */
     private void writeSnapshot(SavedState state, EntryId base) throws IOException {
         StateMachine store = state.store();
         if (store.switchIndex() == 0) {

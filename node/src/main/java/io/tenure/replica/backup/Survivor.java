@@ -86,9 +86,9 @@ public final class Survivor {
     }
 
     /**
-     * Returns the loaded state with its cluster time. Without {@code time.txt}, the snapshot's time is the only estimate; zero
-     * would extend every TTL by the old cluster's age. The estimate is dropped if a later leader seems to have set the time back,
-     * because a key expires before it.
+     * Returns the loaded state with its cluster time, the clock for TTLs. If {@code time.txt} is lost, the snapshot's time is the estimate,
+     * because zero would extend every TTL by the old cluster's age. A leader of a later term may have set the time back, though. So if the
+     * log ends in a later term than the snapshot, the estimate is used only if every expiry time lies after the estimate.
      */
     private SavedState withTime(StateLoader loader, SnapshotHeader snapshot, long committedIndex) {
         long recordedMillis =
@@ -174,7 +174,7 @@ public final class Survivor {
         }
     }
 
-    /** Protects the survivor's files. The usual readers change some, for example by deleting a corrupt {@code time.txt}. */
+    /** Protects the survivor's files from the storage classes that read them, which would, for example, delete a corrupt {@code time.txt}. */
     private static final class ReadOnlyDisk extends ForwardingDisk {
         ReadOnlyDisk(Disk disk) {
             super(disk);

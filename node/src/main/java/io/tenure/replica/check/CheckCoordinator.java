@@ -44,7 +44,7 @@ final class CheckCoordinator {
         return (finished >= number ? reply.setResult(lastResult) : reply).build();
     }
 
-    /** Handles a member's request for a check, which is granted once it has applied all that was committed at its previous request. */
+    /** Handles a member's request for a check. The member must first have applied all that was committed at its previous request. */
     void onWanted(int member, long appliedIndex) {
         Long catchUpIndex = catchUpIndexes.put(member, raft.commitIndex());
         isWanted |= round == null && catchUpIndex != null && appliedIndex >= catchUpIndex;

@@ -97,7 +97,7 @@ final class CheckRound {
                 .setHash(hashOf(member));
     }
 
-    /** The members that have returned a comparable hash, grouped by it. */
+    /** The members that have returned a comparable hash, grouped by equal hashes. */
     private List<List<Integer>> groups() {
         List<List<Integer>> groups = new ArrayList<>();
         for (int member : members.ids()) {

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 /**
- * A member's part of the consistency check: it hashes its data when the leader asks, and records the results. While it leads, it also runs a
- * {@link CheckCoordinator}. It only reads the core, and needs no timer because heartbeats cause turns. Confined to the Raft agent's thread.
+ * Hashes this member's data when the leader asks, and records the result of the comparison. On the leader, it also runs a
+ * {@link CheckCoordinator}. It never changes Raft state, and relies on heartbeats instead of a timer. Confined to the Raft agent's thread.
  */
 public final class ConsistencyCheck {
     private static final long POLL_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);

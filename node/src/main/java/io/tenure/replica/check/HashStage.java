@@ -7,11 +7,11 @@ import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
 import io.tenure.stage.Wakeable;
 
-/** Hashes point-in-time views of the store on its own thread. It pauses for as long as it works, so it uses at most half a CPU. */
+/** Hashes point-in-time views of the store on its own thread. It pauses for as long as it works, so it uses about half a CPU. */
 public final class HashStage implements Stage {
     /** The capacity of the job queue. It can be small, because all but the newest job are cancelled and end in their first step. */
     private static final int JOBS_MAX = 4;
-    /** Limits the pause after a step. A longer step was waiting for a CPU, not using one. */
+    /** Limits the pause after a step. A step that took longer than this was probably waiting for a CPU, not working. */
     private static final long PAUSE_NANOS_MAX = 10_000_000;
 
     private final Applier applier;

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * Writes {@code dump.txt} off the consensus path. Producers put lines into one ring buffer, which keeps their order,
  * and never wait. This stage writes them in batches within {@value #LINGER_MILLIS} ms, and sleeps when there are none.
  *
- * <p>Half of the buffer is reserved for elections, votes, leases and step-downs, so that they are not dropped. Lines about entries, requests
- * and messages are limited per second, and one line summarizes the rest. The limit is checked before a line is formatted.
+ * <p>Half of the buffer is reserved for elections, votes, leases and step-downs, so load cannot displace them. Lines about entries, requests
+ * and messages are limited per second, and one line counts the dropped lines. The limit is checked before a line is formatted.
  *
  * <p>If a write fails, or only the disk's reserve is left, that is logged once and the write is retried every second. The node keeps
  * running, and lines that do not fit the buffer are dropped and counted.
@@ -218,7 +218,7 @@ public final class DumpWriter implements NodeListener, Stage {
         return failing || (!reportDue && ring.size() < CROWDED_BYTES);
     }
 
-    /** Whether the buffer and the rate limit allow one more optional line. If not, counts it as dropped. */
+    /** Whether the buffer and the rate limit allow one more line about a request or message. If not, counts the line as dropped. */
     private boolean admitOptional() {
         if (!enabled) {
             return false;

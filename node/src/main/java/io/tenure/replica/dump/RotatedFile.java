@@ -36,7 +36,7 @@ final class RotatedFile implements AutoCloseable {
         this.filesKept = filesKept;
     }
 
-    /** Appends whole lines, to a new file if this one is full. On an error nothing counts as appended. */
+    /** Appends whole lines, and first rotates the file if they would not fit. On an error, nothing counts as appended. */
     void append(ByteBuffer lines) throws IOException {
         try {
             long usableBytes = disk.usableBytes(directory);

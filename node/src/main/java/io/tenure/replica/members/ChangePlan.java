@@ -20,7 +20,7 @@ final class ChangePlan {
     /** The fewest voters that tolerate a failure. Shrinking below this number needs the operator's confirmation. */
     private static final int SAFE_VOTERS_MIN = 3;
 
-    /** The change can never be made as it was asked for. The message is a sentence for the operator. */
+    /** The change is not possible with the current members or settings. The message is a sentence for the operator. */
     static final class RefusedException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -46,7 +46,7 @@ final class ChangePlan {
     }
 
     /**
-     * The configuration to append after {@code current}, which is not joint; empty if the change is complete.
+     * The configuration to append after {@code current}, or empty if the change is complete. {@code current} must not be joint.
      *
      * @param hasLeft whether a member no longer uses one of its addresses, so that an update may give it to another member
      */
@@ -203,7 +203,7 @@ final class ChangePlan {
         }
     }
 
-    /** Refuses an address of another member, unless that one is replaced or has moved. The error ends with {@code advice} and its ID. */
+    /** Refuses an address that another member has, unless that member is being removed or has moved. Its ID is appended to {@code advice}. */
     private void requireOwnAddresses(Member member, String advice) throws RefusedException {
         require(
                 !member.peerAddress().equals(member.clientAddress()),
@@ -223,7 +223,7 @@ final class ChangePlan {
         }
     }
 
-    /** Refuses a member that a {@code MEMBERS} entry cannot hold. Even a founding member can fail, because the settings allow more. */
+    /** Refuses a member that a {@code MEMBERS} entry cannot hold. This can hit a founding member, because settings are checked less strictly. */
     private static void requireValid(Member member) throws RefusedException {
         for (String address : List.of(member.peerAddress(), member.clientAddress())) {
             require(

@@ -69,7 +69,7 @@ public final class FormatUpgrade {
         return member == self ? formats.own() : formats.ofPeers().getOrDefault(member, Format.FIRST);
     }
 
-    /** Returns why the upgrade to format 3 must wait, or null. Nodes that do not allow it get no more entries, so the rest must be a quorum. */
+    /** Returns why the upgrade to format 3 must wait, or null. Only nodes that allow format 3 get later entries, so they must be a quorum. */
     Obstacle obstacle() {
         Configuration current = raft.configuration();
         IntPredicate storesWrites = id -> !isSilent(id) && !raft.isFull(id);
@@ -140,7 +140,7 @@ public final class FormatUpgrade {
         }
     }
 
-    /** Passes a {@code FORMAT} entry to the core, and returns whether it was appended. It is not during a leadership transfer. */
+    /** Passes a {@code FORMAT} entry to the core, and returns whether it was appended. A leadership transfer, for example, prevents that. */
     private boolean append(Consumer<Input> step, Input input, int format, String cause) {
         long lastIndex = raft.log().lastIndex();
         step.accept(input);

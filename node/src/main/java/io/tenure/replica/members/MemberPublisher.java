@@ -8,7 +8,7 @@ import io.tenure.stage.Wakeable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes each change of members to the other stages, the peer connections and the node's log. Confined to the Raft agent's thread. */
+/** Logs each change of members, and passes it to the other stages and the peer connections. Confined to the Raft agent's thread. */
 public final class MemberPublisher {
     private static final Logger LOGGER = LoggerFactory.getLogger(MemberPublisher.class);
 

@@ -88,8 +88,8 @@ public final class MemberRequests {
     }
 
     /**
-     * On a cluster's first leader, appends the read leases from its settings to the log. Read leases are granted only according to the log,
-     * because the settings of two nodes may differ.
+     * Appends the read leases from the leader's settings to the log, as long as the log has no configuration yet. Read leases are granted
+     * only according to the log, because the settings of two nodes may differ.
      */
     public void applySettings(Consumer<Input> step) {
         Configuration current = raft.configuration();
@@ -167,7 +167,7 @@ public final class MemberRequests {
         }
     }
 
-    /** Whether a member has moved away from this address in the log, according to its handshake or to this node's settings. */
+    /** Whether a member no longer uses an address that the log records for it, according to its handshake or to this node's settings. */
     private boolean hasLeft(Member member, String address) {
         String stated = statedAddress.apply(member.id());
         if (address.equals(stated)) {

@@ -24,7 +24,7 @@ public record StoredMembers(Configuration founding, Configuration cached, Sorted
     /**
      * Reads the files for a node that starts, and records the founding members in a new directory.
      *
-     * @throws StorageException if the node was removed, or the members have never changed and the settings list others than the directory
+     * @throws StorageException if the node was removed, or the membership has never changed and the settings list different members
      */
     public static StoredMembers open(Settings settings, Disk disk, StateFiles files) {
         ConfigurationFile file = requireNotRemoved(settings, files.configuration());

@@ -7,9 +7,9 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether another member should lead, and which. A candidate must be better and healthy for a whole settle
- * time, which restarts with each leader and so limits how often leadership moves. It doubles for a member whose
- * takeover fails or who leads only briefly, so a flapping node is avoided. It has no clock and does not depend on Raft.
+ * Decides whether another member should lead, and which. A candidate must stay healthy and better than the leader for a waiting period (the
+ * settle time), which restarts with each leader and so limits how often leadership moves. The period doubles for a member that fails to take
+ * over or leads only briefly, so a flapping node is avoided. This class has no clock and does not depend on Raft.
  */
 final class LeaderChoice {
     static final int NOBODY = -1;
@@ -19,7 +19,7 @@ final class LeaderChoice {
 
     private static final int DOUBLINGS_MAX = 6;
 
-    /** A member counts as faster only if it would reduce client latency to this fraction or less. */
+    /** A member counts as faster only if it would reduce client latency to at most this fraction of the latency with the current leader. */
     private static final double FASTER_SHARE = 0.8;
     /** A member counts as faster only if it would also save at least this much time. */
     private static final double FASTER_NANOS = 1_000_000;

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 
 /**
  * Predicts the network latency for clients if a given member led. A read costs the round trip to the leader or to a nearer follower with a
- * read lease. A write costs the round trip to the leader, and the leader's to its nearest majority and the farthest such follower. Disk and
- * queue times are the same for any leader.
+ * read lease. A write costs the round trip to the leader, plus the leader's round trip to its nearest majority or to the farthest follower
+ * with a read lease, whichever is longer. Disk and queue times are assumed to be the same for any leader.
  */
 final class WaitForecast {
     private final List<Integer> members;

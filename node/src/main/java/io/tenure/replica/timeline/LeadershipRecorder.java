@@ -33,7 +33,7 @@ public final class LeadershipRecorder {
     private final LeaseRecorder leases;
     private final LeaseRecorder readLeases;
 
-    /** The newest record. Before the first leader it is a placeholder that has ended. */
+    /** The newest record. Until a leader is known, it is a placeholder that is marked as ended. */
     private TermRecord.Builder last =
             TermRecord.newBuilder().setTerm(-1).setLeader(Raft.NO_LEADER).setEndMillis(0);
 

@@ -47,7 +47,7 @@ public final class UserLines {
         return store.appliedIndex() >= lastIndex.get();
     }
 
-    /** Whether this version of the user table is still the one at the end of the log. */
+    /** Whether a permission check against this version of the user table is still valid: the log has no later change of users. */
     public boolean isCurrent(long usersVersion) {
         return usersVersion == Users.ANY_VERSION
                 || (areAllApplied() && usersVersion == users.get().version());

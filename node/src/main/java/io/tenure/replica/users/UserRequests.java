@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /**
  * Serves the requests that list and change users. Each is answered at once and the client repeats it, so no state is kept for a change.
- * A {@code USER} line bypasses the checks for disk space and memory, so that a full disk blocks no revocation. Confined to the Raft
+ * A {@code USER} entry bypasses the checks for disk space and memory, so that a full disk blocks no revocation. Confined to the Raft
  * agent's thread.
  */
 public final class UserRequests {
@@ -32,7 +32,7 @@ public final class UserRequests {
     private final Clock clock;
     private final boolean dialsTls;
 
-    /** Without {@code dialsTls}, token hashes would be replicated in plaintext, so all requests are refused. */
+    /** {@code dialsTls} says whether this node connects to peers with TLS. If not, all requests are refused, to keep token hashes secret. */
     public UserRequests(Raft raft, UserLines lines, FormatUpgrade upgrade, Clock clock, boolean dialsTls) {
         this.raft = raft;
         this.lines = lines;

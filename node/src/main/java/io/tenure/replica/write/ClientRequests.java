@@ -172,7 +172,7 @@ public final class ClientRequests implements ClientRing.Handler {
      * earlier entry. On any other result, including null, this method has refused the request.
      */
     private SessionTable.Answer lookUp(long ticket, long session, long birthIndex, long number, long usersVersion) {
-        // A restored cluster reuses the old cluster's session IDs, so this could match another client's write.
+        // A restored cluster reuses session IDs, so a request from before the restore could match a new write.
         if (birthIndex < sessions.restoredAt()) {
             pending.refuse(ticket, Outcome.SESSION_EXPIRED);
             return null;
@@ -225,7 +225,7 @@ public final class ClientRequests implements ClientRing.Handler {
                 });
     }
 
-    /** Opens a session at the current commit index. That index is confirmed like a read: a stale one could make the session seem expired. */
+    /** Opens a session at the commit index, which is confirmed like a read because a stale index could make the session seem expired. */
     @Override
     public void onOpenSession(long ticket, int owner) {
         pending.add(ticket, new PendingRequest.NewSession(owner));

@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Evaluates transactions against the end of the log. It passes their effects to {@link Proposals}, and their results to
- * {@link PendingRequests}. Confined to the Raft agent's thread.
+ * Evaluates transactions against the state that the whole log produces, including unapplied entries. Their effects go to {@link Proposals},
+ * and their results to {@link PendingRequests}. Confined to the Raft agent's thread.
  */
 final class ClientTransactions {
     private static final int KEYS_PER_STEP = TurnBudget.STEP_BYTES / TurnBudget.ITEM_BYTES;

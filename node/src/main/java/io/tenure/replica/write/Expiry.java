@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Deletes expired keys while this node leads with a lease. The store supplies the candidates and the pending state
+ * Deletes expired keys while this node leads with a lease. The store supplies the candidates and {@link PendingState}
  * decides, because an unapplied entry may have renewed a key. Confined to the Raft agent's thread.
  */
 final class Expiry {
@@ -51,7 +51,7 @@ final class Expiry {
         sweptNanos = clock.nanoTime();
     }
 
-    /** Reports to the core whether any key has a TTL, which also advances the cluster time to {@code now}. */
+    /** Tells the core whether any key has a TTL, which also advances the cluster time. The core is not told again while no key has a TTL. */
     void beginTurn(long now) {
         turnNanos = now;
         boolean had = hasExpiringKeys;
@@ -63,7 +63,7 @@ final class Expiry {
 
     /**
      * The cluster time at which a request's TTL starts. It includes the time since this turn began, because the request may have
-     * arrived during a pause of this thread. Both parts are rounded up, so that no key expires early.
+     * arrived during a pause of this thread. The added 2 ms round both times up, so that no key expires early.
      */
     long arrivalMillis() {
         return raft.timeMillis() + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - turnNanos) + 2;

@@ -56,7 +56,7 @@ public final class PendingRequests {
 
     /**
      * Responds to the ready requests for a session, and removes them from the list. They must not wait for the applier, because a session ID
-     * contains the current term, and the leader of a later term could issue the same one.
+     * contains the current term, and the leader of a later term could issue the same ID.
      */
     public void openSessions(List<Output.Ready> ready) {
         if (newSessions > 0) {

@@ -25,7 +25,7 @@ final class Proposals {
     /** A batch is proposed once it has this size, which limits the wasted encoding if the core refuses it. */
     private static final int ENCODED_BYTES_MAX = 4 << 20;
 
-    /** Writes in flight that do not grow the data may exceed the memory limit by that limit divided by this. */
+    /** The memory limit divided by this is the extra memory allowed for writes in flight that do not grow the data. */
     private static final int SPARE_SHARE = 8;
 
     /** Limits {@link #keyHashes}, because a hash set that has grown once is slow to clear from then on. */
@@ -60,7 +60,7 @@ final class Proposals {
         this.step = step;
     }
 
-    /** Whether a large write is only partly encoded. No other write may be evaluated then, because the log lacks that one. */
+    /** Whether a large write is only partly encoded. Other writes must wait, because they would be evaluated without its effects. */
     boolean isEncoding() {
         return large != null;
     }
@@ -193,8 +193,8 @@ final class Proposals {
     }
 
     /**
-     * Decides on a write that {@link #reserve} rejected, and returns the refusal or null. If only deletions are allowed, it is refused.
-     * Otherwise it is accepted if it does not grow the data, up to a limit, because it needs memory until it is applied.
+     * Decides on a write that {@link #reserve} rejected, and returns the refusal or null. Unless only deletions are allowed, a write that
+     * does not grow the data is accepted. Such writes still need memory until they are applied, so {@link #SPARE_SHARE} limits them.
      */
     Outcome reserveNearLimit(long addedBytes, boolean grows) {
         if (takesOnlyDeletions) {
