@@ -1,19 +1,19 @@
 package io.tenure.raft;
 
 /**
- * A node's current {@link Timing}: the configured one or, with adaptive timing, one fitted to the round-trip time (docs/internals/lease.md,
- * 11). Safety does not depend on it, because each message states the lease length that it requests.
+ * A node's current {@link Timing}: as configured or, with adaptive timing, derived from an estimate called the planned round trip
+ * (docs/internals/lease.md, 11). Safety does not depend on the timing, because each message states the lease length that it requests.
  *
- * <p>Only the leader measures. At most twice a second, it raises the planned round trip by up to half, or lowers it by a tenth if the
- * measured one is a tenth shorter. So a short pause has little effect, and the timing does not oscillate. Followers derive their election
- * timeout from the leader's lease length, so nodes with different round trips do not depose each other. A new leader starts with the timing
- * that it had as a follower.
+ * <p>Only the leader measures round trips. At most twice a second, it moves the estimate toward the measurement: up by at most about 50%,
+ * or down by about 10% if the measurement is over 10% lower. So a short pause has little effect, and the timing does not oscillate.
+ * Followers derive their election timeout from the leader's lease length, so nodes with different round trips do not depose each other. A
+ * new leader starts with the timing that it had as a candidate.
  */
 final class AdaptiveTiming {
     private static final long INTERVAL_NANOS = 500 * Timing.NANOS_PER_MILLI;
     /** Smaller changes of the round-trip time are ignored. */
     private static final long STEP_NANOS_MIN = 2 * Timing.NANOS_PER_MILLI;
-    /** The shortest round trip to plan for. It yields a 350 ms lease; a JVM pause or a disk stall would end a shorter one. */
+    /** Measured round trips count as at least this, which yields a 350 ms lease. A JVM pause or a disk stall would end a shorter lease. */
     private static final long PLANNED_NANOS_MIN = 87_500_000;
 
     private final boolean adaptive;
@@ -53,8 +53,8 @@ final class AdaptiveTiming {
     }
 
     /**
-     * Lengthens the timing if the votes took longer than the planned round trip. Otherwise the lease would expire before the first
-     * measurement, and followers, which copy the leader's timing, would return to one that is too short.
+     * Lengthens the timing if the votes took longer than the planned round trip. Otherwise the lease could expire before the first
+     * measurement, and followers would copy the leader's too short timing.
      */
     void onElected(long votesNanos) {
         if (adaptive && votesNanos > Timing.roundTripNanosOf(timing.leaseMillis())) {

@@ -68,7 +68,7 @@ final class Candidate implements RoleState {
         return node.now - deadlineNanos >= 0;
     }
 
-    /** Whether fewer than a quorum have replied to the vote requests. */
+    /** Whether this is a real election, not a pre-vote, and fewer than a quorum have replied. */
     boolean isUnanswered() {
         return !preVote && !node.configuration().isQuorum(voter -> votes.contains(voter) || denials.contains(voter));
     }
@@ -107,7 +107,7 @@ final class Candidate implements RoleState {
         return hasMajority();
     }
 
-    /** Counts a denied vote. Retries early if winning now needs every remaining voter, because one may be the crashed leader. */
+    /** Counts a denied vote. A {@link QuickElection} retries early if winning needs every remaining voter, since one may be down. */
     private void onDenied(int from) {
         denials.add(from);
         Configuration configuration = node.configuration();

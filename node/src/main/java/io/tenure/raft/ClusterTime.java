@@ -13,7 +13,7 @@ final class ClusterTime {
     private TimeReading durable;
 
     private boolean isNeeded;
-    /** The local time up to which cluster time has been advanced. It advances only until {@link #leaseEndNanos}. */
+    /** The local time up to which elapsed time has been added to {@link #reading}. Time after {@link #leaseEndNanos} is not added. */
     private long countedNanos;
 
     private long leaseEndNanos;

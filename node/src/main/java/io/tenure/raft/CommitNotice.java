@@ -3,8 +3,8 @@ package io.tenure.raft;
 import java.util.function.Consumer;
 
 /**
- * Sends followers a new commit index promptly if no entries carry it, as they do under load. After a failover, reads wait for the keys of
- * entries that the new leader does not know to be committed (docs/internals/lease.md, 5.2).
+ * Sends followers a new commit index promptly when there are no new entries to send it with. That matters after a failover, when reads wait
+ * for the keys of entries that the new leader does not know to be committed (docs/internals/lease.md, 5.2).
  */
 final class CommitNotice {
     /** How long a new commit index waits for entries to carry it, before it is sent in an empty AppendEntry. */

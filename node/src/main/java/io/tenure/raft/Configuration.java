@@ -196,7 +196,7 @@ public final class Configuration {
         return has(id) && member(id).votes();
     }
 
-    /** Whether the node may hold a read lease by this configuration. Nobody may while the voters change. */
+    /** Whether this configuration lets the node hold a read lease. A joint configuration lets no node hold one. */
     public boolean isHolder(int id) {
         return !isJoint && isVoter(id) && member(id).holdsReadLease();
     }

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 final class ConfigurationLog {
     private final RaftLog log;
 
-    /** The committed configuration, then the uncommitted ones. After a restart there may be several of those. */
+    /** The last configuration known to be committed, then all later ones. After a restart there may be several later ones. */
     private final List<Configuration> inLog = new ArrayList<>();
 
     /** Configurations from outside the log. They only say whom to connect to, until the log has caught up with them. */

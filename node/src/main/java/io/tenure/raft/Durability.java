@@ -134,7 +134,7 @@ final class Durability {
         }
     }
 
-    /** Sends the message once the hard state is durable, so that no peer sees a term or vote that a crash could undo. */
+    /** Sends once the hard state is durable, so no peer sees a term or vote that a crash could undo. Drops the message if too many wait. */
     void send(int to, Message message, Output output) {
         Output.Send send = new Output.Send(to, message);
         if (isHardStateDurable()) {

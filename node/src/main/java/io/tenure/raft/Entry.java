@@ -62,7 +62,7 @@ public final class Entry {
         return keyHash() == NO_KEY && session() == NO_SESSION ? Kind.NO_OP : Kind.WRITE;
     }
 
-    /** Whether this is a leader's first NO-OP. The term is compared because a later NO-OP may have lost its request ID. */
+    /** Whether this is the NO-OP that opens a term. The term is compared because a client's NO-OP that lost its request ID looks alike. */
     public boolean opensTerm(long termBefore) {
         return kind() == Kind.NO_OP && term() != termBefore;
     }
@@ -71,7 +71,7 @@ public final class Entry {
         return batch.term();
     }
 
-    /** Returns the 64-bit hash of the written key. The core needs only hashes, to build a {@code Lease.Limbo}. */
+    /** Returns the 64-bit hash of the written key, {@link #NO_KEY} or {@link #MANY_KEYS}. Hashes suffice to exclude keys from a lease. */
     public long keyHash() {
         return batch.keyHash(slot);
     }

@@ -24,12 +24,12 @@ public interface EntryBatch {
 
     long[] keyHashes(int slot);
 
-    /** How many keys an entry of {@link Entry#MANY_KEYS} changes. It reads the whole line, but does not check it. */
+    /** Counts the keys changed by an entry whose key hash is {@link Entry#MANY_KEYS}. Scans the whole line without validating it. */
     int changeCount(int slot);
 
-    /** Returns the members that an entry of {@link Entry#MANY_KEYS} sets, or null if it is not a membership change. */
+    /** Returns the new configuration if the entry is a membership change, or null. Its key hash must be {@link Entry#MANY_KEYS}. */
     Configuration configuration(int slot);
 
-    /** Whether an entry of {@link Entry#MANY_KEYS} changes the format, the members or the users, rather than keys. */
+    /** Whether the entry changes the format, the members or the users, rather than keys. Its key hash must be {@link Entry#MANY_KEYS}. */
     boolean isAdministrative(int slot);
 }

@@ -41,12 +41,12 @@ final class Follower implements RoleState {
         electionDeadlineNanos = node.now + node.drawElectionTimeoutNanos();
     }
 
-    /** Postpones this node's next election by {@code nanos}, unless it learns that the leader is gone. */
+    /** Sets the election timer to at least {@code nanos} from now. Later events, such as a leader's message, may shorten it again. */
     void postponeElection(long nanos) {
         electionDeadlineNanos = Math.max(electionDeadlineNanos, node.now + nanos);
     }
 
-    /** Shortens the timeout when the disk has free space again. It never lengthens it, so a flapping disk cannot postpone an election. */
+    /** Shortens the election timer once the disk has free space. The timer never grows, so a flapping disk cannot postpone an election. */
     void hastenElection() {
         electionDeadlineNanos = Math.min(electionDeadlineNanos, node.now + node.drawElectionTimeoutNanos());
     }
@@ -127,9 +127,9 @@ final class Follower implements RoleState {
     }
 
     /**
-     * Returns the index to acknowledge: the durable one, but without advancing while the applier is far behind. That is backpressure, so
-     * that a node which loads a snapshot need not buffer all later entries. The index never falls within a term, because the leader would
-     * treat that as data loss.
+     * Returns the index to acknowledge: the last that is durable and matches the leader's log. It stops advancing while the state machine
+     * is far behind, so that a node which loads a snapshot need not buffer all later entries. That backpressure never retracts an
+     * acknowledgement of this term, because the leader would treat that as data loss.
      */
     private long acknowledgeable() {
         long durable = Math.min(node.durability.durableIndex(), verifiedIndex);
@@ -139,7 +139,7 @@ final class Follower implements RoleState {
         return index;
     }
 
-    /** Handles a snapshot chunk (paper, figure 13). It is not needed if this log already has the snapshot's last entry. */
+    /** Handles a snapshot chunk (paper, figure 13). The chunk is not stored if this log already has the snapshot's last entry. */
     void onInstallSnapshot(int from, Message.InstallSnapshot message) {
         node.time.onLeaderHeard(message.term(), message.timeMillis());
         node.adaptiveTiming.follow(message.leaseMillis());
@@ -232,9 +232,9 @@ final class Follower implements RoleState {
     }
 
     /**
-     * Returns the entries that a node with a full disk or memory accepts: those before the first new write. NO-OPs are accepted because
-     * they are few and small, and a new leader cannot serve all reads until its NO-OP commits. Writes that precede such an entry are
-     * accepted too, if the leader asks for that.
+     * Returns the entries that a node with a full disk or memory accepts: those before the first new write. NO-OPs and administrative
+     * entries are accepted because they are few and small, and a new leader cannot serve all reads until its NO-OP commits. Writes that
+     * precede such an entry are accepted too, if the leader asks for that and they fit into the disk's reserved space.
      */
     private List<Entry> withoutNewWrites(Message.AppendEntry message) {
         List<Entry> entries = message.entries();
@@ -305,7 +305,7 @@ final class Follower implements RoleState {
         return node.diskFull || isOutOfMemory();
     }
 
-    /** Whether the data exceeds this node's memory. It is false while a snapshot loads, because the old data is about to be freed. */
+    /** Whether the data is well over this node's memory limit. False while a snapshot loads, because the old data is about to be freed. */
     private boolean isOutOfMemory() {
         return node.memory.isExhausted() && node.appliedIndex >= node.log.base().index();
     }

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.function.IntPredicate;
 
 /**
- * A leader's rules for full disks, its own and its followers'. It steps down when its own runs out of space, so that one node cannot stall
- * the cluster. A follower counts as having space only if it has promised a lease recently, because a node that is down stores nothing
- * either. Learners do not count.
+ * A leader's rules for full disks, its own and its followers'. A leader with a full disk steps down if the others can commit without it, so
+ * that one node cannot stall the cluster. A follower counts as having space only if it has promised a lease recently, because a node that
+ * is down stores nothing either. Learners do not count.
  */
 final class FullDisks {
     /** Even a node that writes nothing detects a full disk within this time. */
@@ -21,7 +21,7 @@ final class FullDisks {
     private boolean ready;
     private long readySinceNanos;
 
-    /** This leader's latest entry that uses the disk reserve, and when it was appended. */
+    /** The index of this leader's latest NO-OP or administrative entry, which may use reserved disk space, and when it was appended. */
     private Mark reserveEntry = new Mark(0, 0);
 
     /** For each full follower, the last index that it was asked to store in its disk reserve, and when. */
@@ -52,8 +52,8 @@ final class FullDisks {
     }
 
     /**
-     * Whether to accept only deletions: some disk is {@link DiskRoom#SCARCE}, and no majority has plenty of space. Such a disk can still
-     * hold the snapshot that compacts its log. It also stores every entry, so no deletion is blocked behind a write.
+     * Whether to accept only deletions: some disk is {@link DiskRoom#SCARCE}, and no majority has plenty of space. Unlike a full disk, a
+     * scarce disk can hold the snapshot that compacts its log, and still stores every entry, so no deletion is blocked behind a write.
      */
     boolean areScarce() {
         long fresh = node.now - node.timing().electionTimeoutMinNanos();
@@ -69,7 +69,7 @@ final class FullDisks {
 
     /**
      * Whether this node's disk is full and the others can elect a leader and commit without it: a quorum of them responds, has free space,
-     * and has the whole log. Nodes may share a disk, so each must have had time to check its own again. Call it on every tick.
+     * and has the whole log. Nodes may share a disk, so each must have had time to recheck its free space. Call this on every tick.
      */
     boolean othersAreReady() {
         boolean wereReady = ready;
@@ -115,8 +115,8 @@ final class FullDisks {
     }
 
     /**
-     * Returns the entries to send to a follower despite its full disk, so that it can reach {@link #reserveEntry}. The first batch waits
-     * for an election timeout, in which voters with free space may respond. So does a batch after one that the follower has not stored.
+     * Returns the entries to send to a follower despite its full disk, so that it can reach {@link #reserveEntry}. The first batch waits an
+     * election timeout, so that voters with free space can respond. Later batches wait as long, or until the previous batch is stored.
      */
     List<Entry> takeWritesForReserve(Progress follower) {
         long count = Math.min(reserveEntry.index() - follower.nextIndex() + 1, Parameters.BATCH_ENTRIES_MAX);
@@ -137,7 +137,7 @@ final class FullDisks {
                 follower -> follower.matchIndex() == node.log.lastIndex() && hasSpaceSince(follower, sinceNanos));
     }
 
-    /** Whether the follower last reported free space, and has replied to a message sent at or after {@code sinceNanos}. */
+    /** Whether the follower last reported free space, and has promised a lease for a message sent at or after {@code sinceNanos}. */
     private boolean hasSpaceSince(Progress follower, long sinceNanos) {
         return !follower.isDiskFull() && lease.hasPromisedSince(follower.slot, sinceNanos);
     }

@@ -15,7 +15,7 @@ public sealed interface Input {
      */
     record Propose(long ticket, Entry entry) implements Input {}
 
-    /** Asks the leader to append this configuration, if {@code Raft.obstacleTo} allows it. Nobody gets a response. */
+    /** Asks the leader to append this configuration, if {@code Raft.obstacleTo} allows it. There is no response. */
     record Reconfigure(Configuration next) implements Input {}
 
     /** Appends a small internal entry, even if disks are full. A leader ignores it before its first commit and during a transfer. */
@@ -45,8 +45,8 @@ public sealed interface Input {
     record Confirm(long ticket, long index) implements Input {}
 
     /**
-     * A read that any node may answer (docs/internals/lease.md, 8). Answered by {@link Output.Ready}, or by {@link Output.Refused} after an
-     * election timeout at the latest.
+     * A read that any node may answer (docs/internals/lease.md, 8). Answered by {@link Output.Ready} or {@link Output.Refused}. A follower
+     * refuses the read after waiting an election timeout for the leader's reply and the local commit.
      *
      * @param index the index that must be committed first, or {@link #NEWEST}
      * @param keyHash the key's hash, to check whether a lease covers a linearizable read

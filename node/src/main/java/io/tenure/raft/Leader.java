@@ -32,7 +32,7 @@ final class Leader implements RoleState {
     private boolean ownCommitted;
     private Lease.Limbo limbo;
     private long readIndexFloor;
-    /** When the leader began to request lease promises. The timeout for stepping down never starts earlier. */
+    /** When the leader began to request promises or, after an aborted transfer, last reached a majority. See {@link #leaseBaseNanos}. */
     private long askedSinceNanos;
 
     private long heartbeatDueNanos;
@@ -241,8 +241,8 @@ final class Leader implements RoleState {
     }
 
     /**
-     * Recovers a follower that is out of memory. It accepts no entries, because they might add data. So once the leader's data has shrunk
-     * enough to fit, the follower is sent a snapshot.
+     * Recovers a follower that is out of memory. Such a follower accepts no writes, because they might add data. So once the leader's data
+     * has shrunk enough to fit, the follower is sent a snapshot.
      */
     private void recoverFromFullMemory(Progress follower, boolean outOfMemory) {
         boolean isSending = follower.sending() != null && follower.sending().freesMemory();
@@ -345,7 +345,7 @@ final class Leader implements RoleState {
     }
 
     /**
-     * Resumes after an aborted transfer. If the lease was given up, the next one gets a higher number (its epoch), so that a delayed
+     * Resumes after an aborted transfer. If the lease was given up, the next lease gets a higher number (its epoch), so that a delayed
      * TimeoutNow can release only the old lease.
      */
     void resumeAfterTransfer() {
@@ -362,7 +362,7 @@ final class Leader implements RoleState {
         return new Release(node.self(), node.term(), lease.epoch());
     }
 
-    /** Index of the first entry that a reachable follower has not acknowledged. */
+    /** Returns the lowest index that a reachable follower has not acknowledged, or {@link Long#MAX_VALUE}. Skips snapshot receivers. */
     long neededFrom() {
         long needed = Long.MAX_VALUE;
         for (Progress follower : followers.all()) {
@@ -433,7 +433,7 @@ final class Leader implements RoleState {
         checkIdleDisk();
     }
 
-    /** Completes confirmed reads. Followers may then serve entries not yet applied here, so local lease reads must wait for those. */
+    /** Completes confirmed reads. Followers may then serve entries not yet applied here, so lease reads here wait until they are. */
     private void answerReads() {
         readIndexFloor = Math.max(readIndexFloor, reads.onQuorum(lease.quorumSeq()));
     }
@@ -519,7 +519,7 @@ final class Leader implements RoleState {
         return parameters.strictLease() && currentLease() == null ? Outcome.NO_LEASE : null;
     }
 
-    /** Returns when a majority last renewed the lease or, while no promises are requested, last responded. */
+    /** Returns the start of the timeout for stepping down: a majority's last promise or, while none is requested, its last reply. */
     private long leaseBaseNanos() {
         long renewed = noOpAppended && !lease.isSuspended()
                 ? lease.quorumSendNanos(node.now, askedSinceNanos)

@@ -12,8 +12,8 @@ import java.util.PriorityQueue;
  * completes once a majority has replied to a later message. The reads of one turn share a round, including those of followers. A round's
  * number is never reused, because a late reply would confirm reads that arrived after it was sent.
  *
- * <p>The term's first commit may have to wait for an old lease, and the new leader gets its own lease much sooner. So reads that arrive
- * before that lease complete as soon as it covers their keys (docs/internals/lease.md, 5.2).
+ * <p>The term's first commit may have to wait for an earlier leader's lease, while the new leader gets its own lease much sooner. So until
+ * that commit, a waiting read completes as soon as the new lease covers its key (docs/internals/lease.md, 5.2).
  */
 final class LeaderReads {
     /** Limits the rounds in flight, and so how fast sequence numbers are used. Reads that arrive at the limit share the next round. */
@@ -104,7 +104,7 @@ final class LeaderReads {
     /**
      * Completes the reads that {@code lease} covers. Keys that it does not cover need a ReadIndex round. So do all reads after the term's
      * first commit, because from then on only reads that the lease could not serve arrive here. A read that arrived after this turn's clock
-     * reading waits for the next one, which must show that the lease is still valid.
+     * reading waits for the next reading, which must show that the lease is still valid.
      */
     void settle(Lease lease, boolean ownCommitted) {
         wasLeased = lease != null;

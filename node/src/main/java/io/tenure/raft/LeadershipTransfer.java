@@ -200,7 +200,7 @@ final class LeadershipTransfer {
         if (!isNear || follower.isLagging()) {
             return Outcome.TARGET_BEHIND;
         }
-        // If this leader is being removed, a full target will do: its reserved disk space can complete the change.
+        // If this leader is being removed, a target with a full disk will do: the change fits in its reserved space.
         boolean stays = node.configuration().member(node.self()).isInNewHalf();
         return follower.isDiskFull() && stays ? Outcome.TARGET_FULL : null;
     }

@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Tracks each member's memory limit for keys and values, which all members measure in the same way. The leader enforces the smallest limit,
- * because a member could never catch up with data that does not fit. A member that is down keeps its limit, since it is expected back.
- * Safety does not depend on this.
+ * Tracks each member's memory limit for keys and values, which all members measure in the same way. The leader enforces the smallest limit
+ * that it knows among the voters, because a voter could never catch up with data that does not fit. The limit of a voter that is down still
+ * counts, since that voter is expected back. Safety does not depend on this.
  */
 final class MemoryLimits {
     /** A follower accepts writes until it exceeds its limit by 1/4. A leader that enforces the limits never fills it that far. */
@@ -44,7 +44,7 @@ final class MemoryLimits {
         }
     }
 
-    /** Restores the follower's highest limit. A temporary reduction, as during a snapshot, will be over when it returns. */
+    /** Restores the follower's highest limit. A temporary reduction, as during a snapshot, should be over when the follower reconnects. */
     void onLinkLost(int peer) {
         reported.computeIfPresent(peer, (id, last) -> new Limit(last.highestBytesMax, last.highestBytesMax));
     }
@@ -78,7 +78,7 @@ final class MemoryLimits {
     }
 
     /**
-     * Returns the memory that will be free once the whole log is applied. It is negative if the limit will be exceeded.
+     * Estimates the memory that will be free once the whole log is applied. The result is negative if the limit will be exceeded.
      *
      * @param leads whether to use the smallest limit of all voters instead of this node's
      * @param unappliedBytes the memory of the log entries that are not applied yet
@@ -109,8 +109,8 @@ final class MemoryLimits {
     }
 
     /**
-     * Whether this follower must reject new writes. That happens only under an older leader that ignores the limits, or if the data grew
-     * while the follower was down. Uncommitted entries do not count, or followers could block the commit that they wait for.
+     * Whether this follower must reject new writes, as when the leader did not know or enforce its limit. Only applied data counts: if
+     * uncommitted entries did, followers could block the commit that they wait for.
      */
     boolean isExhausted() {
         long most = ownBytesMax;

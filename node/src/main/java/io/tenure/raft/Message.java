@@ -28,7 +28,7 @@ public sealed interface Message extends PeerMessage {
      * @param requestTerm term of the request that this answers; replies to older requests are recognised by it
      * @param oldLeases every promise of the voter that has not run out, whether the vote is granted or not (docs/internals/lease.md, 2)
      * @param time cluster time as the voter knows it
-     * @param configurations for a node that may be rejoining: those in force at the voter, the newest last; empty before the first change
+     * @param configurations for a node that may be rejoining: the voter's current configurations, newest last; empty before any change
      */
     record RequestVoteReply(
             long term,
@@ -62,8 +62,8 @@ public sealed interface Message extends PeerMessage {
      * @param leaderCommit the leader's commit index capped at its applied index
      * @param leaseMillis promise asked for; 0 asks for none
      * @param leaseEpoch numbers the leader's leases within its term
-     * @param seq the leader's number for this message, echoed in the reply; by it the leader finds the send time
-     * @param echo bounds the follower's staleness; null if the leader cannot be sure that its commit index is current
+     * @param seq a sequence number that the reply echoes, so that the leader can look up the send time
+     * @param echo bounds the follower's staleness; null if there is no stamp to echo, or the leader's commit index may be outdated
      * @param timeMillis cluster time
      * @param usesDiskReserve whether a follower with a full disk should store the entries in its reserve
      */
@@ -132,12 +132,12 @@ public sealed interface Message extends PeerMessage {
     /**
      * The reply to {@link AppendEntry}. It is sent on receipt, and again when the entries are durable.
      *
-     * @param seq the request's; 0 in the second reply and in a reply to an earlier term, which must not renew a lease
+     * @param seq the request's sequence number; 0 in the second reply and in a reply to an earlier term, which must not renew a lease
      * @param leaseGranted whether the promise was made; a log mismatch still grants it
      * @param success whether {@code prev} was found
      * @param matchIndex on success, the last index that matches the leader's log and is durable
      * @param receivedIndex on success, the last index that matches the leader's log, durable or not
-     * @param hint on failure, the last entry before {@code prev} whose term is at most {@code prev.term}
+     * @param hint on failure, where the leader should back up to: the last entry up to {@code prev} that may match the leader's log
      * @param stamp identifies the send time (see {@link Stamps}); 0 for none
      */
     record AppendEntryReply(
@@ -192,7 +192,7 @@ public sealed interface Message extends PeerMessage {
      * @param index the commit index of a confirmed leader, or -1 for a refusal
      */
     record ReadIndexReply(long term, long number, long index) implements Message {
-        /** Creates the reply of a node that is not the leader, or is overloaded. */
+        /** Creates the reply of a node that does not lead the request's term, is overloaded, or lacks the lease that strictLease needs. */
         public static ReadIndexReply refusal(long term, long number) {
             return new ReadIndexReply(term, number, -1);
         }
@@ -214,11 +214,11 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * Answers {@link InstallSnapshot}: once on receipt, and once more when the chunk is on disk.
+     * Answers {@link InstallSnapshot}: on receipt, again when the chunk is on disk, and finally when the whole snapshot is installed.
      *
-     * @param seq echo of the request's; 0 in the second reply
+     * @param seq the request's sequence number; 0 in later replies and in a reply to an earlier term
      * @param leaseGranted whether the promise was made
-     * @param last the snapshot this is about
+     * @param last the snapshot's last entry, which identifies the snapshot
      * @param wantedOffset where the next chunk must begin; -1 if this reply does not say
      * @param installed whether the follower's log holds {@code last} now
      */

@@ -15,7 +15,7 @@ final class NodeState {
     /** The most bytes of uncommitted transactions that a new leader parses to find their keys. More would delay its first heartbeat. */
     private static final long LIMBO_PARSED_BYTES_MAX = 256 << 10;
 
-    /** The same limit for a follower with a read lease. It is lower, because that follower parses again whenever its log changes. */
+    /** The most bytes of uncommitted transactions that a follower with a read lease parses, which it does whenever its log changes. */
     private static final long HOLDER_PARSED_BYTES_MAX = 32 << 10;
 
     /** A node with a full disk multiplies its election timeout by this factor. */
@@ -25,10 +25,10 @@ final class NodeState {
 
     static final long NOT_REPORTED = -1;
 
-    /** The last report of a full disk is never older than this: 100 ms between two attempts to write, and 100 ms between two reports. */
+    /** The expected maximum age of a report that the disk is full: 100 ms between write attempts, 100 ms between reports, and a margin. */
     private static final long FULL_REPORT_AGE_NANOS_MAX = 250_000_000;
 
-    /** Limits unapplied entries, in multiples of the replication window. */
+    /** Limits the memory of committed but unapplied entries, in multiples of {@link Parameters#inflightBytesMax}. */
     private static final long UNAPPLIED_WINDOWS_MAX = 4;
 
     final Parameters parameters;
@@ -38,7 +38,7 @@ final class NodeState {
     final Promises promises;
     /** The leases that leaders have given up before their expiry. */
     final Releases releases = new Releases();
-    /** The announcement that this node's leases from before its restart have ended. Null if it is new or has lost its state. */
+    /** The announcement that this node's leases from before its restart have ended. Null if the node is new or has lost its state. */
     final Release bootRelease;
 
     final AdaptiveTiming adaptiveTiming;
@@ -370,7 +370,7 @@ final class NodeState {
         }
     }
 
-    /** Returns the keys of all entries after the commit index, including the last. An earlier leader may have committed those writes. */
+    /** Returns the keys of all entries after the commit index, which an earlier leader may have committed; all keys if they are too many. */
     Lease.Limbo limboOfUncommitted() {
         return limboOfUncommitted(LIMBO_PARSED_BYTES_MAX);
     }
@@ -383,7 +383,7 @@ final class NodeState {
                 : null;
     }
 
-    /** The keys of all entries after the commit index; all keys if their transactions have more than {@code parsedBytesMax}. */
+    /** The keys of all entries after the commit index; all keys if they are too many, or need over {@code parsedBytesMax} of parsing. */
     private Lease.Limbo limboOfUncommitted(long parsedBytesMax) {
         long first = commitIndex + 1;
         long last = log.lastIndex();
@@ -461,7 +461,7 @@ final class NodeState {
         return now - diskHealthyUntilNanos() <= 0;
     }
 
-    /** When the disk counts as stalled unless it answers before. */
+    /** Returns when the disk will count as stalled, unless it responds first. */
     long diskHealthyUntilNanos() {
         long until = durability.oldestSinceNanos(now) + parameters.diskDeadlineNanos();
         long reportValidUntil = diskCheckedNanos + parameters.diskDeadlineNanos() + FULL_REPORT_AGE_NANOS_MAX;

@@ -7,9 +7,9 @@ public enum Outcome {
     NOT_LEADER,
     /** Certainly not done: strictLease is on and the leader has no lease. */
     NO_LEASE,
-    /** Certainly not done: too many requests are in progress. */
+    /** Certainly not done: too many requests or uncommitted bytes are pending, or leadership is being transferred. */
     BUSY,
-    /** The write was appended, then leadership was lost: it may still be committed by a later leader. */
+    /** The write was appended and may still be committed, but this node has lost leadership or cannot wait for the commit. */
     UNKNOWN,
     /** The session is not known any more: whether the write was done before is unknown. */
     SESSION_EXPIRED,
@@ -31,11 +31,11 @@ public enum Outcome {
     TARGET_SILENT,
     /** Certainly not done: the transfer's target is too far behind. */
     TARGET_BEHIND,
-    /** Certainly not done: the transfer's target has a full disk, so it could not accept writes. */
+    /** Certainly not done: the disk or memory of the transfer's target is full, so the target could not accept writes. */
     TARGET_FULL,
     /** Certainly not done: another leadership transfer is in progress. */
     TRANSFER_IN_PROGRESS,
-    /** Certainly not done: the transfer's target did not take over in time, and this node is still the leader. */
+    /** The transfer's target did not take over in time or lost its connection, and this node was still the leader when it gave up. */
     TRANSFER_ABORTED,
     /** This node has stepped down, but the transfer's target is not known to have become the leader. */
     TRANSFER_UNCONFIRMED

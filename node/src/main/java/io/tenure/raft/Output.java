@@ -16,7 +16,7 @@ public final class Output {
     /** The request has failed, or its outcome is unknown. */
     public record Refused(long ticket, Outcome outcome) {}
 
-    /** Work for the disk that is not part of the log. */
+    /** Disk work other than the log writes of a {@link Persist}. */
     public sealed interface DiskTask {}
 
     /** Asks for entries that only the disk holds, on behalf of {@code peer}; answered by {@link Input.Fetched}. */

@@ -5,19 +5,19 @@ import io.tenure.raft.lease.ClockDrift;
 /**
  * The core's fixed parameters. The settings have validated them, so an invalid value here is a bug.
  *
- * @param founding the configuration until the log has one; a node that joined later is not in it
- * @param timing the initial timing; the lease travels in messages and may differ between nodes
+ * @param founding the configuration that applies until the log contains one; it does not list nodes that joined later
+ * @param timing the initial timing; messages carry the lease length, so it may differ between nodes
  * @param adaptiveTiming whether timing then fits the measured round trips
  * @param clockDrift how far off this node's own clock may run; other nodes have their own bounds
- * @param strictLease neither reads nor writes without a lease, and NO-OP only after old leases ran out
+ * @param strictLease whether a leader refuses requests without a lease, and appends its NO-OP only after earlier leaders' leases end
  * @param diskDeadlineNanos age of the oldest outstanding write at which the disk counts as stalled
  * @param batchBytesMax bytes of entries in one AppendEntry (one larger entry travels alone)
  * @param inflightBytesMax bytes of entries sent to a follower and not yet durable there
  * @param uncommittedBytesMax bytes of entries not yet committed, beyond which writes are refused as BUSY
  * @param logWindowBytesMax bytes of entries kept in memory for followers that lag
  * @param snapshotBytesPerSecondMax how fast a snapshot is sent to a follower
- * @param limboKeysMax with more uncommitted keys than this, a new leader's lease covers no key
- * @param sentMax messages whose sending time a leader remembers, a power of two: a reply to an older one does not renew the lease
+ * @param limboKeysMax with more uncommitted keys than this, a new leader's lease or a follower's read lease covers no key
+ * @param sentMax how many send times a leader remembers, a power of two; a reply to an older message does not renew the lease
  */
 public record Parameters(
         int nodeId,

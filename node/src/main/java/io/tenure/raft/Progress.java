@@ -25,7 +25,7 @@ final class Progress {
     private long matchSeq;
 
     private long nextIndex;
-    /** The highest commit index that the follower has been sent. */
+    /** The commit index that the follower was last sent. */
     private long sentCommitIndex;
 
     private boolean probing = true;
@@ -101,12 +101,12 @@ final class Progress {
         unreachable = false;
     }
 
-    /** Whether the follower last reported that it is too far behind to lead. */
+    /** Whether the follower last reported that it cannot lead, because it is rejoining or far behind in applying entries. */
     boolean isLagging() {
         return lagging;
     }
 
-    /** Whether the follower is busy applying entries or installing a snapshot, so that no acknowledgements are expected. */
+    /** Whether the follower is rejoining, or busy applying entries or installing a snapshot, so that acknowledgements may be late. */
     boolean isLoading() {
         return lagging || (sending != null && sending.isSent());
     }
@@ -182,13 +182,13 @@ final class Progress {
         inflightBytes += bytes;
     }
 
-    /** A heartbeat is due: an unanswered probe may have been lost and is sent again, a fetch that failed is repeated. */
+    /** Allows a retry, at each heartbeat, of an unanswered probe, which may have been lost, and of a failed disk read. */
     void onHeartbeat() {
         probeSent = false;
         fetchFailed = false;
     }
 
-    /** Entries from {@code index} on are being read from disk; until they come, no others are sent. */
+    /** Records that entries from {@code index} on are being read from disk. No entries are sent until that read ends. */
     void onFetch(long index) {
         fetchIndex = index;
     }
@@ -255,7 +255,7 @@ final class Progress {
         }
     }
 
-    /** Measures in time how far a learner is behind, after each of its acknowledgements (thesis, 4.2.1). */
+    /** Updates when a learner was last caught up, which gives its lag as a time (thesis, 4.2.1). Called after each acknowledgement. */
     void measureLag(long now, long lastIndex) {
         if (matchIndex >= goalIndex) {
             caughtUpNanos = matchIndex >= lastIndex ? now : goalNanos;

@@ -6,7 +6,7 @@ import java.util.random.RandomGenerator;
 /**
  * Shortens the election timeout after the leader has died or resigned. The survivors campaign within 30 ms, staggered to avoid split votes.
  * They retry the pre-vote quickly, as others may notice later, but only a few times, as the leader may be alive. A real election keeps the
- * normal timeout, because votes need an fsync and retrying would only queue more of them.
+ * normal timeout unless the vote is split, because votes need an fsync and retrying would only queue more fsyncs.
  */
 final class QuickElection {
     private static final long SPREAD_NANOS = 30 * Timing.NANOS_PER_MILLI;

@@ -10,9 +10,9 @@ import java.util.random.RandomGenerator;
  * Raft with leader leases as a pure state machine (paper, figure 2; docs/internals/lease.md). Time comes in with each input and jitter from
  * a generator given at construction; nothing here reads a clock, logs, blocks or starts anything. One thread at a time.
  *
- * <p>A turn: {@link #step} for each thing that happened (and a {@link Input.Tick} from {@link #wakeAtNanos} on), then one
- * {@link #finishTurn}, then the caller publishes {@link #lease} and carries out the {@link Output}. {@link #takePersist} is called whenever
- * the journal can take one more write.
+ * <p>The caller works in turns. In each, it calls {@link #step} for every input, including an {@link Input.Tick} once {@link #wakeAtNanos}
+ * is reached. Then it calls {@link #finishTurn}, publishes {@link #lease} and {@link #readLease}, and carries out the {@link Output}. It
+ * calls {@link #takePersist} whenever the journal, which stores the log and the hard state, can accept a write.
  */
 public final class Raft {
     public static final int NO_LEADER = NodeState.NO_LEADER;
@@ -119,7 +119,7 @@ public final class Raft {
         }
     }
 
-    /** Ends the turn. All its inputs are replicated and committed as one batch. */
+    /** Ends the turn: a leader commits what it can, and sends the turn's new entries together. Returns what the caller must carry out. */
     public Output finishTurn() {
         if (role instanceof Leader leader) {
             leader.commit();
@@ -164,7 +164,7 @@ public final class Raft {
         return node.memory.use(role instanceof Leader);
     }
 
-    /** Returns the memory that will be free once the whole log is applied. It is negative if the limit will be exceeded. */
+    /** Estimates the memory that will be free once the whole log is applied. The result is negative if the limit will be exceeded. */
     public long memoryLeftBytes() {
         return node.memory.leftBytes(role instanceof Leader, node.unappliedBytes());
     }
@@ -184,7 +184,7 @@ public final class Raft {
         return role instanceof Leader leader ? leadershipTransfer.successors(leader) : List.of();
     }
 
-    /** The members as this node knows them. The instance changes only when they do. */
+    /** Returns the members as this node knows them. The view is cached, so the same instance means that nothing has changed. */
     public MemberView members() {
         return node.members.view(isSilent());
     }
@@ -197,7 +197,7 @@ public final class Raft {
     /**
      * Why this leader would not append the configuration now; null if it would.
      *
-     * @throws IllegalArgumentException if it is more than one joint step away from the committed one
+     * @throws IllegalArgumentException if {@code next} changes the voters without going through a joint configuration
      */
     public Obstacle obstacleTo(Configuration next) {
         return leadershipTransfer.isInProgress()
@@ -272,7 +272,7 @@ public final class Raft {
         return node.term();
     }
 
-    /** Candidate voted for in this term, or {@link HardState#NO_VOTE}. */
+    /** Candidate voted for in this term, {@link HardState#NO_VOTE} or {@link HardState#FORGOTTEN_VOTE}. */
     public int votedFor() {
         return node.votedFor();
     }
@@ -296,7 +296,7 @@ public final class Raft {
         return node.durability.durableIndex();
     }
 
-    /** Returns the length of this node's longest lease promise that may still be valid. */
+    /** Returns an upper bound of the length of this node's lease promises that may still be valid. */
     public long leasePromisedMillisMax() {
         return node.hardState().leasePromisedMillisMax();
     }
@@ -506,7 +506,7 @@ public final class Raft {
 
     /**
      * If the peer was the leader, allows pre-votes and campaigns soon (docs/internals/lease.md, 10). This is only a hint that the leader is
-     * gone, so the next one still waits for its lease.
+     * gone, so the next leader still waits for the old lease, unless that lease was released.
      */
     private void onPeerGone(int peer) {
         if (peer != node.leader || role instanceof Leader) {
@@ -616,9 +616,9 @@ public final class Raft {
     }
 
     /**
-     * Steps down, usually announcing that its lease has ended, so that peers wait for neither an election timeout nor the lease. A leader
-     * that committed nothing does not announce that, because its successor may do no better and should not be hurried. With
-     * {@code strictLease}, leases always run until they expire (docs/internals/lease.md, 9).
+     * Steps down, usually announcing that the lease has ended, so that peers wait for neither an election timeout nor the lease. A leader
+     * that committed nothing in its term announces nothing, because its successor may do no better and should not be hurried. There is no
+     * announcement with {@code strictLease} either (docs/internals/lease.md, 9).
      */
     private void end(Leader leader, Event.Kind reason) {
         if (reason == Event.Kind.LEASE_RENEWAL_FAILED) {

@@ -39,7 +39,7 @@ public final class RaftLog {
         return base;
     }
 
-    /** Index of the last entry, 0 if there is none. */
+    /** Index of the last entry, or of the base if the log is empty. */
     public long lastIndex() {
         return firstInWindow + size - 1;
     }

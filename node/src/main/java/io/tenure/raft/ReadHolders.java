@@ -26,7 +26,7 @@ final class ReadHolders {
         return follower == null ? 0 : follower.matchIndex();
     }
 
-    /** Grants a read lease if possible, and returns whether it did. It needs a leader lease, and a message that ends at the last index. */
+    /** Returns whether a read lease was granted. Call it only under a leader lease, for a message that ends at the log's last index. */
     boolean grant(Progress follower) {
         return node.members.isHolderInAll(follower.peer)
                 && !follower.isLagging()

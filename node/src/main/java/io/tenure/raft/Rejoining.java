@@ -16,9 +16,9 @@ import java.util.TreeSet;
  * <p><em>Lost votes.</em> A candidate persists its term before it requests votes, so the recipient of a lost vote in term t reports at
  * least t. If that node was elected and has lost its state too, another of its voters does. So once all have reported, this node's term is
  * at least that of its last vote. The exception is a vote for itself in a term that no other node reached. That candidacy ended with the
- * old process, and no node keeps a release for such a term ({@link Releases#add}). If this node replied to leaders earlier, it could give
- * an acknowledgement or promise to a leader that its lost vote had deposed, unknown to the leader that it had elected. It does not vote in
- * the term in which rejoining ends ({@link HardState#FORGOTTEN_VOTE}), because it may have voted in it before.
+ * old process, and no node keeps a lease release for such a term ({@link Releases#add}). If this node replied to leaders before all have
+ * reported, it could help a leader that its lost vote had deposed to commit or to renew a lease, unknown to the newer leader. It does not
+ * vote in the term in which rejoining ends ({@link HardState#FORGOTTEN_VOTE}), because it may have voted in that term before.
  *
  * <p><em>New acknowledgements and promises.</em> These describe the node's current state, in a term no older than any lost vote. Commits
  * and leases need nothing more, and withholding votes is always safe. So leaders count them at once, and a cluster of three can commit with
@@ -89,8 +89,8 @@ final class Rejoining {
 
     /**
      * Asks the peers for their terms with a pre-vote, repeatedly, because the members may change. The request claims an empty log, so that
-     * real candidates do not yield to it. It continues while there is no leader, because in a new cluster the others wait to hear that this
-     * node is empty ({@link Bootstrap}).
+     * candidates with entries do not yield to this node. The requests continue while there is no leader, because in a new cluster the
+     * others wait to hear that this node is empty ({@link Bootstrap}).
      */
     void onTick() {
         if (asks() && node.now - askDueNanos >= 0) {
@@ -129,7 +129,7 @@ final class Rejoining {
         isSilent = wasAlone || !awaited.isEmpty();
     }
 
-    /** Of two reports of the same configuration, the one that knows it to be committed is newer. */
+    /** Returns the report whose last configuration is newer. In a tie the shorter report wins, because its sender knows of the commit. */
     private static List<Configuration> newer(List<Configuration> one, List<Configuration> other) {
         Configuration ofOne = one.get(one.size() - 1);
         Configuration ofOther = other.get(other.size() - 1);

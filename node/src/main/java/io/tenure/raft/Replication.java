@@ -67,7 +67,7 @@ final class Replication {
                         node.time.reading().millis()));
     }
 
-    /** Sends what the follower lacks, as far as its window allows. Returns whether anything was sent. */
+    /** Sends what the follower lacks, within its limits on data in flight. Returns whether an AppendEntry was sent. */
     boolean replicate(Progress follower) {
         sendSnapshot(follower);
         if (follower.isDiskFull()) {

@@ -66,7 +66,7 @@ final class SnapshotSending {
         return new Output.SnapshotFetch(peer, last, offset, bytesMax, leastIndex);
     }
 
-    /** When the next chunk is due; {@code never} while one is being read. */
+    /** Returns when the next chunk is due, or {@code never} while a chunk is being read from disk. */
     long dueNanos(long never) {
         return fetching ? never : dueNanos();
     }

@@ -10,7 +10,7 @@ public record ClockDrift(double max) {
     private static final double NANOS_PER_MILLI = 1_000_000;
     /** A margin for rounding and the granularity of timers. */
     private static final long GRANULARITY_NANOS = 1_000_000;
-    /** The default drift bound in versions that use format 1. Their voters do not correct promises for drift. */
+    /** The default drift bound of the old Tenure versions that use format 1. Their voters do not correct promises for drift. */
     private static final double PLAIN_VOTER_DRIFT = 0.01;
 
     /**

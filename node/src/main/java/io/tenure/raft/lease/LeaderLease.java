@@ -57,7 +57,7 @@ public final class LeaderLease {
     /**
      * Switches to the quorum of another configuration. Each member keeps its promises, but the lease may end sooner than before.
      *
-     * @param oldSlots for each member of the new configuration, its slot so far; negative if it had none
+     * @param oldSlots for each member of the new configuration, its position in the previous configuration; negative for a new member
      */
     public void reconfigure(Quorum next, int[] oldSlots, int nextSelfSlot) {
         quorum = next;
@@ -103,7 +103,7 @@ public final class LeaderLease {
     }
 
     /**
-     * A member answered message {@code answered} in this term; {@code granted} if it made the promise.
+     * Records a member's reply in this term to sequence number {@code answered}. {@code granted} is whether it made the lease promise.
      *
      * @return when that message was sent, or {@link #NEVER} if that is not known any more
      */
@@ -153,7 +153,7 @@ public final class LeaderLease {
         return quorum.reached(ackSeq);
     }
 
-    /** Send time of the newest message that a majority has answered, promise or not; {@code none} if there is none. */
+    /** Returns the send time of the newest message that a majority has answered, with or without a promise; {@code none} if unknown. */
     public long quorumContactNanos(long none) {
         long answered = quorumSeq();
         return answered > 0 && sentSeq[slot(answered)] == answered ? sentNanos[slot(answered)] : none;
@@ -176,7 +176,7 @@ public final class LeaderLease {
         return ackEndNanos[slot];
     }
 
-    /** End of the lease on this node's clock, or {@code none} if no majority has promised yet. */
+    /** End of the lease on this node's clock, or {@code none} if no majority has promised yet or the lease has been given up. */
     public long endNanos(long now, long none) {
         ackEndNanos[selfSlot] = now + clock.trustedNanos(longestAskedMillis);
         long end = quorum.reached(ackEndNanos);

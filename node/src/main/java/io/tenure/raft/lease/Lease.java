@@ -3,12 +3,12 @@ package io.tenure.raft.lease;
 import java.util.Arrays;
 
 /**
- * A leader's right to serve reads locally, as published to the read path (docs/internals/lease.md, 8.1). Immutable.
+ * The right of a leader, or of a follower with a {@link ReadLease}, to serve reads locally (docs/internals/lease.md, 8.1). Immutable.
  *
  * @param term term of the leader
- * @param epoch numbers the leader's leases within the term
+ * @param epoch numbers the leader's leases within the term; 0 on a follower
  * @param endNanos on this node's monotonic clock: the lease is invalid from then on
- * @param readIndexFloor the applied index must have reached it before a read
+ * @param readIndexFloor the index that must be applied before a read may use this lease
  * @param limbo keys that the lease does not cover, as hashes (docs/internals/lease.md, 5.2)
  */
 public record Lease(long term, long epoch, long endNanos, long readIndexFloor, Limbo limbo) {
@@ -43,7 +43,7 @@ public record Lease(long term, long epoch, long endNanos, long readIndexFloor, L
             return all || Arrays.binarySearch(sortedHashes, keyHash) >= 0;
         }
 
-        /** Returns the number of keys that the lease does not cover; {@link Integer#MAX_VALUE} if it covers none. */
+        /** Returns the number of hashes, including duplicates; {@link Integer#MAX_VALUE} if the lease covers no key. */
         public int size() {
             return all ? Integer.MAX_VALUE : sortedHashes.length;
         }

@@ -8,7 +8,7 @@ package io.tenure.raft.lease;
 public final class LongestPromise {
     private final ClockDrift clock;
     private long sinceBootMillis;
-    /** The longest of the promises that are well below the persisted length. All others expire by {@link #longUntilNanos}. */
+    /** The length of the longest promise of at most 3/4 of the persisted length. Longer promises expire by {@link #longUntilNanos}. */
     private long shorterMillis;
 
     private long longUntilNanos;

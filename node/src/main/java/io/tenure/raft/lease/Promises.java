@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * This node's lease promises: commitments to report a leader's remaining lease to later candidates (docs/internals/lease.md, 2). There is
- * one per leader. It ends only by expiry or release, not by a term change, so a third leader still learns of the first one's lease.
+ * This node's lease promises: commitments to report a leader's remaining lease to later candidates (docs/internals/lease.md, 2). Each
+ * leader has one promise, which ends only by expiry or release. It survives term changes, so the leader after next still learns of it.
  * Promises are not persisted. After a restart, one promise to an unknown leader replaces them all.
  */
 public final class Promises {
@@ -20,8 +20,7 @@ public final class Promises {
     private final ClockDrift clock;
 
     /**
-     * Starts without knowledge of earlier promises, none of which was longer than {@code promisedMillisMax}; 0 if the node
-     * never made any.
+     * Starts without knowledge of earlier promises. {@code promisedMillisMax} bounds their length, and is 0 if the node never made any.
      */
     public Promises(ClockDrift clock, long bootNanos, long promisedMillisMax, Releases releases) {
         this.clock = clock;

@@ -9,8 +9,8 @@ import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 
 /**
- * The read leases that a leader must respect (docs/internals/lease.md, "Read leases"). The commit index passes no follower's log while
- * a lease of that follower may be valid, whether this leader or an earlier one has granted it.
+ * The read leases that a leader must respect (docs/internals/lease.md, "Read leases"). While a follower's read lease may be valid, no entry
+ * is committed until that follower has acknowledged it, whether this leader or an earlier leader granted the lease.
  */
 public final class ReadGrants {
     /** Returned by {@link #awaited()} if no read lease is delaying a commit. */
@@ -21,7 +21,7 @@ public final class ReadGrants {
 
     private static final long SUSPENSION_NANOS = 5_000_000_000L;
 
-    /** Entries that reach a majority within this time count as one, which bounds {@link #waiting}. */
+    /** Entries that reach a majority within this interval share one element of {@link #waiting}, which bounds that queue. */
     private static final long GRANULARITY_NANOS = 10_000_000;
 
     private static final class Grant {
@@ -56,7 +56,7 @@ public final class ReadGrants {
      * Creates the state of a new leader.
      *
      * @param presumed the followers that an earlier leader may have granted a lease to
-     * @param matchIndexOf up to where a follower has acknowledged this leader's log
+     * @param matchIndexOf returns a follower's match index, given its node ID
      */
     public ReadGrants(ClockDrift clock, long now, Collection<Integer> presumed, IntToLongFunction matchIndexOf) {
         this.lengthNanos = clock.surelyPassedNanos(ReadLease.MILLIS);
@@ -96,7 +96,7 @@ public final class ReadGrants {
     /**
      * Returns the highest index that may be committed. Call it in each turn in which no earlier leader's lease can be valid any more.
      *
-     * @param majorityIndex up to here a majority has the log
+     * @param majorityIndex the last index that is durable on a majority
      * @param onSuspended is called for each follower that has made an entry wait for too long
      */
     public long committable(long now, long majorityIndex, long commitIndex, IntConsumer onSuspended) {

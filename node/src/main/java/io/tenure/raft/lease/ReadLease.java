@@ -5,7 +5,7 @@ package io.tenure.raft.lease;
  * It counts from when the follower sent the reply that a grant refers to, because the grant may have been delayed for any time.
  */
 public final class ReadLease {
-    /** The length of a read lease. It is part of format 3, because a new leader must know what its predecessors have granted. */
+    /** The length of a read lease. Cluster format 3 fixes it, because a new leader must know what its predecessors have granted. */
     public static final long MILLIS = 1000;
 
     private final long trustedNanos;
