@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 
 /**
  * Keeps a client with one cluster, although its addresses may lead to several after a restore or a recovery. The cluster is chosen by the
- * first request that is served. Until then, two clusters are a conflict, which ends every request but those for a status.
+ * first request that is served. Until then, being connected to two clusters is a conflict, which fails all but status requests.
  */
 final class ClusterChoice {
     /** How long the first request waits for the handshake of a node that has accepted the connection. That node may be paused. */
@@ -64,9 +64,9 @@ final class ClusterChoice {
         }
     }
 
-    /** A node has stated its cluster. If that is the wrong one, this closes the connection and returns false. */
+    /** Checks the cluster identity that a node has reported. For a wrong cluster, it closes the connection and returns false. */
     boolean admit(long now, Node node, ClusterIdentity stated) {
-        // A discovered address may now belong to another cluster, so it must match the addresses that the user gave.
+        // A discovered address may now belong to another cluster, so compare with the cluster at the user's addresses.
         ClusterIdentity expected = chosen != null || node.isGiven ? chosen : ofGivenAddresses();
         if (pinned != null && !pinned.matches(stated)) {
             expected = pinned;
@@ -150,8 +150,8 @@ final class ClusterChoice {
     }
 
     /**
-     * Why the chosen cluster seems to be gone, or null: none of its nodes is connected, and another cluster has taken its place. A cluster
-     * that runs on only some other addresses proves nothing.
+     * Why the chosen cluster seems to be gone, or null. It seems gone if none of its nodes is connected, and another cluster has responded
+     * either at all addresses, or at an address in use that once led to the chosen cluster.
      */
     String whyGone() {
         if (!connected().isEmpty()) {

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Decides when denied connections end an operation. One node's denial does not, because that node may not know a new token yet, or
- * may be the only one with a wrong certificate.
+ * Lets rejected credentials end an operation only once every node has denied the client or is unreachable. While another node may accept the
+ * client, a denial is not final: the denying node may not know a new token yet, or its own certificate may be wrong.
  */
 final class ConnectionDenials {
-    /** How long an operation keeps trying if a single node, or only some of the nodes, have denied the client. */
+    /** How long an operation keeps trying after denials if some nodes are unreachable, or if the client knows only one node. */
     private static final long PATIENCE_NANOS = 500_000_000;
 
     private final List<Node> nodes;

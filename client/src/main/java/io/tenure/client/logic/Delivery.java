@@ -91,7 +91,7 @@ final class Delivery {
         (operation.isLocal() ? readyForAnyNode : ready).add(operation);
     }
 
-    /** Redirects a new default read to a follower with a read lease, if one is nearer than the leader. */
+    /** Redirects a new read in LEASE mode to a follower with a read lease, if one is nearer than the leader. */
     void preferHolder(long now, Operation operation) {
         if (operation.isRead()
                 && operation.mode == ReadMode.LEASE
@@ -223,7 +223,7 @@ final class Delivery {
         return taken;
     }
 
-    /** Sends a node the count of failed requests for the traffic chart. It is never retried, because that could falsify the chart. */
+    /** Sends a node the count of failed requests for the traffic chart. It is never retried, or failures could count twice. */
     void reportFailures() {
         if (failureCount == 0) {
             return;
@@ -302,7 +302,7 @@ final class Delivery {
     /** The client and the node do not accept each other's credentials. */
     void denied(long now, Node node, String reason) {
         node.denied(now, reason);
-        // The credentials may have been replaced since the handshake began, so later calls get a new one.
+        // The credentials may have been replaced since the handshake began, so later calls get a new handshake.
         List<Operation> later = node.waiting.stream()
                 .filter(operation -> operation.startedAtNanos > node.deniedAtNanos && !isOwn(operation))
                 .toList();

@@ -29,7 +29,7 @@ final class KnownNodes {
     /** The client addresses of the members, by ID. It is empty while the members have never changed. */
     private Map<Integer, String> members = Map.of();
 
-    /** The members that are granted read leases, and the leader as the latest status has named it. */
+    /** The IDs of the members that are granted read leases. */
     private Set<Integer> holders = Set.of();
 
     private int leader = -1;
@@ -129,7 +129,7 @@ final class KnownNodes {
             setRetired(node, hasLeft(node));
         }
         members.forEach((id, address) -> {
-            // The advertised address may not work from here, so it is not added while another one does.
+            // The advertised address may not work from here, so it is not added for a member that is connected.
             Node node = isRemoved(id) || isConnectedTo(id) ? null : at(address);
             if (node != null && node.state != Node.State.CONNECTED) {
                 node.identify(id);
@@ -181,7 +181,7 @@ final class KnownNodes {
     }
 
     /**
-     * Returns the node that a response names as the leader, or null. A known ID is preferred to the address, because the advertised
+     * Returns the node that a response names as the leader, or null. A connected node with that ID is preferred, because the advertised
      * address may not work from here.
      */
     Node hinted(ClientReply reply) {

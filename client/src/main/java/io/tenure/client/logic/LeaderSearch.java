@@ -16,7 +16,7 @@ final class LeaderSearch {
 
     private static final long PAUSE_NANOS_MIN = 10_000_000;
     private static final long PAUSE_NANOS_MAX = 250_000_000;
-    /** A pause is at most 1/16 of the search so far, so the client finds a new leader soon after its election. */
+    /** Within the bounds above, a pause is 1/16 of the search so far, so the client finds a new leader soon after its election. */
     private static final int PAUSE_SHARE = 16;
 
     private static final int SUSPICION_DOUBLINGS_MAX = 1;
@@ -60,7 +60,7 @@ final class LeaderSearch {
         return resumeAtNanos;
     }
 
-    /** The node at the other end of a connection, or null if it is no longer wanted. */
+    /** The node at the other end of a connection, or null if that connection has been closed or replaced. */
     Node nodeOf(int connection) {
         for (Node node : nodes) {
             if (node.state != Node.State.IDLE && node.connection == connection) {
@@ -159,7 +159,7 @@ final class LeaderSearch {
         pauseUntil(now + pauseNanos(now));
     }
 
-    /** Jitter shortens the pause by up to half, so that clients that lost their leader together do not retry together. */
+    /** Returns the next pause. Jitter shortens it by up to half, so that clients do not all retry together. */
     private long pauseNanos(long now) {
         long share = (now - searchingSinceNanos) / PAUSE_SHARE;
         long longest = Math.max(PAUSE_NANOS_MIN, Math.min(share, PAUSE_NANOS_MAX));
@@ -177,7 +177,7 @@ final class LeaderSearch {
     /**
      * An attempt at the node timed out.
      *
-     * @param silent whether nothing else was heard from it since either
+     * @param silent whether the node has sent nothing at all since the attempt began
      */
     void timedOut(long now, Node node, boolean silent) {
         // Avoiding the only node would not help.

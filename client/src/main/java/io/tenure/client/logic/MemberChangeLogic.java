@@ -20,7 +20,7 @@ public final class MemberChangeLogic {
     private static final long STALL_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
-    /** A pause is this fraction of the time since the configuration last changed. */
+    /** Within the bounds above, a pause is 1/20 of the time since the configuration last changed. */
     private static final int PAUSE_DIVISOR = 20;
 
     private static final long NO_CONFIGURATION = -1;

@@ -9,7 +9,7 @@ import java.util.List;
  */
 final class MemberRefresh {
     private static final long INTERVAL_NANOS = 2_000_000_000L;
-    /** The time between two refreshes while there is a sign of a change. */
+    /** The time between two refreshes while there is a sign that the members have changed. */
     private static final long SOON_NANOS = 250_000_000;
 
     private final Delivery delivery;

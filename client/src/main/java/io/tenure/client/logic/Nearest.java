@@ -14,7 +14,7 @@ final class Nearest {
     /** A client that exits sooner than this does not report its round-trip times. */
     private static final long REPORT_AFTER_NANOS = 3_000_000_000L;
 
-    /** How much nearer than the leader a follower with a read lease must be. It is slower for keys with a write in flight. */
+    /** The round-trip time that a follower with a read lease must save over the leader, as it delays reads of keys being written. */
     private static final long HOLDER_GAIN_NANOS_MIN = 1_000_000;
 
     private static final long NANOS_PER_MICRO = 1000;
@@ -72,7 +72,7 @@ final class Nearest {
         Node best = null;
         for (Node node : nodes) {
             boolean fit = node.availableAtNanos() <= now && !operation.hasTried(node);
-            // A read that a live node could not serve yet returns there, instead of waiting for a node that is down.
+            // After a failed attempt, skip nodes that are down: retrying a live node is quicker than waiting for them.
             boolean isDown = node.state != Node.State.CONNECTED && node.failures > 0;
             if (fit && !(isDown && operation.hasTriedAny()) && (best == null || rank(node) < rank(best))) {
                 best = node;

@@ -80,7 +80,7 @@ final class Node {
     long retryAtNanos = Long.MIN_VALUE;
     /** Timeouts since the node's last reply. */
     int suspicions;
-    /** Until this time the node is suspected to be down, and leader hints to it are ignored. */
+    /** Until this time the node is suspected to be down, and is not tried unless a hint names it as leader of a new term. */
     long suspectUntilNanos = Long.MIN_VALUE;
     /** The latest term for which a hint has named this node as the leader. */
     private long hintedTerm = -1;
@@ -104,7 +104,7 @@ final class Node {
 
     boolean ordersMessages;
 
-    /** Whether the timeout of this unresponsive connection has already been extended, because a script may still be running. */
+    /** Whether the timeout of this unresponsive connection has already been extended for a script or a published message in flight. */
     boolean isKeptForScripts;
 
     /** Unanswered requests on this connection, by their numbers, oldest first. */
@@ -141,7 +141,7 @@ final class Node {
         return attempts.size() > polls;
     }
 
-    /** Handles another node's hint that this one leads {@code term}. If the term is new, earlier failures no longer delay trying it. */
+    /** Handles another node's hint that this node leads {@code term}. If the term is new, this node may be tried again at once. */
     void hinted(long term) {
         if (term > hintedTerm) {
             hintedTerm = term;
@@ -152,7 +152,7 @@ final class Node {
 
     /** Records the round-trip time of a status request, to which a node replies immediately. */
     void measured(long nanos) {
-        // A pause can only lengthen a sample, so a shorter one is believed at once.
+        // A pause can only lengthen a sample, so a sample below the estimate replaces it at once.
         roundTripNanos =
                 roundTripNanos == 0 || nanos < roundTripNanos ? Math.max(1, nanos) : (7 * roundTripNanos + nanos) / 8;
     }

@@ -7,7 +7,7 @@ import java.util.BitSet;
  * deduplication window, so the cluster never has to forget one that may be retried.
  */
 final class NumberWindow {
-    /** The largest window. A client never has more writes in flight, so a larger one would only cost memory. */
+    /** Caps the window that the cluster offers, which bounds both the writes in flight and the memory to track them. */
     private static final int WINDOW_MAX = 1 << 16;
 
     private final int window;

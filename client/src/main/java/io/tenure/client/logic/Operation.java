@@ -22,7 +22,7 @@ final class Operation {
     enum State {
         /** A write that waits for a session, or for a free number in the session's window. */
         UNNUMBERED,
-        /** Waits for a leader to send it to. */
+        /** Waits for a connection to a node that can serve it. */
         READY,
         IN_FLIGHT,
         /** Its caller stopped waiting before it was sent. */
@@ -49,7 +49,7 @@ final class Operation {
     final long startedAtNanos;
     final long deadlineNanos;
 
-    /** Whether the operation changes a key. */
+    /** Whether the operation needs a request ID: a write, or any transaction, even one that only reads. */
     boolean isWrite;
 
     /** Whether the user is retrying a write of unknown outcome, with its original request ID. */
@@ -117,7 +117,7 @@ final class Operation {
     final List<Attempt> attempts = new ArrayList<>(1);
     /** The attempt whose time-out is running, or null. */
     Attempt current;
-    /** Attempts of a write or transfer that may have taken effect: sent, and not answered by a refusal. */
+    /** How many attempts were sent and not refused. If {@link #mayHaveEffect} is true, any of them may have taken effect. */
     int uncertain;
 
     int sends;
@@ -173,7 +173,7 @@ final class Operation {
         return isWrite && !isUserRetry && uncertain == 0;
     }
 
-    /** Whether an attempt that got no response may have changed something. */
+    /** Whether an unanswered attempt makes the outcome unknown. For a membership change, the caller must decide that itself. */
     boolean mayHaveEffect() {
         return isWrite
                 || isUnrepeatable
@@ -185,7 +185,7 @@ final class Operation {
         return kind == OperationCase.GET || kind == OperationCase.GET_MANY || rangeRequest != null;
     }
 
-    /** Whether this is a read, a write or a script. A watch does not count, because it continues after a poll has failed. */
+    /** Whether this reads, writes, publishes or runs a script. A watch does not count, because it continues after a failed poll. */
     boolean isReadOrWrite() {
         return publish != null || isWrite || script != null || (isRead() && kind != OperationCase.WATCH);
     }

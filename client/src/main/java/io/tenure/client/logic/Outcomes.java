@@ -118,10 +118,11 @@ final class Outcomes {
     }
 
     /**
-     * Returns the final failure: unknown if an attempt may have reached a log, and otherwise certainly not done.
+     * Returns the final failure: unknown if {@link Operation#mayHaveEffect} is true and an attempt was not refused, and otherwise not done.
+     * A membership request is always reported as not done, even though it may have taken effect.
      *
      * @param because why the client stopped trying
-     * @param trouble the connection errors, used if no node has replied
+     * @param trouble the connection errors, used if the operation has recorded no cause of its own
      */
     static Failed failed(Operation operation, String because, String trouble) {
         if (operation.kind == OperationCase.STATUS) {
@@ -165,7 +166,7 @@ final class Outcomes {
         return new Failed(failure, -1, -1, reason, null);
     }
 
-    /** Returns the result of an invalid request. It is unknown if an earlier attempt, perhaps at a node with other limits, may apply. */
+    /** Returns the result of an invalid request. Except for a transfer, it is unknown if an earlier attempt may have taken effect. */
     static Failed invalid(Operation operation, String reason) {
         if (operation.kind != OperationCase.TRANSFER && isUnknown(operation)) {
             return failed(operation, reason, "");

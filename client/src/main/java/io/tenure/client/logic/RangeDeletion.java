@@ -28,7 +28,7 @@ public final class RangeDeletion {
         EACH_KEY
     }
 
-    /** The keys that a batch may have per {@link Limits#KEY_BYTES_MAX} bytes of keys. That many fit the limits of any node. */
+    /** A batch may have this many keys for each {@link Limits#KEY_BYTES_MAX} bytes of its size limit. Any node accepts this many. */
     private static final int KEYS_PER_SMALLEST_BATCH = 250;
 
     private final ScanRequest.Builder scan;
@@ -44,7 +44,7 @@ public final class RangeDeletion {
      * Prepares a deletion.
      *
      * @param mode a linearizable read mode
-     * @param batchKeyBytesMax the total size of the keys of one transaction, at least {@link Limits#KEY_BYTES_MAX}
+     * @param batchKeyBytesMax the limit for the total size of the keys of one transaction, at least {@link Limits#KEY_BYTES_MAX}
      */
     public RangeDeletion(KeySpan range, ReadMode mode, Guard guard, int batchKeyBytesMax) {
         this.guard = guard;

@@ -71,8 +71,8 @@ public final class RequestLogic {
     /**
      * Starts a write; the number returned comes back in {@link Action.Complete}.
      *
-     * @param kind what it does to the key
-     * @param value empty if it takes none
+     * @param kind the kind of request, which must be SET
+     * @param value the key's new value
      * @param caller receives the request ID before the write is sent; may be null
      */
     public long write(
@@ -113,7 +113,7 @@ public final class RequestLogic {
         return submit(now, operation);
     }
 
-    /** Starts a scan, or a request for changes. */
+    /** Starts a scan, or one long poll of a watch. */
     public long readSpan(long now, ClientRequest request, long deadlineNanos) {
         ReadMode mode = request.hasScan() ? request.getScan().getMode() : ReadMode.SESSION;
         Operation operation = delivery.operation(
@@ -300,7 +300,7 @@ public final class RequestLogic {
         return false;
     }
 
-    /** Restricts the client to clusters that match {@code pin}. If several match, as by name, requests fail. Call it first. */
+    /** Restricts the client to clusters that match {@code pin}. Requests fail if several match. Call it before any operation. */
     public void pinCluster(ClusterIdentity pin) {
         delivery.choice.pin(pin);
     }
@@ -388,15 +388,15 @@ public final class RequestLogic {
         wantTurn(now);
     }
 
-    /** Whether the reply is from the client's cluster. A status is checked again, because it may say more than the handshake did. */
+    /** Returns false, and disconnects, if a status reply reveals another cluster. The handshake's cluster identity may be incomplete. */
     private boolean isOfOwnCluster(long now, Node node, ClientReply reply) {
         return !reply.hasStatus()
                 || delivery.choice.admit(now, node, node.cluster.completedBy(ClusterIdentity.of(reply.getStatus())));
     }
 
     /**
-     * An old follower that does not know a check or membership request is skipped. Only the leader must know it, so a node that was never
-     * upgraded can still be removed.
+     * Whether a follower's version is too old for this consistency check or membership request. The client then moves on to the leader, so
+     * that a node that was never upgraded can still be removed.
      */
     private static boolean isOldFollower(Attempt attempt, ClientReply reply) {
         OperationCase kind = attempt.operation().kind;
@@ -412,12 +412,12 @@ public final class RequestLogic {
                 .build();
     }
 
-    /** Time passed. Needed at {@link #wakeAt()}; harmless at any time. */
+    /** Lets due timers run. It must be called at {@link #wakeAt()}, and is harmless at any other time. */
     public void tick(long now) {
         wantTurn(now);
     }
 
-    /** Ends every operation with the outcome that is known of it, and every connection. Later operations are refused. */
+    /** Fails every pending operation as not done or unknown, and closes every connection. Later operations are refused. */
     public void close(long now, String reason) {
         closedBecause = reason;
         delivery.endAll(now, reason);
@@ -435,7 +435,7 @@ public final class RequestLogic {
         return delivery.takeActions();
     }
 
-    /** Returns how many reads and writes have ended as not done or unknown since the last call. */
+    /** Returns how many reads and writes have ended as not done or unknown since the last call or {@link #reportFailures}. */
     public int takeFailureCount() {
         return delivery.takeFailureCount();
     }
@@ -610,7 +610,7 @@ public final class RequestLogic {
         delivery.end(operation, operation.isProbe() ? null : Outcomes.success(operation, reply));
     }
 
-    /** A busy follower, for example with a stalled disk, may stay busy while other nodes can serve. */
+    /** Whether a follower replied BUSY. The search then moves on, because that node may stay busy, as with a stalled disk. */
     private static boolean isBusyFollower(ClientReply reply) {
         return reply.getOutcome() == Outcome.BUSY && reply.getLeaderId() != reply.getNodeId();
     }

@@ -65,7 +65,7 @@ public sealed interface Result {
      * @param node id of the node that answered last, or -1
      * @param term of that answer, or -1
      * @param reason the error message
-     * @param writeId the request ID for a retry; null unless the outcome is unknown
+     * @param writeId the request ID for a retry; null unless this is a write of unknown outcome
      * @param refusal the outcome in the last attempt's reply; unspecified without a reply
      * @param isClusterGone whether another cluster has taken the place of the client's
      */
@@ -93,9 +93,9 @@ public sealed interface Result {
 
     /** What is known about an operation that did not report success. */
     enum Failure {
-        /** Certainly not done, and will not be: each attempt was refused before an append, or there was none. */
+        /** No attempt has taken effect, or ever will. Membership requests are the exception: they end this way even after a lost reply. */
         NOT_DONE,
-        /** The write may have taken effect, or may still. */
+        /** The operation may have taken effect, or may still. */
         UNKNOWN,
         /** Certainly not done: the request is invalid, or the caller is denied, which {@link Failed#refusal} then says. */
         INVALID

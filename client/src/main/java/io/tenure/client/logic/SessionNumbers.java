@@ -8,7 +8,7 @@ import java.util.Set;
 
 /**
  * Assigns request IDs to writes. The first write opens a session, and each write gets its next number, or waits while the window is full. A
- * write that may have reached a log keeps its ID forever. Any other moves to a new session if its session is lost.
+ * write that may have reached a log keeps its ID forever. Any other write moves to a new session if its session is lost.
  */
 final class SessionNumbers {
     /** Writes without a request ID, oldest first. */

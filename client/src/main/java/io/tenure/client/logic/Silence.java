@@ -52,7 +52,7 @@ final class Silence {
         search.nodes().forEach(node -> node.postponeTimers(pausedNanos + GRACE_NANOS));
     }
 
-    /** Extends an operation that timed out during a pause, because its reply may be waiting unread. Returns whether it did. */
+    /** Postpones a timeout that fell into a pause of the client, because the reply may be waiting unread. Returns true if postponed. */
     boolean extendsAfterPause(long now, Operation operation, Timers timers) {
         if (now != awokeAtNanos || operation.state != State.IN_FLIGHT) {
             return false;
@@ -112,7 +112,7 @@ final class Silence {
         }
     }
 
-    /** Whether to give a handshake more time: the user wants this node's status, or it has failed before and may just be slow. */
+    /** Whether to give a handshake more time: the user wants this node's status, or the node has failed before and may just be slow. */
     private static boolean isWorthWaitingFor(Node node) {
         return node.hasUserStatusRequest() || node.failures > 0;
     }
@@ -140,8 +140,8 @@ final class Silence {
     }
 
     /**
-     * Replaces all idle connections after the first request on one of them got no reply. A firewall may have silently dropped them while
-     * the nodes are healthy. Reconnecting is cheap, and a retried request takes effect only once.
+     * Replaces idle connections after the first request on one of them got no reply, because a firewall may have silently dropped them all.
+     * A connection with a transfer, script or published message in flight is kept, because that outcome could be lost.
      */
     private void onIdleConnectionSilent(long now, Node node) {
         node.replaceAtNanos = Node.NEVER;

@@ -6,7 +6,7 @@ import java.util.TreeSet;
 
 /**
  * Operations by the time at which they need attention. Most deadlines are set in the order in which they are due, and so are most
- * timeouts of attempts. Each of the two therefore has a linked list, in which a timer costs constant time. The others go to a tree.
+ * timeouts of attempts. Each kind therefore has a linked list, in which a timer costs constant time. Timers out of order go to a tree.
  */
 final class Timers {
     private final SortedList deadlines = new SortedList();

@@ -47,9 +47,10 @@ public final class WatchLogic {
     private ClientReply page;
 
     /**
-     * Starts after {@code index}.
+     * Watches for changes after the log index {@code index}. With {@link #UNLISTED}, it first lists the existing keys.
      *
-     * @param remembers whether later listings report only differences; the watcher must start empty, at {@link #UNLISTED}
+     * @param remembers whether to track each key's revision, so that a listing after a compaction reports only the keys that have
+     *     changed. If true, {@code index} must be {@link #UNLISTED}
      */
     public WatchLogic(KeySpan span, long index, boolean remembers, int pageKeys, int waitMillis) {
         this.span = span;

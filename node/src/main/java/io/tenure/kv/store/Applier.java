@@ -24,7 +24,7 @@ public final class Applier implements Stage {
     /** The number of entries whose keys are prefetched together. */
     private static final int ENTRIES_AHEAD = Slabs.GROUP;
 
-    /** A smaller batch means that the node has caught up, because a node that is far behind receives full batches. */
+    /** A batch with fewer entries means that the node has caught up, because a node that is far behind receives full batches. */
     private static final int CATCHING_UP_ENTRIES_MIN = 1024;
 
     private static final int COMPACTION_STEPS = 16;
@@ -60,7 +60,7 @@ public final class Applier implements Stage {
         /**
          * Entries were applied, in order. One thread at a time.
          *
-         * @param firstIndex index of the first
+         * @param firstIndex the log index of the first entry
          * @param leader whether this node led when they were committed
          */
         void applied(long firstIndex, List<Entry> entries, boolean leader);
@@ -100,7 +100,7 @@ public final class Applier implements Stage {
         return store.isLoading() || (batches.isEmpty() && orderedHash.get() == null) ? 0 : 1;
     }
 
-    /** Compacts the garbage that builds up during a snapshot. It pauses between steps to save CPU, unless memory is short. */
+    /** Compacts leftover garbage, as from a snapshot, while idle. It pauses between steps to save CPU, unless memory is short. */
     private int compact() {
         boolean isUrgent = store.isShortOfMemory();
         if (isUrgent || compactAtNanos == NEVER || clock.nanoTime() - compactAtNanos >= 0) {
@@ -124,7 +124,7 @@ public final class Applier implements Stage {
         return "applier";
     }
 
-    /** Schedules a hash, replacing any job that still waits. The job can run only if no entry after its index is queued yet. Any thread. */
+    /** Schedules a hash, replacing any job that still waits. Call it before queuing entries past the job's index. Any thread. */
     public void orderHash(HashJob job) {
         orderedHash.set(job);
     }

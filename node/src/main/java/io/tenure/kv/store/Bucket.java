@@ -43,7 +43,7 @@ final class Bucket {
         this.slots = slots;
     }
 
-    /** Whether a slot may be that of a key with this hash. */
+    /** Whether the slot holds a key whose hash has the same leading bits. The keys must still be compared. */
     static boolean mayHold(long slot, long hash) {
         return (slot ^ hash) >>> Slabs.POSITION_BITS == 0 && positionIn(slot) > TOMBSTONE;
     }

@@ -14,7 +14,7 @@ public interface DataMemory {
     /** Returns the most memory that a new key and value of these lengths add. */
     long addedBytes(int keyLength, int valueLength);
 
-    /** Whether the key's current value is at least this long, so that overwriting it adds no memory. */
+    /** Whether the key's current value, with any expiry time, is at least this long, so that overwriting it adds no memory. */
     boolean hasValueOfAtLeast(byte[] key, int valueLength);
 
     /** Returns the memory that a key of this length adds when it gets a TTL. */

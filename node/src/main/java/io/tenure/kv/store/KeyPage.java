@@ -67,7 +67,7 @@ final class KeyPage {
         return start >= 0 && Arrays.compareUnsigned(bytes, start, start + lengthAt(start), key, from, to) < 0;
     }
 
-    /** Returns a copy of the key. */
+    /** Returns a copy of the key at this position in sort order. */
     byte[] key(int position) {
         int start = startOf(position);
         return Arrays.copyOfRange(bytes, start, start + lengthAt(start));

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * in {@link Slabs}. It has one writer at a time and any number of concurrent readers. Keys are always compared in full.
  *
  * <p>Maintenance is incremental: growing or splitting a bucket, or compacting a slab, takes less than a millisecond.
- * {@link #image} copies only the directory; until it has been read, the writer copies a bucket before changing it.
+ * {@link #image} copies only the directory; until the image has read all buckets, the writer copies each before changing it.
  *
  * <p>Readers need no lock. To set a key, the writer does this:
  *
@@ -29,8 +29,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <ol>
  *   <li>It follows the directory to the bucket and the slot, which gives a position.
  *   <li>It loads the slab of that position.
- *   <li>It looks up the slot again, <em>starting from the directory</em>, and checks that the number still maps to that
- *       slab. If so, it has the right record, whose bytes never change. Otherwise it starts over.
+ *   <li>It looks up the slot again, <em>starting from the directory</em>, and checks that the slab number still maps to that
+ *       slab. If so, it has the right record, whose key and value never change. Otherwise it starts over.
  * </ol>
  *
  * <p>Without step 3, a reader could read other data under a reused slab number. Without the directory in step 3, it
@@ -42,7 +42,7 @@ final class KeyTable {
     /** Returned instead of the previous expiry time if the key did not exist. */
     static final long ABSENT = -1;
 
-    /** A full bucket with at least this many keys is split instead of grown. */
+    /** A full bucket with at least this many keys is split instead of grown, if the two limits on splitting below allow it. */
     private static final int SPLIT_KEYS = 1 << 10;
     /** Limits {@link #expect} to one key per this much memory, so that a corrupt count cannot fill the heap with empty slots. */
     private static final int EXPECTED_KEY_BYTES_MIN = 100;
@@ -53,10 +53,10 @@ final class KeyTable {
     /** The directory doubles only with this many keys per slot, so that crafted hash prefixes cannot inflate it. */
     private static final int KEYS_PER_DIRECTORY_SLOT = 128;
 
-    /** The most records that compaction moves per write. */
+    /** Each write lets compaction move this many records. The moves are saved up until they fill a {@link Slabs#GROUP}. */
     private static final int MOVES_PER_WRITE = 4;
 
-    /** The garbage that slabs may hold while memory is plentiful. */
+    /** While memory is plentiful, the garbage allowance of a small table is raised to at most this many bytes. */
     private static final long SPARE_BYTES_MAX = 128 << 20;
 
     /** A key's overhead besides its record: its share of the slots, and its position in a snapshot's list. */
@@ -107,7 +107,7 @@ final class KeyTable {
         clear();
     }
 
-    /** Sets how much of the data memory other structures use. */
+    /** Sets how much of the limit for data is used outside this table, by the trees of keys and expiry times. */
     void share(long bytes) {
         sharedBytes = bytes;
     }
@@ -480,7 +480,7 @@ final class KeyTable {
         return more;
     }
 
-    /** Points all directory slots with the bucket's hash prefix to it. */
+    /** Stores the bucket in all directory slots that have its hash prefix. */
     private void publish(Bucket bucket, long hash) {
         Bucket[] all = directory;
         int count = all.length >>> bucket.depth;
@@ -541,7 +541,7 @@ final class KeyTable {
             return count;
         }
 
-        /** The positions of all records in the next bucket, in no order; null after the last one. */
+        /** The positions of all records in the next bucket, in no order; null if no bucket is left. */
         long[] takeBucket() {
             Untaken shared = untaken;
             if (shared == null) {

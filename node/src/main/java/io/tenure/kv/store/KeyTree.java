@@ -202,7 +202,7 @@ final class KeyTree {
         drop(parent, position + 1);
     }
 
-    /** How many keys come before this one, which need not be there. */
+    /** Returns how many keys sort before {@code key}, which need not be in the tree. */
     int rank(byte[] key) {
         int rank = 0;
         Node node = root;

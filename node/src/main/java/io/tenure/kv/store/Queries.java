@@ -17,11 +17,11 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Runs the reads that go through the applier. They run between two batches, so all keys of a read are of one state. Results are copies,
+ * Runs the reads that go through the applier. They run between two batches, so a read sees all its keys at one index. Results are copies,
  * so a read is refused as BUSY while too many wait for the network. Confined to the applier's thread.
  */
 final class Queries {
-    /** Limits the results that wait for the network, and also those of one batch, because writes wait behind them. */
+    /** Limits the size of the results that wait for the network, and of the results of one batch, which delay later writes. */
     private static final long RESULT_BYTES_MAX = 8 << 20;
 
     /** The overhead charged per key, because a small request can ask for thousands of keys. */

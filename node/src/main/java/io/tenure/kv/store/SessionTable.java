@@ -67,7 +67,7 @@ public final class SessionTable {
     /**
      * Makes an empty table.
      *
-     * @param sessionsMax sessions remembered; beyond, the one that wrote least recently is evicted
+     * @param sessionsMax how many sessions are remembered before the least recently used session is evicted
      * @param window how many of a session's highest request numbers are remembered
      */
     public SessionTable(int sessionsMax, int window) {
@@ -87,9 +87,9 @@ public final class SessionTable {
     }
 
     /**
-     * Looks up a request of a session that was opened at {@code birthIndex}. All entries of the session come after that index, so an
-     * eviction or loss affects it only if it reaches a higher index. Treating an equal index as affected would refuse new sessions forever
-     * in an idle cluster.
+     * Looks up a request. All entries of its session come after {@code birthIndex}, so a session that is not in the table has expired only
+     * if evictions or lost request IDs reach a higher index. Expiring it at an equal index would refuse new sessions forever in an idle
+     * cluster.
      */
     public Answer lookup(long session, long birthIndex, long number) {
         SessionWindow known = find(session);

@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * A ring buffer of the log indexes of one session's most recent request numbers. The window never moves back, even on
- * truncation: a number that has left it stays "too old", because it would look like an unused one. Numbers can reach
+ * truncation: a number that has left it stays "too old", or its retry would be taken for a new request. Numbers can reach
  * {@link Long#MAX_VALUE}, so loops count down from {@link #highest}.
  */
 final class SessionWindow {
@@ -70,8 +70,8 @@ final class SessionWindow {
     }
 
     /**
-     * Returns this session for a snapshot at {@code index}: a log index, or 0, for exactly the numbers whose status is known. The session
-     * is included even with no such request left in its window, because its old numbers must stay "too old".
+     * Returns this session for a snapshot at {@code index}. Each request number that is not too old gets its log index, or 0 if the
+     * snapshot does not include that request. Even a session with only zeros is needed, because its old numbers must stay "too old".
      */
     SessionRecord record(long id, long index) {
         long knownCount = Math.min(window, highest - unknownUpTo);
@@ -183,7 +183,7 @@ final class SessionWindow {
         highest = number;
     }
 
-    /** Returns the lowest request number in the window, or the next number if the window is empty. */
+    /** Returns the lowest request number that has a log index in the ring, or {@code highest + 1} if none has. */
     private long oldestHeld() {
         for (long below = Math.min(indexBySlot.length, highest) - 1; below >= 0; below--) {
             if (indexBySlot[slot(highest - below)] != 0) {

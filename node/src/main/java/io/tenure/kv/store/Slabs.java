@@ -29,7 +29,7 @@ final class Slabs {
     private static final int CACHE_LINE_BYTES = 64;
     private static final long DEADLINE_BIT = 1L << 63;
 
-    /** Garbage may always amount to 1/5 of the live bytes. */
+    /** The garbage allowance: dead records may amount to 1/5 of the live bytes without causing compaction. */
     static final int GARBAGE_SHARE = 5;
 
     /** The slab size if the GC has no regions, or they are too large. */
@@ -53,7 +53,7 @@ final class Slabs {
     private static final int DEAD_BIT = 1 << 31;
     private static final int KEY_SHIFT = 18;
     private static final int KEY_LENGTH = (1 << 13) - 1;
-    /** As a stored length, this means that the record has its own slab and the value extends to its end. */
+    /** As a stored length, this means that the record has its own slab and the value extends to the slab's end. */
     private static final int VALUE_LENGTH = (1 << KEY_SHIFT) - 1;
 
     private static final int ARRAY_HEADER_BYTES = 16;
@@ -84,7 +84,7 @@ final class Slabs {
     /** The slab that is appended to; 0 if there is none. */
     private int head;
 
-    /** The slab at which the round-robin search for one to compact continues. */
+    /** The slab at which the round-robin search for a slab to compact continues. */
     private int hand;
 
     /** The slab that is being compacted, or 0. {@link #compactedTo} is the offset reached in it. */
@@ -121,7 +121,7 @@ final class Slabs {
         return number < imageSlabs.length ? (byte[]) SLABS.getAcquire(imageSlabs, number) : null;
     }
 
-    /** Loads the start of a possible record into the CPU cache. The result only keeps the loads from being optimized away. Any thread. */
+    /** Loads a record, which may be gone, into the CPU cache. The result only keeps the loads from being optimized away. Any thread. */
     int prefetch(long position) {
         byte[] slab = slabOf(position);
         if (slab == null) {
@@ -162,7 +162,7 @@ final class Slabs {
         return (int) INTS.get(slab, offset);
     }
 
-    /** Whether the record is that of the key in {@code bytes} from {@code from} to {@code to}. */
+    /** Whether the record's key equals {@code bytes} from {@code from} (inclusive) to {@code to} (exclusive). */
     static boolean hasKey(byte[] slab, int offset, byte[] bytes, int from, int to) {
         int start = offset + HEADER_BYTES;
         return keyLength(slab, offset) == to - from && Arrays.equals(slab, start, start + to - from, bytes, from, to);
@@ -305,7 +305,7 @@ final class Slabs {
         return number;
     }
 
-    /** Marks a record as dead. No slot may point to it, so a concurrent reader that rechecks its slot starts over. */
+    /** Marks a record as dead. Its slot must have been changed first, so that a concurrent reader that rechecks its slot starts over. */
     void drop(long position) {
         int number = numberOf(position);
         byte[] slab = slabs[number];

@@ -33,11 +33,11 @@ final class SortedImage implements SnapshotValues {
     /** How many items the current phase has processed. */
     private int done;
 
-    /** The first key of each range but the first one. */
+    /** The keys that separate the ranges: range {@code i + 1} starts at {@code bounds[i]}. */
     private byte[][] bounds;
-    /** Where each range ends in {@link #positions}. */
+    /** For each key range, the index in {@link #positions} after its last record. During {@link #findRanges}, its record count. */
     private int[] ends;
-    /** For each range, the end of the part that already holds its own records. */
+    /** For each key range, the index in {@link #positions} at which {@link #moveToRanges} puts its next record. */
     private int[] filled;
 
     private int range = -1;
@@ -96,7 +96,7 @@ final class SortedImage implements SnapshotValues {
         done = 0;
     }
 
-    /** Picks the range boundaries from a sample. Records are in hash order, so every n-th one is a random sample. */
+    /** Picks the range boundaries from a sample. Records are in hash order, so taking every n-th record samples at random. */
     private void chooseRanges() {
         int count = image.count();
         int ranges = count / RANGE_KEYS + 1;

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The keys and values as of the applied index. Only the applier writes them, or the snapshot loader while the applier
- * waits; any thread may read. The index is raised after the values are set, so a reader that sees it sees them.
+ * waits; any thread may read. The index is raised last, so a reader that sees an index also sees all changes up to it.
  */
 public final class StateMachine implements StoreReader, DataMemory, KeyValueSink {
     /** The applied index while a snapshot is being loaded, during which no reads are allowed. */
@@ -124,7 +124,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return values.heldBytes() + keys.heldBytes() + deadlines.heldBytes();
     }
 
-    /** Defers compaction while a long log is applied and memory allows. It is cheaper later, when the slabs are emptier. */
+    /** Defers compaction while a long log is applied and memory allows. Compacting is cheaper later, when the slabs are emptier. */
     public void beginCatchingUp() {
         isCatchingUp = true;
         hasDeferredCompaction = true;
@@ -201,7 +201,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return transactionMark.get();
     }
 
-    /** Returns the index of the upgrade to storage format 2, or 0 until it is applied. Older keys have it as revision. Any thread. */
+    /** Returns the index of the upgrade to storage format 2, or 0 until it is applied. It is the revision of older keys. Any thread. */
     public long switchIndex() {
         return switchIndex;
     }

@@ -8,7 +8,7 @@ public abstract sealed class KeySource permits PendingState, OptimisticTransacti
      * The state of one key.
      *
      * @param state null if the key is absent
-     * @param index the newest entry that changes or deletes the key; 0 if that entry is applied
+     * @param index the newest entry that changes or deletes the key; 0 if no unapplied entry does
      */
     record Found(KeyState state, long index) {}
 

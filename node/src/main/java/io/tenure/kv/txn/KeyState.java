@@ -12,7 +12,7 @@ final class KeyState {
     /** The expiry time in cluster time, or 0 if the key does not expire. */
     final long deadlineMillis;
 
-    /** Whether the value starts with the one that the key has in the pending state. */
+    /** Whether the value starts with the key's value in the {@link PendingState}, as after an APPEND or EXPIRE. */
     final boolean keepsValue;
 
     /** The bytes that follow the kept value, or the whole value if none is kept. */

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A transaction that is built away from the leader. Its steps run against private copies of keys. Its {@link #commit} writes their net
+ * A transaction that is built up over several reads. Its steps run against private copies of keys. Its {@link #commit} writes their net
  * effect, on the condition that each key that a step has read is unchanged. One thread at a time.
  */
 public final class OptimisticTransaction extends KeySource {
@@ -66,7 +66,7 @@ public final class OptimisticTransaction extends KeySource {
     /** This budget's clock never advances, so it limits only bytes. */
     private final TurnBudget budget = new TurnBudget(() -> 0);
 
-    /** For each open savepoint, the innermost last: the copies as they were before their first change, or null for none. */
+    /** For each open savepoint, the innermost last: each changed key's copy from before the change, or null if it had no copy. */
     private final List<Map<ByteString, Copy>> savepoints = new ArrayList<>();
 
     private int validatedKeys;

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * The changes that unapplied log entries make to keys. Most are applied before their key is needed, so a SET or DEL is
- * indexed by the key hash in its tag and parsed only when that hash is looked up. Confined to one thread.
+ * indexed by {@link Entry#keyHash} and parsed only when that hash is looked up. Confined to one thread.
  */
 final class PendingKeys {
     /** One entry's change to one key. */
@@ -27,7 +27,7 @@ final class PendingKeys {
         private Operation operation;
         private byte[] keyValue;
 
-        /** The SET or DEL that decides the value: this one unless it is an EXPIRE; null if the store has the value. */
+        /** The SET or DEL that decides the value: this change, or an earlier change if this is an EXPIRE. Null if the store decides. */
         private Pending source;
 
         private boolean isSourceKnown;

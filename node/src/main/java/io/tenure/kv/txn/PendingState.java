@@ -16,8 +16,8 @@ import java.util.List;
 
 /**
  * The keys as they will be once the leader's whole log is applied: the store, overlaid with the unapplied entries.
- * These are read only for transactions and expiry, so plain SETs cost nothing. The applier runs concurrently, but only
- * changes keys that the overlay covers. It is valid for one leadership, during which the log is never truncated.
+ * The overlay is built on demand, so plain SETs do not pay for it. The applier runs concurrently, but only
+ * changes keys that the overlay covers. An instance is valid for one leadership, during which the log is never truncated.
  * Confined to the Raft agent's thread.
  */
 public final class PendingState extends KeySource {
@@ -56,7 +56,7 @@ public final class PendingState extends KeySource {
                 || keys.stream().allMatch(key -> pending.prepare(key.toByteArray(), budget));
     }
 
-    /** Whether {@link #catchUp} and a lookup of any key are quick without {@link #prepare}. */
+    /** Indexes new entries within the turn's budget. Returns true if so little is left to parse that no key needs {@link #prepare}. */
     public boolean isPrepared() {
         return readAppended(true) && pending.unparsedBytes() <= UNPREPARED_BYTES_MAX;
     }
@@ -89,7 +89,7 @@ public final class PendingState extends KeySource {
         return true;
     }
 
-    /** Whether to read more entries. An upgrade to storage format 2 must be applied first, as only the store has the older keys. */
+    /** Whether to read more entries. An upgrade to storage format 2 must be applied first, as the overlay drops earlier changes. */
     private boolean mayReadMore() {
         return pending.size() < CHANGES_MAX && (switchIndex == 0 || store.switchIndex() > 0);
     }
@@ -135,7 +135,7 @@ public final class PendingState extends KeySource {
         return isStored(found) ? store.valueLength(key) : KeyValue.valueLength(found.keyValue());
     }
 
-    /** Whether the key has that revision and no TTL; with 0, whether it is absent. */
+    /** Whether the key has this revision and no TTL or, for revision 0, whether it is absent. */
     public boolean hasRevisionWithoutDeadline(byte[] key, long revision) {
         KeyState found = find(key).state();
         return found == null ? revision == 0 : found.revision == revision && found.deadlineMillis == ExpiryIndex.NONE;

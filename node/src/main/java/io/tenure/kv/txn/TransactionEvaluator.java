@@ -26,10 +26,10 @@ import java.util.Map;
 /** Computes a transaction's result and the changes to log, without modifying the {@link KeySource}. */
 public final class TransactionEvaluator {
 
-    /** Limits the values whose expiry time a transaction changes, because every node copies them when it applies the entry. */
+    /** Limits the total size of the values whose expiry time a transaction changes, because every node must copy them. */
     private static final long RENEWED_BYTES_MAX = 64 << 20;
 
-    /** Limits the values that steps copy or pad. They stay in memory until the transaction is evaluated. */
+    /** Limits the total size of the values that steps copy or pad. They stay in memory until the transaction is evaluated. */
     private static final long COPIED_BYTES_MAX = Limits.VALUE_BYTES_MAX_HIGHEST;
 
     /** A step takes about as long as encoding this many bytes. */
@@ -81,9 +81,7 @@ public final class TransactionEvaluator {
 
     private KeyState found;
 
-    /**
-     * The request must be well-formed and the pending state caught up. TTLs count from cluster time {@code nowMillis}.
-     */
+    /** The request must be well-formed and the pending state caught up. TTLs count from cluster time {@code nowMillis}. */
     public TransactionEvaluator(TransactionRequest request, KeySource pendingState, int valueBytesMax, long nowMillis) {
         this.nowMillis = nowMillis;
         this.request = request;
@@ -115,7 +113,7 @@ public final class TransactionEvaluator {
         return !changes.isEmpty() || (request.getResent() && !onlyReads());
     }
 
-    /** The newest log entry that the result depends on; 0 if all of them are applied. */
+    /** The index of the newest unapplied log entry that the result depends on, or 0 if there is none. */
     public long dependsOnIndex() {
         return dependsOnIndex;
     }

@@ -122,7 +122,7 @@ final class ChangeWindow {
         prefixes.clear();
     }
 
-    /** Returns the poll's next changes, and advances it past them. The poll must have reached {@link #baseIndex}. */
+    /** Returns the poll's next changes, and advances the poll past them. The poll must have reached {@link #baseIndex}. */
     WatchReply take(Poll poll) {
         List<KeyChange> found = new ArrayList<>();
         long upTo = Math.min(lastIndex, poll.untilIndex);
@@ -150,7 +150,7 @@ final class ChangeWindow {
         return reply.build();
     }
 
-    /** Maps a position to the first one, at or after it, whose key may be in the range. */
+    /** Returns a function that skips ahead in {@link #changes} to the next change whose key may be in {@code span}. */
     private IntUnaryOperator nextNear(KeyInterval span) {
         int length = span.prefixLength();
         return from -> prefixes.next(span.start(), length, from, changes.size());

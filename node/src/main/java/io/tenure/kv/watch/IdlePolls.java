@@ -50,7 +50,7 @@ final class IdlePolls {
         return byLength.isEmpty();
     }
 
-    /** How many lookups a change costs. */
+    /** Returns the number of distinct prefix lengths that are watched. A change costs one lookup for each. */
     int prefixLengths() {
         return byLength.size();
     }

@@ -28,7 +28,7 @@ final class Poll {
         searchedIndex = afterIndex;
     }
 
-    /** Marks the log as searched up to {@code index}. */
+    /** Marks the log as searched up to {@code index}, but no further than the client asked. */
     void advanceTo(long index) {
         searchedIndex = Math.max(searchedIndex, Math.min(index, untilIndex));
     }

@@ -8,10 +8,10 @@ import java.util.function.IntFunction;
 
 /**
  * Caches prefix hashes of a growing list of keys, for the requested prefix lengths. Each watcher searches all changes
- * since its last poll. If that compared keys, a thousand watchers that fell behind once would never catch up.
+ * since its last poll. If it compared each key, a thousand watchers that fell behind once would never catch up.
  */
 final class PrefixHashes {
-    /** Each cached length uses four bytes per key. A prefix of any further length is compared with all keys. */
+    /** Each cached length uses four bytes per key. Once this many are cached, a search with another length skips no keys. */
     private static final int LENGTHS_MAX = 8;
 
     /** The prefix hashes of the first {@code count} keys. */

@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
 /**
  * Serves watch requests: recent changes from memory, and older ones from the log files, where one read serves all polls
  * in its range. A poll is ready to search, waiting for the files, held back by a slow reader, or idle. Each response
- * states the index that it covers, so progress never overtakes a change. Confined to the network thread.
+ * states the index that it covers, so a client that resumes there misses no change. Confined to the network thread.
  */
 public final class Watches {
 
@@ -45,7 +45,7 @@ public final class Watches {
     private final Clock clock;
     private final BooleanSupplier isCurrent;
 
-    /** Limits parsing by time, because some bytes take ten times longer than others. */
+    /** Limits parsing by time, because some entries take ten times as long as others of the same size. */
     private final TurnBudget parsing;
 
     private final ChangeWindow recent = new ChangeWindow();
@@ -335,7 +335,7 @@ public final class Watches {
         }
     }
 
-    /** Ends a poll that has timed out. A partitioned node must not report "no changes", which it would do forever. */
+    /** Ends a poll that has timed out. A partitioned node must not report "no changes", or the client would never leave it. */
     private void onDue(Poll poll) {
         if (idle.remove(poll)) {
             poll.advanceTo(recent.lastIndex());
