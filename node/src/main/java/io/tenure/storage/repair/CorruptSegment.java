@@ -108,7 +108,8 @@ final class CorruptSegment implements SegmentScan.Findings {
     @Override
     public void entry(long entryIndex, Entry entry, boolean recordLost) {
         upgrades = upgrades.and(FormatUpgrades.of(entryIndex, entry));
-        if (recordLost && entry.kind() == Entry.Kind.WRITE) {
+        // A NO-OP has a request ID too, if it stands for a request that changed nothing.
+        if (recordLost && (entry.kind() == Entry.Kind.WRITE || entry.kind() == Entry.Kind.NO_OP)) {
             tagsLostUpTo = entryIndex;
         }
     }

@@ -13,6 +13,7 @@ import io.tenure.raft.SnapshotChunk;
 import io.tenure.storage.disk.CrashDisk;
 import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.disk.Disk;
+import io.tenure.storage.entry.IndexRecord;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.snapshot.SnapshotFileTest;
@@ -162,6 +163,39 @@ final class RepairTest {
             assertThat(check(left, file)).isEqualTo(LAST);
         }
         assertThat(dropped).isPositive();
+    }
+
+    /** A request that changed nothing is logged as a NO-OP, so that a delayed copy of it cannot take effect. */
+    @Test
+    void aRepairRemembersThatTheRequestIdOfANoOpIsLost() {
+        List<Entry> log = List.of(
+                LineEncoder.noOp(1),
+                LineEncoder.formatUpgrade(2, 1),
+                set(3, 1),
+                set(4, 1),
+                set(5, 1),
+                LineEncoder.noOp(1),
+                LineEncoder.noOp(1));
+        CrashDisk running = new CrashDisk();
+        CrashDisk left;
+        try (Journal journal = JournalFixture.open(running)) {
+            JournalFixture.write(journal, JournalFixture.state(1, 1, 1));
+            JournalFixture.write(journal, JournalFixture.append(2, 1, log.toArray(Entry[]::new)));
+            JournalFixture.write(journal, JournalFixture.append(3, 8, set(8, 1)));
+            left = running.afterCrash(Unsynced.SURVIVES, new Random(1));
+        }
+        flip(left, JournalFixture.TEXT, 8 * (log.get(0).length() + log.get(1).length() + 5));
+        byte[] records = left.content(JournalFixture.INDEX);
+        Arrays.fill(records, 5 * IndexRecord.LENGTH, 6 * IndexRecord.LENGTH, (byte) 0);
+        left.setContent(JournalFixture.INDEX, records);
+
+        RepairFixture.repairFrom(left, log, log.size());
+
+        try (Journal journal = JournalFixture.open(left)) {
+            assertThat(journal.recovery().tagsLostUpTo())
+                    .as("the checksum of record 7 depends on record 6")
+                    .isEqualTo(7);
+        }
     }
 
     private static void flip(CrashDisk left, String file, int bit) {
