@@ -8,7 +8,8 @@ function typeOf(schema) {
   if (alternatives) return alternatives.map(typeOf).join(" | ");
   if (schema.type === "array") return `(${typeOf(schema.items)})[]`;
   if (schema.type !== "object") return schema.type === "integer" ? "number" : schema.type;
-  const field = ([name, property]) => `${name}${schema.required?.includes(name) ? "" : "?"}: ${typeOf(property)};`;
+  const present = [schema.required, schema["x-always-present"]].flat();
+  const field = ([name, property]) => `${name}${present.includes(name) ? "" : "?"}: ${typeOf(property)};`;
   return `{ ${Object.entries(schema.properties ?? {}).map(field).join(" ")} }`;
 }
 

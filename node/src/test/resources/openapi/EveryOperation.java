@@ -39,12 +39,11 @@ public final class EveryOperation {
     }
 
     private static void keys(KeysApi api) throws Exception {
-        Path value = Files.write(Path.of("value"), new byte[] {-1, 0, '\n'});
-        long revision = api.putKey(KEY, value.toFile(), null, null, "*").getRevision();
-        expect(api.getKey(KEY, null, null, null).getValueBase64(), "/wAK");
-        Files.writeString(value, "Sam");
-        api.putKey(KEY, value.toFile(), BEYOND_32_BITS, "\"" + revision + "\"", null);
-        expect(statusOf(() -> api.putKey(KEY, value.toFile(), null, null, "*")), 412);
+        String text = "{\"city\": \"東京\"}\n";
+        long revision = api.putKey(KEY, text, null, null, "*").getRevision();
+        expect(api.getKey(KEY, null, null, null).getValue(), text);
+        api.putKey(KEY, "Sam", BEYOND_32_BITS, "\"" + revision + "\"", null);
+        expect(statusOf(() -> api.putKey(KEY, "Sam", null, null, "*")), 412);
         expect(statusOf(() -> api.putKey(KEY, null, null, null, null)), 0);
         expect(api.getKey(KEY, null, null, null).getValue(), "Sam");
         expect(api.getTtl(KEY).getTtlMillis() > Integer.MAX_VALUE, true);

@@ -21,10 +21,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses {@code openapi.json} as an application developer would: with OpenAPI Generator's defaults for Java. */
 final class GeneratedClientTest {
-    private static final String GENERATOR = "org.openapitools:openapi-generator-cli:7.27.0";
+    private static final String GENERATOR = "org.openapitools:openapi-generator-cli:";
     private static final String DEPENDENCY_PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0";
 
     @TempDir
@@ -48,9 +50,10 @@ final class GeneratedClientTest {
     }
 
     /** The test fetches the generator itself, so that no other build needs it. */
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"7.14.0", "7.27.0"})
     @Tag("full")
-    void aGeneratedClientCallsEveryOperationThatIsNotAStream() throws Exception {
+    void aGeneratedClientCallsEveryOperationThatIsNotAStream(String version) throws Exception {
         JsonNode document = new OpenApi().document;
         Files.writeString(directory.resolve("openapi.json"), document.toString());
         run(
@@ -58,7 +61,7 @@ final class GeneratedClientTest {
                 "-B",
                 "-q",
                 DEPENDENCY_PLUGIN + ":copy",
-                "-Dartifact=" + GENERATOR,
+                "-Dartifact=" + GENERATOR + version,
                 "-DoutputDirectory=.",
                 "-Dmdep.stripVersion");
         run(jdkTool("java"), "-jar", "openapi-generator-cli.jar", "generate", "-g", "java", "-i", "openapi.json");

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Checks JSON against {@code openapi.json}. It is stricter than JSON Schema: undocumented fields and unknown keywords fail. */
 final class OpenApi {
@@ -18,6 +19,7 @@ final class OpenApi {
             "format",
             "description",
             "required",
+            "x-always-present",
             "properties",
             "additionalProperties",
             "items",
@@ -66,7 +68,9 @@ final class OpenApi {
         if (value.isArray()) {
             value.forEach(element -> check(schema.required("items"), element, where + "[]"));
         } else if (value.isObject() && (schema.has("properties") || schema.has("additionalProperties"))) {
-            schema.path("required")
+            // OpenAPI Generator 7.14 fails on a required enum or object that is null, so those are listed apart.
+            Stream.of("required", "x-always-present")
+                    .flatMap(list -> schema.path(list).valueStream())
                     .forEach(name -> assertThat(value.has(name.asText()))
                             .as("%s has %s", where, name)
                             .isTrue());
