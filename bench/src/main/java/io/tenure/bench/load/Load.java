@@ -252,9 +252,9 @@ public final class Load {
         int number = keys.pick();
         String key = keys.name(number);
         boolean write = plan.workload().isWrite(ThreadLocalRandom.current().nextDouble());
-        String written = write ? client.values.next() : null;
+        String written = write && !plan.isBinary() ? client.values.next() : null;
         long invoke = System.nanoTime();
-        CompletableFuture<?> future = ask(client.target, number, key, written);
+        CompletableFuture<?> future = ask(client, number, key, write, written);
         var unused = future.whenComplete((answer, error) -> {
             if (answer instanceof Target.Judged evaluated && !evaluated.held()) {
                 conflicts.increment();
@@ -269,7 +269,7 @@ public final class Load {
             history.accept(new Operation(
                     key,
                     write ? Operation.Kind.WRITE : Operation.Kind.READ,
-                    write ? written : (String) answer,
+                    write || plan.isBinary() ? written : (String) answer,
                     invoke,
                     outcome == Operation.Outcome.UNKNOWN ? Operation.NEVER : returned,
                     outcome,
@@ -278,13 +278,17 @@ public final class Load {
         });
     }
 
-    /** Writes, or reads if there is nothing to write. A client that throws instead must not end the slot that it is asked by. */
-    private CompletableFuture<?> ask(Target target, int number, String key, String written) {
+    /** Writes or reads. A client that throws instead must not end the slot that it is asked by. */
+    private CompletableFuture<?> ask(Client client, int number, String key, boolean write, String written) {
+        Target target = client.target;
         try {
+            if (plan.isBinary()) {
+                return write ? target.setBytes(key, client.values.nextBytes()) : target.getBytes(key);
+            }
             return switch (plan.workload()) {
                 case CAS -> compareAndSet(target, number, key, written);
                 case ADD -> target.increment(key);
-                case SET, GET, MIXED, MOSTLY_GET -> written != null ? target.set(key, written) : target.get(key);
+                case SET, GET, MIXED, MOSTLY_GET -> write ? target.set(key, written) : target.get(key);
             };
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);

@@ -81,6 +81,13 @@ public final class LoadCommand implements Callable<Integer> {
     private Integer valueBytes;
 
     @Option(
+            names = "--value-kind",
+            paramLabel = "KIND",
+            description =
+                    "letters, json: indented, non_latin: text in other scripts, or binary: random bytes (letters)")
+    private ValueKind valueKind = ValueKind.LETTERS;
+
+    @Option(
             names = "--clients",
             paramLabel = "C",
             description = "SDK clients, each with a thread and connections of its own (one)")
@@ -171,7 +178,7 @@ public final class LoadCommand implements Callable<Integer> {
                 : workload == Workload.ADD ? "n" : "k";
         try {
             return new LoadPlan(
-                    workload, outstanding, rate, keys, keyDistribution, prefix, keyBytes, bytes, isRecorded);
+                    workload, outstanding, rate, keys, keyDistribution, prefix, keyBytes, bytes, isRecorded, valueKind);
         } catch (IllegalArgumentException e) {
             throw usage(e.getMessage());
         }

@@ -12,6 +12,7 @@ package io.tenure.bench.load;
  * @param keyBytes length of the keys, zeros before the number making up for it; a key that is longer stays as it is
  * @param valueBytes length of the values; a unique value that is longer stays as it is
  * @param uniqueValues whether no value is ever written twice, which a history needs
+ * @param valueKind what the values contain
  */
 public record LoadPlan(
         Workload workload,
@@ -22,7 +23,8 @@ public record LoadPlan(
         String keyPrefix,
         int keyBytes,
         int valueBytes,
-        boolean uniqueValues) {
+        boolean uniqueValues,
+        ValueKind valueKind) {
 
     /** Refuses what can't be carried out. */
     public LoadPlan {
@@ -32,6 +34,37 @@ public record LoadPlan(
         if (valueBytes < 0 || keyBytes < 0 || opsPerSecond < 0) {
             throw new IllegalArgumentException("key size, value size and rate must not be negative");
         }
+        if (valueKind != ValueKind.LETTERS && (uniqueValues || workload == Workload.ADD)) {
+            throw new IllegalArgumentException(
+                    "a history and the workload add choose their own values; leave out the value kind");
+        }
+        if (valueKind == ValueKind.BINARY && workload == Workload.CAS) {
+            throw new IllegalArgumentException("the workload cas writes text; choose letters, json or non_latin");
+        }
+    }
+
+    /** A plan whose values are letters. */
+    public LoadPlan(
+            Workload workload,
+            int outstanding,
+            double opsPerSecond,
+            int keys,
+            KeyDistribution keyDistribution,
+            String keyPrefix,
+            int keyBytes,
+            int valueBytes,
+            boolean uniqueValues) {
+        this(
+                workload,
+                outstanding,
+                opsPerSecond,
+                keys,
+                keyDistribution,
+                keyPrefix,
+                keyBytes,
+                valueBytes,
+                uniqueValues,
+                ValueKind.LETTERS);
     }
 
     /** All keys asked for alike, and as short as they can be. */
@@ -58,5 +91,25 @@ public record LoadPlan(
     /** Whether operations have intended times. */
     public boolean isOpenLoop() {
         return opsPerSecond > 0;
+    }
+
+    /** The same plan with other values. */
+    public LoadPlan withValueKind(ValueKind kind) {
+        return new LoadPlan(
+                workload,
+                outstanding,
+                opsPerSecond,
+                keys,
+                keyDistribution,
+                keyPrefix,
+                keyBytes,
+                valueBytes,
+                uniqueValues,
+                kind);
+    }
+
+    /** Whether values are written and read as bytes instead of strings. */
+    public boolean isBinary() {
+        return valueKind == ValueKind.BINARY;
     }
 }

@@ -28,7 +28,15 @@ public final class Preload {
             throws InterruptedException {
         Keys keys = new Keys(plan);
         Values values = new Values("preload", plan);
-        each(plan.keys(), i -> targets.get(i % targets.size()).set(keys.name(i), values.next()), ended);
+        each(
+                plan.keys(),
+                i -> {
+                    Target target = targets.get(i % targets.size());
+                    return plan.isBinary()
+                            ? target.setBytes(keys.name(i), values.nextBytes())
+                            : target.set(keys.name(i), values.next());
+                },
+                ended);
     }
 
     /** The same for any writes, one for each number below {@code count}. */

@@ -20,6 +20,16 @@ public interface Target extends AutoCloseable {
     /** Reads; completes with null if the key is absent. */
     CompletableFuture<String> get(String key);
 
+    /** Writes a value that need not be text, and does not change the array. Not every client can. */
+    default CompletableFuture<?> setBytes(String key, byte[] value) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this client writes only text"));
+    }
+
+    /** Reads a value that need not be text; completes with null if the key is absent. Not every client can. */
+    default CompletableFuture<byte[]> getBytes(String key) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this client reads only text"));
+    }
+
     /**
      * What came of a write that need not hold.
      *

@@ -9,6 +9,8 @@ import io.tenure.client.ReadOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.WriteResult;
 import io.tenure.client.security.Credentials;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** A cluster of ours, through the SDK as everybody uses it. */
@@ -54,6 +56,20 @@ public final class TenureTarget implements Target {
     @Override
     public CompletableFuture<String> get(String key) {
         return client.readAsync(key, reads).thenApply(result -> result.value().orElse(null));
+    }
+
+    @Override
+    public CompletableFuture<?> setBytes(String key, byte[] value) {
+        return client.setBytesAsync(key.getBytes(StandardCharsets.UTF_8), value);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> getBytes(String key) {
+        byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
+        return reads.mode() == ReadMode.LEASE
+                ? client.getBytesAsync(keyBytes).thenApply(value -> value.orElse(null))
+                : client.readAllBytesAsync(List.of(keyBytes), reads)
+                        .thenApply(all -> all.get(0).bytes().orElse(null));
     }
 
     @Override

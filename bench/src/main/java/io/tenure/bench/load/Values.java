@@ -1,46 +1,51 @@
 package io.tenure.bench.load;
 
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The values that one client writes: plain ASCII letters and digits. Thread-safe. */
+/** The values that one client writes. Unless they must be unique, they are generated in advance and used in rotation. Thread-safe. */
 public final class Values {
-    private static final String ALPHABET = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
-    private static final int POOL_SIZE = 256;
+    private static final int POOL_VALUES_MAX = 256;
+    private static final int POOL_BYTES_MAX = 2 << 20;
 
     private final String client;
+    /** Fills a unique value up to its length; null if values may repeat. */
     private final String padding;
-    private final String[] pool;
+
+    private final String[] texts;
+    private final byte[][] binaries;
     private final AtomicLong written = new AtomicLong();
 
     public Values(String client, LoadPlan plan) {
         this.client = client;
-        if (plan.uniqueValues()) {
-            padding = ".".repeat(plan.valueBytes());
-            pool = null;
-        } else {
-            padding = null;
-            pool = new String[POOL_SIZE];
-            for (int i = 0; i < POOL_SIZE; i++) {
-                pool[i] = random(plan.valueBytes());
+        padding = plan.uniqueValues() ? ".".repeat(plan.valueBytes()) : null;
+        int fitting = Math.max(2, POOL_BYTES_MAX / Math.max(1, plan.valueBytes()));
+        int count = plan.uniqueValues() ? 0 : Math.min(POOL_VALUES_MAX, fitting);
+        texts = new String[plan.isBinary() ? 0 : count];
+        binaries = new byte[plan.isBinary() ? count : 0][];
+        for (int i = 0; i < count; i++) {
+            byte[] value = plan.valueKind().generate(plan.valueBytes(), ThreadLocalRandom.current());
+            if (plan.isBinary()) {
+                binaries[i] = value;
+            } else {
+                texts[i] = new String(value, StandardCharsets.UTF_8);
             }
         }
     }
 
+    /** The next value of a plan whose values are text. */
     public String next() {
         long number = written.incrementAndGet();
-        if (pool != null) {
-            return pool[(int) (number % POOL_SIZE)];
+        if (padding == null) {
+            return texts[(int) (number % texts.length)];
         }
         String name = client + "-" + number;
         return name.length() >= padding.length() ? name : name + padding.substring(name.length());
     }
 
-    private static String random(int length) {
-        StringBuilder value = new StringBuilder(length);
-        for (int i = 0; i < length; i++) {
-            value.append(ALPHABET.charAt(ThreadLocalRandom.current().nextInt(ALPHABET.length())));
-        }
-        return value.toString();
+    /** The next value of a plan whose values are binary. The caller must not change it. */
+    public byte[] nextBytes() {
+        return binaries[(int) (written.incrementAndGet() % binaries.length)];
     }
 }
