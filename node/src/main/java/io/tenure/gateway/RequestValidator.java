@@ -56,7 +56,7 @@ final class RequestValidator {
                 Limits.tooLong("members request", request.getMembers().getSerializedSize(), MEMBERS_BYTES_MAX);
             case USERS -> UserRules.wrongWith(request.getUsers());
             case OPEN_SESSION, TRANSFER, SCRIPT, CHECK -> null;
-            case OPERATION_NOT_SET ->
+            case HISTORY, OPERATION_NOT_SET ->
                 "a request needs an operation: set, get, transaction, get_many, scan, watch, open_session, transfer, status, backup, members, users, script, publish or check";
         };
     }

@@ -2,6 +2,7 @@ package io.tenure.security;
 
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.HistoryRequest;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.MembersRequest;
@@ -42,6 +43,7 @@ public interface Needs {
             case GET_MANY -> toRead(request.getGetMany().getKeysList());
             case SCAN -> visitor -> visitor.readsRange(request.getScan().getSpan());
             case WATCH -> visitor -> visitor.readsRange(request.getWatch().getSpan());
+            case HISTORY -> of(request.getHistory());
             case TRANSACTION -> of(request.getTransaction());
             case SCRIPT -> of(Privilege.SCRIPTS); // Its keys are checked as it uses them.
             case PUBLISH ->
@@ -60,6 +62,15 @@ public interface Needs {
             case TRANSFER, BACKUP, CHECK -> of(Privilege.ADMIN);
             case USERS -> of(Privilege.USERS);
             case OPERATION_NOT_SET -> visitor -> {};
+        };
+    }
+
+    /** The past needs today's rights. A time reveals only a revision, as every response does. */
+    private static Needs of(HistoryRequest history) {
+        return switch (history.getQueryCase()) {
+            case SCAN -> visitor -> visitor.readsRange(history.getScan().getSpan());
+            case CHANGES -> visitor -> visitor.readsRange(history.getChanges().getSpan());
+            case TIME_MILLIS, QUERY_NOT_SET -> of(Privilege.IDENTITY);
         };
     }
 

@@ -127,6 +127,7 @@ final class RequestGateTest {
                         ADMINS);
             case WATCH ->
                 Map.of(watch(APP), READERS, watch(APP.toBuilder().clearEnd().build()), ADMINS);
+            case HISTORY -> Map.of();
             case OPEN_SESSION -> Map.of(request().setOpenSession(OpenSessionRequest.getDefaultInstance()), IDENTIFIED);
             case STATUS -> Map.of(status(false), IDENTIFIED, status(true), MONITORS);
             case TRANSFER -> Map.of(request().setTransfer(TransferRequest.getDefaultInstance()), ADMINS);

@@ -77,7 +77,7 @@ final class Outcomes {
             case CHECK -> request.setCheck(operation.check);
             case USERS -> request.setUsers(operation.users);
             case SCRIPT -> request.setScript(operation.script);
-            case BACKUP, OPERATION_NOT_SET ->
+            case BACKUP, HISTORY, OPERATION_NOT_SET ->
                 throw new IllegalArgumentException("the request logic does not send " + operation.kind);
         };
         return request.build();
