@@ -13,6 +13,7 @@ final class Utf8 {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long LOWEST_BITS = 0x0101_0101_0101_0101L;
     private static final long HIGHEST_BITS = LOWEST_BITS << 7;
+    private static final char REPLACEMENT = 0xfffd;
     private static final long QUESTION_MARKS = '?' * LOWEST_BITS;
 
     private Utf8() {}
@@ -28,8 +29,8 @@ final class Utf8 {
             throw new NullPointerException(what + " is null");
         }
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        // Most text is ASCII. Half a pair becomes one byte as well, a question mark.
-        if (bytes.length != text.length() || hasQuestionMark(bytes)) {
+        // Half a pair becomes a question mark.
+        if (hasQuestionMark(bytes)) {
             requirePairs(what, text);
         }
         return UnsafeByteOperations.unsafeWrap(bytes);
@@ -46,10 +47,12 @@ final class Utf8 {
      * @throws IllegalStateException if they are none
      */
     static String decode(String what, ByteString bytes) {
-        if (!bytes.isValidUtf8()) {
+        String text = bytes.toStringUtf8();
+        // Malformed bytes become the replacement character, and searching for that is faster than validating them.
+        if (text.indexOf(REPLACEMENT) >= 0 && !bytes.isValidUtf8()) {
             throw new IllegalStateException(what + " is not valid UTF-8; read it as bytes instead");
         }
-        return bytes.toStringUtf8();
+        return text;
     }
 
     /** Looks at eight bytes at a time: one that equals the mark becomes 0, and 0 alone borrows from its own highest bit. */
@@ -70,6 +73,9 @@ final class Utf8 {
     }
 
     private static void requirePairs(String what, String text) {
+        if (!hasSurrogate(text)) {
+            return;
+        }
         int codePoint;
         for (int i = 0; i < text.length(); i += Character.charCount(codePoint)) {
             codePoint = text.codePointAt(i);
@@ -78,5 +84,15 @@ final class Utf8 {
                         what + " has an unpaired surrogate at position " + i + ", which is not Unicode text", -1, -1);
             }
         }
+    }
+
+    /** This loop has a fixed step, so the JIT compiler makes it much faster than a loop over code points. */
+    private static boolean hasSurrogate(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -3,6 +3,7 @@ package io.tenure.server;
 import io.tenure.config.Settings;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.security.Access;
+import io.tenure.storage.entry.Format;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +19,7 @@ final class StateNotices {
     private final Access access;
     private int format;
     private boolean hasSeenUsers;
+    private boolean hasSuggestedUpgrade;
 
     StateNotices(Settings settings, StateMachine store, Access access) {
         this.settings = settings;
@@ -35,6 +37,12 @@ final class StateNotices {
                             + " (docs/upgrading.md)",
                     settings.nodeId(),
                     format);
+        }
+        if (!hasSuggestedUpgrade && format < Format.FOURTH && store.hasEscapedBinaryValue()) {
+            hasSuggestedUpgrade = true;
+            LOGGER.info(
+                    "this cluster stores binary values. \"kv upgrade-format --yes\" would make them faster to write and"
+                            + " smaller on disk, but rules out a rollback to a version without storage format 4 (docs/upgrading.md)");
         }
         if (!hasSeenUsers && access.users().count() > 0) {
             hasSeenUsers = true;

@@ -56,6 +56,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     private volatile long overheadBytes;
     private volatile long heldBytes;
     private volatile boolean hasDeferredCompaction;
+    private volatile boolean hasEscapedBinaryValue;
     private boolean isCatchingUp;
 
     /** Snapshot records that are buffered for the next group insert. */
@@ -206,9 +207,14 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return switchIndex;
     }
 
+    /** Whether this store has applied a value that format 4 would have logged in Base64. Any thread. */
+    public boolean hasEscapedBinaryValue() {
+        return hasEscapedBinaryValue;
+    }
+
     /** Estimates the size of a snapshot on disk. Any thread. */
     public long snapshotBytes() {
-        return (long) (recordBytes * escapes.growth());
+        return (long) (recordBytes * escapes.growth(format()));
     }
 
     @Override
@@ -326,7 +332,12 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
 
     private int change(long keyHash, LineParser line) {
         switch (line.change()) {
-            case SET -> line.giveKeyValue(keyHash, this);
+            case SET -> {
+                line.giveKeyValue(keyHash, this);
+                if (!hasEscapedBinaryValue && line.isShorterInBase64()) {
+                    hasEscapedBinaryValue = true;
+                }
+            }
             case DEL -> delete(keyHash, KeyValue.keyBytes(line.keyValue()));
             case EXPIRE -> {
                 byte[] found = values.get(keyHash, KeyValue.keyBytes(line.keyValue()));
@@ -343,8 +354,8 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     @Override
     public void set(
             long keyHash, byte[] bytes, int keyStart, int keyEnd, int valueStart, int valueEnd, long deadlineMillis) {
-        escapes.onField(bytes, keyStart, keyEnd);
-        escapes.onField(bytes, valueStart, valueEnd);
+        escapes.onKey(bytes, keyStart, keyEnd);
+        escapes.onValue(bytes, valueStart, valueEnd);
         long before = values.set(keyHash, bytes, keyStart, keyEnd, valueStart, valueEnd, revision, deadlineMillis);
         updateTrees(bytes, keyStart, keyEnd, before, deadlineMillis);
     }
@@ -430,8 +441,8 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
 
     /** Adds one {@link KeyValue} of the snapshot. It may be buffered until {@link #finishLoad}. */
     public void load(byte[] keyValue) {
-        escapes.onField(keyValue, KeyValue.keyStart(), KeyValue.valueStart(keyValue));
-        escapes.onField(keyValue, KeyValue.valueStart(keyValue), keyValue.length);
+        escapes.onKey(keyValue, KeyValue.keyStart(), KeyValue.valueStart(keyValue));
+        escapes.onValue(keyValue, KeyValue.valueStart(keyValue), keyValue.length);
         loaded[loadedCount++] = keyValue;
         loadedBytes += keyValue.length;
         if (loadedCount == LOADED_TOGETHER || loadedBytes > LOADED_BYTES_MAX) {

@@ -53,7 +53,7 @@ public final class ClientRequests implements ClientRing.Handler {
         this.step = step;
         this.pending = pending;
         budget = new TurnBudget(clock);
-        proposals = new Proposals(raft, step, pending, budget);
+        proposals = new Proposals(raft, step, pending, budget, state.store()::format);
         expiry = new Expiry(raft, store.deadlines(), clock, proposals, step);
         transactions = new ClientTransactions(state, valueBytesMax, pending, proposals, expiry, budget, step);
     }

@@ -13,6 +13,7 @@ import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.entry.SessionTag;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.agrona.collections.LongArrayList;
 import org.agrona.collections.LongHashSet;
 
@@ -35,7 +36,7 @@ final class Proposals {
     private final Consumer<Input> step;
     private final PendingRequests pending;
     private final TurnBudget budget;
-    private final LineEncoder encoder = new LineEncoder();
+    private final LineEncoder encoder;
     private final LongArrayList tickets = new LongArrayList();
     private final LongHashSet requestIdHashes = new LongHashSet();
     private final LongHashSet keyHashes = new LongHashSet();
@@ -53,7 +54,8 @@ final class Proposals {
 
     private record LargeWrite(long ticket, long term, LineEncoder.OpenLine line) {}
 
-    Proposals(Raft raft, Consumer<Input> step, PendingRequests pending, TurnBudget budget) {
+    Proposals(Raft raft, Consumer<Input> step, PendingRequests pending, TurnBudget budget, IntSupplier appliedFormat) {
+        encoder = new LineEncoder(appliedFormat);
         this.pending = pending;
         this.budget = budget;
         this.raft = raft;

@@ -18,6 +18,7 @@ final class DecodedLine {
     private int[] decodedStarts = new int[8];
     private int fields;
     private int at;
+    private boolean isInBase64;
     private boolean isMalformed;
 
     /** Begins to decode the entry. Nothing else may use the decoder while this object is in use. */
@@ -44,7 +45,9 @@ final class DecodedLine {
     boolean decodeSome(int bytes) {
         int pauseAt = at + Math.min(end - at, bytes);
         while (at < pauseAt && !isMalformed) {
-            at = decoder.decode(entry.bytes(), at, pauseAt, end);
+            at = isInBase64
+                    ? decoder.decodeBase64(entry.bytes(), at, pauseAt, end)
+                    : decoder.decode(entry.bytes(), at, pauseAt, end);
             if (at < pauseAt) {
                 isMalformed = entry.bytes()[at] != ' ' || at == lineStarts[fields - 1];
                 at++;
@@ -61,7 +64,8 @@ final class DecodedLine {
         }
         lineStarts[fields] = at;
         decodedStarts[fields++] = decoder.size();
-        at += FieldDecoder.isEmptyField(entry.bytes(), at, end) ? 2 : 0;
+        isInBase64 = Base64Field.begins(entry.bytes(), at, end);
+        at += isInBase64 ? Base64Field.MARK_BYTES : FieldDecoder.isEmptyField(entry.bytes(), at, end) ? 2 : 0;
     }
 
     /** Returns the number of the field that starts at this position. It is negative if none starts there, or for the last field. */

@@ -24,6 +24,9 @@ final class Escapes {
     private static final int LENGTH_SHIFT = 56;
     private static final long[] FORMS = new long[256];
 
+    /** By how much each byte grows in any context. That is 0 for a byte that may be part of a multi-byte character. */
+    private static final byte[] ADDED_BYTES_MIN = new byte[256];
+
     static {
         for (int unit = 0; unit < FORMS.length; unit++) {
             String text = unit < 0x80
@@ -38,6 +41,7 @@ final class Escapes {
                 form |= (long) letters[i] << (Byte.SIZE * i);
             }
             FORMS[unit] = form;
+            ADDED_BYTES_MIN[unit] = (byte) ((flags & (LEAD | CONTINUATION)) == 0 ? letters.length - 1 : 0);
         }
     }
 
@@ -48,8 +52,18 @@ final class Escapes {
         return FORMS[unit & 0xff];
     }
 
-    static long text(long form) {
-        return form & ((1L << FLAGS_SHIFT) - 1);
+    /** Returns a table entry that writes the byte as it is. */
+    static long unchanged(int unit) {
+        return 1L << LENGTH_SHIFT | unit;
+    }
+
+    /** A lower bound of the bytes that escaping adds to this range. */
+    static int addedBytesMin(byte[] bytes, int from, int to) {
+        int added = 0;
+        for (int at = from; at < to; at++) {
+            added += ADDED_BYTES_MIN[bytes[at] & 0xff];
+        }
+        return added;
     }
 
     static int flags(long form) {

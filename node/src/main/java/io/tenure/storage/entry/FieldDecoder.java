@@ -3,7 +3,7 @@ package io.tenure.storage.entry;
 import java.util.Arrays;
 
 /**
- * Validates and unescapes keys and values of {@link LineFormat} in one pass, into a buffer that it reuses. It accepts exactly one form
+ * Validates and unescapes keys and values of {@link LineFormat} in one pass, into a buffer that it reuses. It accepts exactly one escaped form
  * of each string. Confined to one thread.
  */
 final class FieldDecoder {
@@ -25,6 +25,11 @@ final class FieldDecoder {
 
     private final byte[] sequence = new byte[4];
     private byte[] bytes = new byte[256];
+    private final TextRuns runs = new TextRuns();
+
+    /** Null until the first value in Base64, because many parsers read only one line. */
+    private Base64Field base64;
+
     private int size;
     private boolean isBinary;
 
@@ -81,11 +86,41 @@ final class FieldDecoder {
         return at;
     }
 
+    /** Like {@link #decode}, for the characters after the mark of a {@link Base64Field}. It pauses only between blocks. */
+    int decodeBase64(byte[] line, int from, int pauseAt, int end) {
+        base64 = base64 == null ? new Base64Field() : base64;
+        int at = from;
+        while (at < pauseAt) {
+            int to = LineFormat.endOfField(line, at, at + Math.min(end - at, Base64Field.BLOCK_CHARS));
+            int length = base64.decodeBlock(line, at, to, to == end || line[to] == ' ');
+            if (length == LineFormat.INVALID) {
+                break;
+            }
+            append(base64.block(), 0, length);
+            at = to;
+        }
+        return at;
+    }
+
     private int decodeChunk(byte[] line, int from, int chunkEnd, int end) {
+        int at = from;
+        int stop = at;
+        while (at >= stop && at < chunkEnd) {
+            at = runs.unescape(line, at, chunkEnd, bytes, size);
+            size = runs.targetEnd();
+            // Binary data has no runs of text that are worth starting.
+            stop = isBinary ? chunkEnd : Math.min(chunkEnd, at + 1);
+            at = decodeEach(line, at, stop, end);
+        }
+        return at;
+    }
+
+    /** The general path, for any escapes: decodes the characters that begin before {@code stop}. */
+    private int decodeEach(byte[] line, int from, int stop, int end) {
         byte[] target = bytes;
         int written = size;
         int at = from;
-        while (at < chunkEnd) {
+        while (at < stop) {
             byte unit = line[at];
             if (Escapes.length(Escapes.form(unit)) == 1) {
                 target[written++] = unit;

@@ -13,6 +13,8 @@ final class FieldEncoder {
 
     private final GrowingBytes target;
     private final byte[] chunk = new byte[CHUNK_BYTES * Escapes.TEXT_BYTES_MAX + Long.BYTES];
+    private final TextRuns runs = new TextRuns();
+    private int chunkSize;
     private int escapedFlags;
 
     FieldEncoder(GrowingBytes target) {
@@ -25,9 +27,19 @@ final class FieldEncoder {
             target.write((byte) '\\').write((byte) 'e');
             return true;
         }
-        escapedFlags = 0;
+        beginField();
         appendPart(source, start, end, end);
-        return (escapedFlags & Escapes.NOT_ASCII) == 0;
+        return !isBinary();
+    }
+
+    /** Begins a field that is written with {@link #appendPart}. */
+    void beginField() {
+        escapedFlags = 0;
+    }
+
+    /** Whether the current field has had a byte that is not part of well-formed UTF-8. */
+    boolean isBinary() {
+        return (escapedFlags & Escapes.NOT_ASCII) != 0;
     }
 
     /** Escapes a non-empty field up to the first character boundary at or after {@code pauseAt}, and returns that position. */
@@ -42,10 +54,24 @@ final class FieldEncoder {
 
     /** Returns the position in {@code source} after the last byte that was escaped. */
     private int appendChunk(byte[] source, int from, int chunkEnd, int end) {
-        int size = 0;
-        int flags = 0;
+        chunkSize = 0;
         int at = from;
         while (at < chunkEnd) {
+            at = runs.escape(source, at, chunkEnd, chunk, chunkSize);
+            chunkSize = runs.targetEnd();
+            // Binary data has no runs of text that are worth starting.
+            at = escapeEach(source, at, isBinary() ? chunkEnd : Math.min(chunkEnd, at + 1), end);
+        }
+        target.write(chunk, 0, chunkSize);
+        return at;
+    }
+
+    /** The general path, for any bytes: escapes the characters that begin before {@code stop} into the chunk. */
+    private int escapeEach(byte[] source, int from, int stop, int end) {
+        int size = chunkSize;
+        int flags = 0;
+        int at = from;
+        while (at < stop) {
             long form = Escapes.form(source[at]);
             int nextFlags = at + 1 < end ? Escapes.flags(Escapes.form(source[at + 1])) : 0;
             int codePoint = Escapes.mayBeginCharacter(Escapes.flags(form), nextFlags)
@@ -63,7 +89,7 @@ final class FieldEncoder {
             }
         }
         escapedFlags |= flags;
-        target.write(chunk, 0, size);
+        chunkSize = size;
         return at;
     }
 

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.agrona.DirectBuffer;
 
 /**
@@ -32,14 +33,24 @@ public final class LineEncoder {
 
     private final GrowingBytes text;
     private final FieldEncoder fields;
+    private final ValueEncoder values;
+    private final IntSupplier format;
     private byte[] scratch = new byte[BYTES_INITIAL];
     private long[] terms = new long[COUNT_INITIAL];
     private byte[] tags = new byte[COUNT_INITIAL * TaggedLines.TAG_BYTES];
     private int count;
 
+    /** Creates an encoder that never uses Base64. */
     public LineEncoder() {
+        this(() -> Format.THIRD);
+    }
+
+    /** Creates an encoder for a log whose applied {@link Format} is {@code format}. An upgrade that is only appended does not count. */
+    public LineEncoder(IntSupplier format) {
+        this.format = format;
         text = GrowingBytes.allocate(BYTES_INITIAL);
         fields = new FieldEncoder(text);
+        values = new ValueEncoder(text, fields);
     }
 
     /** Encodes the NO-OP that a new leader appends at the start of its term. */
@@ -145,8 +156,8 @@ public final class LineEncoder {
         private final long term;
         private int changesDone;
 
-        /** The position in the next change's {@link KeyValue}; 0 before its key is written. */
-        private int at;
+        /** Whether the key of the next change has been written. */
+        private boolean isInChange;
 
         private OpenLine(List<Change> changes, long sessionTag, long number, long term) {
             this.changes = changes;
@@ -173,23 +184,22 @@ public final class LineEncoder {
         /** Encodes the next part of a change, and returns how many bytes of its {@link KeyValue} were consumed. */
         private int appendNext(Change change, int valueBytesMax) {
             byte[] keyValue = change.keyValue();
-            int from = at;
-            if (at == 0) {
-                at = KeyValue.valueStart(keyValue);
+            boolean hasValue = change.operation().hasValue();
+            int consumed = 0;
+            if (!isInChange) {
+                isInChange = true;
+                consumed = KeyValue.valueStart(keyValue);
                 appendWord(change.operation().start());
-                appendField(keyValue, KeyValue.keyStart(), at);
+                appendField(keyValue, KeyValue.keyStart(), consumed);
+                if (hasValue) {
+                    values.begin(keyValue, consumed, keyValue.length, format.getAsInt());
+                }
             }
-            int end = change.operation().hasValue() ? keyValue.length : at;
-            if (at < end) {
-                at = fields.appendPart(keyValue, at, at + Math.min(end - at, valueBytesMax), end);
-            } else if (change.operation().hasValue()) {
-                fields.append(keyValue, end, end);
-            }
-            int consumed = at - from;
-            if (at == end) {
+            consumed += hasValue ? values.appendSome(keyValue, valueBytesMax) : 0;
+            if (!hasValue || values.isFinished()) {
                 endChange(change.operation(), KeyValue.deadlineMillis(keyValue));
                 changesDone++;
-                at = 0;
+                isInChange = false;
             }
             return consumed;
         }
@@ -205,15 +215,6 @@ public final class LineEncoder {
                 text.writeDecimal(deadlineMillis).write((byte) ' ');
             }
         }
-    }
-
-    /** Returns the escaped form of these bytes. It discards any unfinished batch. */
-    public byte[] escape(byte[] bytes, int from, int to) {
-        begin();
-        fields.append(bytes, from, to);
-        byte[] escaped = text.toByteArray();
-        begin();
-        return escaped;
     }
 
     private void appendWord(String word) {

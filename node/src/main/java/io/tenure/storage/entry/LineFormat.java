@@ -22,7 +22,8 @@ import java.util.HexFormat;
  * \xff    a byte that is not part of well-formed UTF-8
  * </pre>
  *
- * <p>Every string has exactly one escaped form, and the parser accepts nothing else; so equal entries are equal bytes.
+ * <p>Every string has exactly one escaped form, and the parser accepts no other. From format 4 on, a binary value may instead be a
+ * {@link Base64Field}. Only the leader encodes an entry, so it has the same bytes on every node.
  */
 public final class LineFormat {
     /** Longest line in bytes, line feed included. Far above what the limits on keys and values allow. */
@@ -30,6 +31,9 @@ public final class LineFormat {
 
     static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
     static final int INVALID = -1;
+
+    /** The input size for one call of an inner loop. The JIT compiles many short calls sooner than one long loop. */
+    private static final int CHUNK_BYTES = 1024;
 
     private static final int DEL = 0x7f;
 
@@ -117,6 +121,44 @@ public final class LineFormat {
             }
         }
         while (at < to && isPlain(bytes[at])) {
+            at++;
+        }
+        return at;
+    }
+
+    /** Whether the bytes are well-formed UTF-8. */
+    public static boolean isText(byte[] bytes, int from, int to) {
+        int at = from;
+        while (at < to) {
+            int chunkEnd = at + Math.min(to - at, CHUNK_BYTES);
+            at = TextRuns.skip(bytes, endOfAsciiWords(bytes, at, chunkEnd), chunkEnd);
+            int codePoint = at < to ? codePointAt(bytes, at, to) : 0;
+            if (codePoint == INVALID) {
+                return false;
+            }
+            at += utf8Length(codePoint);
+        }
+        return true;
+    }
+
+    private static int endOfAsciiWords(byte[] bytes, int from, int to) {
+        int at = from;
+        while (at <= to - Long.BYTES && ((long) LONGS.get(bytes, at) & HIGH_BITS) == 0) {
+            at += Long.BYTES;
+        }
+        return at;
+    }
+
+    /** Returns the position of the first space, or {@code to} if there is none. */
+    public static int endOfField(byte[] bytes, int from, int to) {
+        int at = from;
+        for (; at <= to - Long.BYTES; at += Long.BYTES) {
+            long spaces = zeros((long) LONGS.get(bytes, at) ^ ' ' * EACH) & HIGH_BITS;
+            if (spaces != 0) {
+                return at + (Long.numberOfTrailingZeros(spaces) >>> 3);
+            }
+        }
+        while (at < to && bytes[at] != ' ') {
             at++;
         }
         return at;

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Parses log lines in place. It accepts exactly what {@link LineEncoder} writes, so that an entry has only one text: an
+ * Parses log lines in place. It accepts only what {@link LineEncoder} writes, except that any value may be in Base64. So an
  * unnecessary escape, a leading zero or a second space is an error. The getters describe the last line parsed, whose
  * array must not have changed. A parser reuses its buffer from line to line, and is confined to one thread.
  */
@@ -190,7 +190,7 @@ public final class LineParser {
         if (count == 1) {
             throw malformed(start, "a TXN must have more than one change");
         }
-        format = count > Format.SECOND_CHANGES_MAX ? Format.THIRD : format;
+        format = count > Format.SECOND_CHANGES_MAX ? Math.max(format, Format.THIRD) : format;
     }
 
     private void parseChangeAt(int from) {
@@ -227,22 +227,48 @@ public final class LineParser {
         keyEnd = parseField(keyStart, lineFeedAt, false, "key");
         keyLength = isDecoded ? decoder.size() : keyEnd - keyStart;
         valueStart = hasValue ? keyEnd + 1 : keyEnd;
-        valueEnd = hasValue ? parseField(valueStart, lineFeedAt, endsLine, "value") : keyEnd;
+        valueEnd = hasValue ? parseValueField(endsLine) : keyEnd;
         valueLength = isDecoded ? decoder.size() - keyLength : valueEnd - valueStart;
     }
 
-    /** Takes the key and the value from the output of {@link #decodeSome}. Returns false if the line ends too early. */
+    private int parseValueField(boolean endsLine) {
+        if (!Base64Field.begins(line, valueStart, lineFeedAt)) {
+            return parseField(valueStart, lineFeedAt, endsLine, "value");
+        }
+        beginDecoding();
+        int stop = decoder.decodeBase64(line, valueStart + Base64Field.MARK_BYTES, lineFeedAt, lineFeedAt);
+        if (!endsField(stop, lineFeedAt, endsLine)) {
+            throw malformed(
+                    stop,
+                    stop == lineFeedAt ? "the line ends after its value" : "\\b needs canonical Base64, with padding");
+        }
+        format = Format.FOURTH;
+        return stop;
+    }
+
+    /** Moves the key to the decoder's buffer, unless it is there already. */
+    private void beginDecoding() {
+        if (!isDecoded) {
+            isDecoded = true;
+            decoder.clear();
+            decoder.append(line, keyStart, keyEnd);
+        }
+    }
+
+    /** Takes the key and the value from the output of {@link #decodeSome}. Returns false if the change is malformed. */
     private boolean takePrepared(boolean hasValue) {
         int key = prepared.fieldAt(keyStart);
         int last = key >= 0 && hasValue ? prepared.fieldAt(prepared.lineEnd(key) + 1) : key;
-        if (last < 0) {
+        if (last < 0 || Base64Field.begins(line, keyStart, lineFeedAt)) {
             return false;
         }
         isDecoded = true;
         decodedStart = prepared.decodedStart(key);
         keyLength = prepared.decodedStart(key + 1) - decodedStart;
         valueLength = prepared.decodedStart(last + 1) - decodedStart - keyLength;
+        valueStart = prepared.lineEnd(key) + (hasValue ? 1 : 0);
         valueEnd = prepared.lineEnd(last);
+        format = Base64Field.begins(line, valueStart, valueEnd) ? Format.FOURTH : format;
         format = decoder.isBinary() ? Math.max(format, Format.SECOND) : format;
         return true;
     }
@@ -323,6 +349,14 @@ public final class LineParser {
     /** The length of the unescaped value, in bytes. */
     public int valueLength() {
         return valueLength;
+    }
+
+    /** Whether the value is written with escapes, and format 4 would write it in Base64. */
+    public boolean isShorterInBase64() {
+        return isDecoded
+                && decoder.isBinary()
+                && valueEnd - valueStart > Base64Field.length(valueLength)
+                && !LineFormat.isText(fields(), valueOffset(), valueOffset() + valueLength);
     }
 
     /** Key and value of a write as a {@link KeyValue}. */
@@ -406,11 +440,7 @@ public final class LineParser {
             }
             return plainEnd;
         }
-        if (!isDecoded) {
-            isDecoded = true;
-            decoder.clear();
-            decoder.append(line, keyStart, keyEnd);
-        }
+        beginDecoding();
         int stop = FieldDecoder.isEmptyField(line, from, end) ? from + 2 : decoder.decode(line, from, end, end);
         if (stop == from || !endsField(stop, end, isLast)) {
             int fieldEnd = isLast ? end : endOfField(from, end, name);
@@ -427,10 +457,9 @@ public final class LineParser {
     }
 
     private int endOfField(int from, int end, String name) {
-        for (int at = from; at < end; at++) {
-            if (line[at] == ' ') {
-                return at;
-            }
+        int at = LineFormat.endOfField(line, from, end);
+        if (at < end) {
+            return at;
         }
         throw malformed(end, "the line ends after its " + name);
     }
@@ -451,6 +480,7 @@ public final class LineParser {
     private String problemWithEscape(int at, int to) {
         return switch (line[at + 1]) {
             case 'e' -> "\\e, the empty string, must be the whole field";
+            case 'b' -> "\\b must begin a value, and be followed by Base64";
             case 'u' -> {
                 int codePoint = LineFormat.hex(line, at + 2, 4, to);
                 yield codePoint == LineFormat.INVALID

@@ -38,10 +38,14 @@ public final class UnescapedLength {
     public static int ofValue(Entry set) {
         byte[] line = set.bytes();
         int lineEnd = set.offset() + set.length();
-        int start = nextSpace(line, set.offset() + Operation.SET.start().length(), lineEnd) + 1;
-        int end = nextSpace(line, Math.max(start, lineEnd - TAIL_BYTES_MAX), lineEnd);
+        int start =
+                LineFormat.endOfField(line, set.offset() + Operation.SET.start().length(), lineEnd) + 1;
+        int end = LineFormat.endOfField(line, Math.max(start, lineEnd - TAIL_BYTES_MAX), lineEnd);
         if (FieldDecoder.isEmptyField(line, start, end)) {
             return 0;
+        }
+        if (Base64Field.begins(line, start, end)) {
+            return Base64Field.valueLength(line, start, end);
         }
         UnescapedLength count = new UnescapedLength(line, LineFormat.endOfPlain(line, start, end), end);
         while (count.at < end) {
@@ -49,14 +53,6 @@ public final class UnescapedLength {
             count.skipWordSlowly();
         }
         return end - start - count.savedBytes;
-    }
-
-    private static int nextSpace(byte[] line, int from, int end) {
-        int at = from;
-        while (at < end && line[at] != ' ') {
-            at++;
-        }
-        return at;
     }
 
     /**

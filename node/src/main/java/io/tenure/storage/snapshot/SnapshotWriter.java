@@ -4,10 +4,10 @@ import io.tenure.model.snapshot.SessionRecord;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.entry.EncodedField;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyOrder;
 import io.tenure.storage.entry.KeyValue;
-import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.entry.LineFormat;
 import io.tenure.storage.entry.Operation;
 import java.io.IOException;
@@ -46,7 +46,8 @@ public final class SnapshotWriter implements AutoCloseable {
     private final String path;
     private final DiskFile file;
     private final long switchIndex;
-    private final LineEncoder encoder = new LineEncoder();
+    private final int format;
+    private final EncodedField encoded = new EncodedField();
     private final CRC32C partCrc = new CRC32C();
     private final CRC32C wholeCrc = new CRC32C();
 
@@ -65,9 +66,8 @@ public final class SnapshotWriter implements AutoCloseable {
         file = disk.openNew(path);
         switchIndex = header.switchIndex();
         boolean isThird = header.cluster().upgradeIndex() > 0;
-        ascii(Format.SNAPSHOT)
-                .number(switchIndex == 0 ? Format.FIRST : isThird ? Format.THIRD : Format.SECOND)
-                .line();
+        format = switchIndex == 0 ? Format.FIRST : isThird ? Format.THIRD : Format.SECOND;
+        ascii(Format.SNAPSHOT).number(format).line();
         ascii(LAST)
                 .number(header.last().index())
                 .ascii(" ")
@@ -116,8 +116,8 @@ public final class SnapshotWriter implements AutoCloseable {
         }
         lastValue = keyValue;
         int valueStart = KeyValue.valueStart(keyValue);
-        ascii(SET).field(keyValue, KeyValue.keyStart(), valueStart);
-        ascii(" ").field(keyValue, valueStart, keyValue.length);
+        ascii(SET).field(keyValue, KeyValue.keyStart(), valueStart, false);
+        ascii(" ").field(keyValue, valueStart, keyValue.length, true);
         if (KeyValue.deadlineMillis(keyValue) > 0) {
             ascii(" ").ascii(Operation.UNTIL).number(KeyValue.deadlineMillis(keyValue));
         }
@@ -211,12 +211,14 @@ public final class SnapshotWriter implements AutoCloseable {
         buffer[size++] = '\n';
     }
 
-    private SnapshotWriter field(byte[] bytes, int from, int to) {
+    private SnapshotWriter field(byte[] bytes, int from, int to, boolean isValue) {
         if (from < to && LineFormat.endOfPlain(bytes, from, to) == to) {
             add(bytes, from, to);
         } else {
-            byte[] escaped = encoder.escape(bytes, from, to);
-            add(escaped, 0, escaped.length);
+            int length = isValue ? encoded.encodeValue(bytes, from, to, format) : encoded.encodeKey(bytes, from, to);
+            reserve(length);
+            encoded.copyTo(buffer, size);
+            size += length;
         }
         return this;
     }

@@ -76,7 +76,7 @@ public final class LogLineTarget {
         require(
                 input.length == 0
                         || LineFormat.escapedBytes(input, 0, input.length)
-                                == new LineEncoder().escape(input, 0, input.length).length,
+                                == new EncodedField().encodeKey(input, 0, input.length),
                 "counted otherwise");
     }
 

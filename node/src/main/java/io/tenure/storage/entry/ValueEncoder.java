@@ -1,0 +1,78 @@
+package io.tenure.storage.entry;
+
+/**
+ * Writes one value at a time, in steps, and chooses its form: Base64 if the format allows it, the value is not UTF-8, and Base64 is
+ * shorter than escapes. It begins with escapes, and starts over as soon as they are certain to lose, so text pays nothing for the choice.
+ * Confined to one thread.
+ */
+final class ValueEncoder {
+    /** Most binary values are recognized within this many bytes. */
+    private static final int FIRST_PART_BYTES = 16;
+
+    private static final int PART_BYTES = 512;
+
+    private final GrowingBytes target;
+    private final FieldEncoder fields;
+    private final Base64Field base64 = new Base64Field();
+
+    private int start;
+    private int end;
+    private int at;
+    private int targetStart;
+    private boolean allowsBase64;
+    private boolean hasLookedAhead;
+    private boolean isBase64;
+
+    ValueEncoder(GrowingBytes target, FieldEncoder fields) {
+        this.target = target;
+        this.fields = fields;
+    }
+
+    /** Begins a value, for a file of this {@link Format}. Nothing else may write to the target until {@link #isFinished}. */
+    void begin(byte[] source, int from, int to, int format) {
+        start = from;
+        at = from;
+        end = to;
+        targetStart = target.size();
+        allowsBase64 = format >= Format.FOURTH;
+        hasLookedAhead = false;
+        isBase64 = false;
+        fields.beginField();
+        if (from == to) {
+            fields.append(source, from, to);
+        }
+    }
+
+    boolean isFinished() {
+        return at == end;
+    }
+
+    /** Encodes about {@code bytes} more bytes of the array that {@link #begin} got, and returns how many it has read. */
+    int appendSome(byte[] source, int bytes) {
+        int done = 0;
+        while (at < end && done < bytes) {
+            int from = at;
+            int part = Math.min(Math.min(end - at, bytes - done), at == start ? FIRST_PART_BYTES : PART_BYTES);
+            at = isBase64 ? base64.encodeBlock(source, at, end, target) : fields.appendPart(source, at, at + part, end);
+            done += at - from;
+            if (allowsBase64 && !isBase64 && fields.isBinary() && areEscapesLonger(source)) {
+                isBase64 = true;
+                at = start;
+                target.truncate(targetStart);
+                target.write((byte) '\\').write((byte) 'b');
+            }
+        }
+        return done;
+    }
+
+    /** Compares Base64 with a lower bound of the escaped length. The bound is exact once the whole value has been escaped. */
+    private boolean areEscapesLonger(byte[] source) {
+        int spareBytes = Base64Field.length(end - start) - (target.size() - targetStart) - (end - at);
+        // Counting is several times as fast as escaping, so it is tried first.
+        for (int next = at; !hasLookedAhead && next < end && spareBytes >= 0; next += PART_BYTES) {
+            spareBytes -= Escapes.addedBytesMin(source, next, Math.min(end, next + PART_BYTES));
+        }
+        hasLookedAhead = true;
+        return spareBytes < 0;
+    }
+}
