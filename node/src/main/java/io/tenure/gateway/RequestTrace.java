@@ -1,6 +1,7 @@
 package io.tenure.gateway;
 
 import com.google.protobuf.ByteString;
+import io.tenure.model.ByteStrings;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.storage.entry.Operation;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /** Formats the requests that a leader receives for {@code dump.txt}, but only those within its rate limit. Confined to the network thread. */
 final class RequestTrace {
@@ -33,7 +35,7 @@ final class RequestTrace {
 
     void write(Write write) {
         if (listener.takesNext()) {
-            String value = write.operation().hasValue() ? text(write.value()) : null;
+            String value = write.operation().hasValue() ? shown(write.value()) : null;
             listener.received(write.operation().word(), text(write.key()), value);
         }
     }
@@ -59,10 +61,7 @@ final class RequestTrace {
 
     private void trace(KeyStep step) {
         String value = switch (step.getKind()) {
-            case SET, APPEND, SET_RANGE, ADD_DECIMAL ->
-                step.getValue()
-                        .substring(0, Math.min(step.getValue().size(), RequestListener.VALUE_BYTES_MAX))
-                        .toStringUtf8();
+            case SET, APPEND, SET_RANGE, ADD_DECIMAL -> shown(step.getValue());
             case ADD -> Long.toString(step.getAmount());
             default -> null;
         };
@@ -72,6 +71,22 @@ final class RequestTrace {
                         : step.getKind().name(),
                 step.getKey().toStringUtf8(),
                 value);
+    }
+
+    private String shown(ByteString value) {
+        ByteStrings bytes = ByteStrings.in(value.substring(0, Math.min(value.size(), RequestListener.VALUE_BYTES_MAX)));
+        return shown(new UnsafeBuffer(bytes.array(), bytes.offset(), bytes.end() - bytes.offset()));
+    }
+
+    private String shown(DirectBuffer value) {
+        if (value.capacity() <= RequestListener.SHORT_BYTES_MAX || listener.takesLong()) {
+            return text(value);
+        }
+        int end = RequestListener.SHORT_BYTES_MAX;
+        while (end > 0 && (value.getByte(end) & 0xc0) == 0x80) {
+            end--; // The last character must stay whole.
+        }
+        return value.getStringWithoutLengthUtf8(0, end) + "...";
     }
 
     private static String text(DirectBuffer utf8) {

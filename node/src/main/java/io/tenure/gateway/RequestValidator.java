@@ -19,12 +19,16 @@ import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.proto.WatchRequest;
 import io.tenure.security.UserRules;
+import io.tenure.storage.entry.LineFormat;
 import io.tenure.storage.entry.Operation;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Validates one request at a time. Each check returns what is wrong, as a sentence for the client, or null. Confined to one thread. */
 final class RequestValidator {
     private static final int MEMBERS_BYTES_MAX = 4096;
+
+    /** Shorter text is not worth the object that exposes its array. */
+    private static final int SHORT_TEXT_BYTES_MAX = 256;
 
     private final GatewayLimits limits;
     private final Write reused = new Write();
@@ -195,8 +199,17 @@ final class RequestValidator {
         return birthIndex < 0 ? "birth_index " + birthIndex + " is negative" : null;
     }
 
+    /** Whether the bytes are well-formed UTF-8. For text that is not ASCII, this is faster than {@link ByteString#isValidUtf8}. */
+    static boolean isText(ByteString string) {
+        if (string.size() <= SHORT_TEXT_BYTES_MAX) {
+            return string.isValidUtf8();
+        }
+        ByteStrings bytes = ByteStrings.in(string);
+        return LineFormat.isText(bytes.array(), bytes.offset(), bytes.end());
+    }
+
     private static String notText(String what, ByteString text) {
-        return text.isValidUtf8() ? null : "the " + what + " is not valid UTF-8";
+        return isText(text) ? null : "the " + what + " is not valid UTF-8";
     }
 
     private static String wrongWithMode(GetRequest get) {

@@ -199,7 +199,7 @@ final class Responses {
         }
         ByteString value = TxnResultCodec.value(keyValue);
         // A key without a revision was written in format 1, which holds only text.
-        if (shape == Tickets.Shape.TEXT && KeyValue.revision(keyValue) > 0 && !value.isValidUtf8()) {
+        if (shape == Tickets.Shape.TEXT && KeyValue.revision(keyValue) > 0 && !RequestValidator.isText(value)) {
             return invalid(
                     reply.getId(),
                     "the value of key \"" + OneLine.of(KeyValue.key(keyValue), Limits.REASON_CHARS_MAX)

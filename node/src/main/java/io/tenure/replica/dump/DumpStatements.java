@@ -64,17 +64,17 @@ public final class DumpStatements {
         String request =
                 operation + " " + field(key) + (value == null ? "" : " " + (showsValues ? field(value) : OMITTED));
         byte[] bytes = request.getBytes(StandardCharsets.UTF_8);
-        int end = endOfShown(bytes, 0, bytes.length);
+        int end = endOfShown(bytes, 0, bytes.length, OPERATION_BYTES_MAX);
         String shown = end == bytes.length ? request : new String(bytes, 0, end, StandardCharsets.UTF_8) + "...";
         return "Node " + nodeId + " (leader) received an " + shown + " request.";
     }
 
     /** Writes the {@code dump.txt} line for an applied entry to the start of {@code to} without allocating, and returns its length in bytes. */
-    int committed(Entry entry, boolean leader, MutableDirectBuffer to) {
+    int committed(Entry entry, boolean leader, int operationBytesMax, MutableDirectBuffer to) {
         byte[] before = leader ? committedByLeader : committed;
         byte[] after = leader ? TO_STATE_MACHINE_OF_LEADER : TO_STATE_MACHINE;
         int end = endOfOperation(entry);
-        int shownEnd = endOfShown(entry.bytes(), entry.offset(), end);
+        int shownEnd = endOfShown(entry.bytes(), entry.offset(), end, operationBytesMax);
         to.putBytes(0, before);
         int at = before.length;
         if (showsValues && !Operation.USER.begins(entry)) {
@@ -100,10 +100,7 @@ public final class DumpStatements {
         int fieldsLeft = 0;
         boolean isSet = false;
         for (int from = entry.offset(); from < end; ) {
-            int wordEnd = from;
-            while (wordEnd < end && line[wordEnd] != ' ') {
-                wordEnd++;
-            }
+            int wordEnd = LineFormat.endOfField(line, from, end);
             if (isUser ? begins(line, from, wordEnd, TOKEN) : isSet && fieldsLeft == 1) {
                 at += to.putStringWithoutLengthAscii(at, isUser ? OMITTED_TOKEN : OMITTED);
             } else {
@@ -151,11 +148,11 @@ public final class DumpStatements {
     }
 
     /** Returns where to truncate an operation without splitting a UTF-8 character. */
-    private static int endOfShown(byte[] bytes, int start, int end) {
-        if (end - start <= OPERATION_BYTES_MAX) {
+    private static int endOfShown(byte[] bytes, int start, int end, int bytesMax) {
+        if (end - start <= bytesMax) {
             return end;
         }
-        int cut = start + OPERATION_BYTES_MAX;
+        int cut = start + bytesMax;
         while ((bytes[cut] & 0xC0) == 0x80) {
             cut--;
         }

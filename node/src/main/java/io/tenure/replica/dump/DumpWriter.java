@@ -8,6 +8,7 @@ import io.tenure.stage.Stage;
 import io.tenure.stage.Wakeable;
 import io.tenure.stage.WakeupFlag;
 import io.tenure.storage.disk.Disk;
+import io.tenure.storage.entry.Operation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Half of the buffer is reserved for elections, votes, leases and step-downs, so load cannot displace them. Lines about entries, requests
  * and messages are limited per second, and one line counts the dropped lines. The limit is checked before a line is formatted.
+ * Only a share of these lines may be long, and the others are truncated, so that large values cost little more than small ones.
  *
  * <p>If a write fails, or only the disk's reserve is left, that is logged once and the write is retried every second. The node keeps
  * running, and lines that do not fit the buffer are dropped and counted.
@@ -47,6 +49,9 @@ public final class DumpWriter implements NodeListener, Stage {
     private static final int CHUNK_BYTES = 64 << 10;
     private static final int STATEMENT = 1;
 
+    /** The limit on lines per second, divided by this, is the limit on long lines. */
+    private static final int LONG_LINE_SHARE = 20;
+
     /** The space in each chunk that is reserved for the summary of dropped lines. */
     private static final int REPORT_BYTES_MAX = 128;
 
@@ -61,6 +66,7 @@ public final class DumpWriter implements NodeListener, Stage {
     private final Wakeable wakeup;
     private final DumpStatements statements;
     private final DumpBudget budget;
+    private final DumpBudget longLines;
     private final ManyToOneRingBuffer ring;
     private final RotatedFile file;
     /** A reused buffer for lines about applied entries. Only the applier's thread uses it. */
@@ -103,6 +109,8 @@ public final class DumpWriter implements NodeListener, Stage {
         this.wakeup = wakeup;
         this.statements = statements;
         this.budget = new DumpBudget(dump.dumpLinesPerSecond(), clock.nanoTime());
+        this.longLines = new DumpBudget(
+                Math.max(LONG_LINE_SHARE, dump.dumpLinesPerSecond()) / LONG_LINE_SHARE, clock.nanoTime());
         int capacity = enabled ? RING_BYTES : 1024;
         this.ring = new ManyToOneRingBuffer(
                 new UnsafeBuffer(ByteBuffer.allocateDirect(capacity + RingBufferDescriptor.TRAILER_LENGTH)
@@ -139,6 +147,11 @@ public final class DumpWriter implements NodeListener, Stage {
     }
 
     @Override
+    public boolean takesLong() {
+        return longLines.take(1, clock.nanoTime()) == 1;
+    }
+
+    @Override
     public void received(String operation, String key, String value) {
         offerOrDrop(statements.received(operation, key, value));
     }
@@ -150,14 +163,19 @@ public final class DumpWriter implements NodeListener, Stage {
         }
         int most = acceptsOptional() ? budget.take(entries.size(), clock.nanoTime()) : 0;
         int written = 0;
-        while (written < most
-                && acceptsOptional()
-                && offer(statement, statements.committed(entries.get(written), leader, statement))) {
+        while (written < most && acceptsOptional() && offerCommitted(entries.get(written), leader)) {
             written++;
         }
         if (written < entries.size() && budget.leaveOut(firstIndex + written, firstIndex + entries.size() - 1)) {
             wake();
         }
+    }
+
+    private boolean offerCommitted(Entry entry, boolean leader) {
+        boolean hasValues = Operation.SET.begins(entry) || Operation.TXN.begins(entry);
+        boolean isShortened = hasValues && entry.length() > SHORT_BYTES_MAX && !takesLong();
+        int bytesMax = isShortened ? SHORT_BYTES_MAX : DumpStatements.OPERATION_BYTES_MAX;
+        return offer(statement, statements.committed(entry, leader, bytesMax, statement));
     }
 
     @Override

@@ -89,7 +89,8 @@ final class DumpStatementsTest {
     private static String format(DumpStatements statements, String operation) {
         byte[] line = (operation + " 3\n").getBytes(StandardCharsets.UTF_8);
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        int length = statements.committed(TaggedLines.one(3, 0, 0, 0, line, 0, line.length), false, buffer);
+        int length = statements.committed(
+                TaggedLines.one(3, 0, 0, 0, line, 0, line.length), false, DumpStatements.OPERATION_BYTES_MAX, buffer);
         return buffer.getStringWithoutLengthUtf8(0, length);
     }
 
@@ -144,6 +145,7 @@ final class DumpStatementsTest {
 
     private static String committed(Entry entry, boolean leader) {
         MutableDirectBuffer buffer = new ExpandableArrayBuffer();
-        return buffer.getStringWithoutLengthUtf8(0, STATEMENTS.committed(entry, leader, buffer));
+        return buffer.getStringWithoutLengthUtf8(
+                0, STATEMENTS.committed(entry, leader, DumpStatements.OPERATION_BYTES_MAX, buffer));
     }
 }

@@ -79,6 +79,22 @@ final class DumpWriterTest {
         assertThat(wakeups).hasValue(2);
     }
 
+    @Test
+    void everyLargeEntryHasItsStatementButOnlySomeEachSecondShowTheWholeValue() throws IOException {
+        DumpWriter writer = writer(40);
+        String value = "v".repeat(4096);
+        Entry large = LineEncoder.set("x", value, 5, 1, 12);
+        writer.applied(1, List.of(ENTRY, large, large, large, ENTRY), false);
+        assertThat(writer.takesLong()).isFalse();
+        now += TimeUnit.SECONDS.toNanos(1);
+        writer.applied(6, List.of(large), false);
+        runUntilIdle(writer);
+
+        String whole = COMMITTED.replace("6", value);
+        String shortened = COMMITTED.replace("6", "v".repeat(512 - "SET x ".length()) + "...");
+        assertThat(lines()).containsExactly(COMMITTED, whole, whole, shortened, COMMITTED, whole);
+    }
+
     private static void receive(DumpWriter writer, String operation, String key, String value) {
         if (writer.takesNext()) {
             writer.received(operation, key, value);
