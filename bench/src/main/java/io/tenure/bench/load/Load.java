@@ -252,7 +252,8 @@ public final class Load {
         int number = keys.pick();
         String key = keys.name(number);
         boolean write = plan.workload().isWrite(ThreadLocalRandom.current().nextDouble());
-        String written = write && !plan.isBinary() ? client.values.next() : null;
+        // A history is text, so it does not get binary values.
+        String written = !write ? null : plan.isBinary() ? "" : client.values.next();
         long invoke = System.nanoTime();
         CompletableFuture<?> future = ask(client, number, key, write, written);
         var unused = future.whenComplete((answer, error) -> {
