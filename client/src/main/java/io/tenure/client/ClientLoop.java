@@ -62,6 +62,7 @@ final class ClientLoop implements RequestDriver.Owner {
     private final AtomicInteger outstanding = new AtomicInteger();
     private final AtomicLong outstandingBytes = new AtomicLong();
     private final AtomicLong sessionIndex;
+    private final AtomicLong earlyConfirmations = new AtomicLong();
     /** Null until the cluster has served a request. A background client shares it with its parent. */
     private final AtomicReference<ClusterIdentity> identity;
 
@@ -137,6 +138,11 @@ final class ClientLoop implements RequestDriver.Owner {
         return cluster != null && cluster.haveMembersChanged() ? cluster.addresses() : List.of();
     }
 
+    /** Any thread. */
+    long earlyConfirmations() {
+        return earlyConfirmations.get();
+    }
+
     /** Where the session stands. Any thread. */
     long sessionIndex() {
         return sessionIndex.get();
@@ -144,7 +150,9 @@ final class ClientLoop implements RequestDriver.Owner {
 
     /** Has calls made from now on see no less than a session that stood there. Any thread. */
     void continueSession(long index) {
-        sessionIndex.accumulateAndGet(index, Math::max);
+        if (index > sessionIndex.get()) {
+            sessionIndex.accumulateAndGet(index, Math::max);
+        }
     }
 
     /** When a call made now must have its outcome. */
@@ -290,6 +298,7 @@ final class ClientLoop implements RequestDriver.Owner {
     /** Does what the logic asks for until it asks for nothing more, then sends and sets the clock. */
     @Override
     public void onInput() {
+        earlyConfirmations.addAndGet(logic.takeEarlyConfirmationCount());
         while (driver.carryOutActions()) {
             logic.reportFailures(); // This, or a callback, may cause more actions.
         }

@@ -381,6 +381,14 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
+     * Returns how many writes of this client a nearby follower has confirmed before the leader's response arrived. It stays 0 unless the
+     * leader has the setting {@code earlyCommit} and is in another region.
+     */
+    public long earlyConfirmations() {
+        return loop.earlyConfirmations();
+    }
+
+    /**
      * Retries a write whose outcome was unknown, and returns its result. The write is applied now unless it has already been applied. Any
      * client can retry any request ID, but a user of a secured cluster can retry only its own.
      *

@@ -1,5 +1,7 @@
 package io.tenure.gateway;
 
+import io.tenure.model.request.TicketBits;
+import io.tenure.stage.Wakeable;
 import java.util.ArrayDeque;
 
 /**
@@ -9,12 +11,14 @@ import java.util.ArrayDeque;
 final class Backpressure {
 
     private final GatewayLimits limits;
+    private final Wakeable core;
     private final Tickets tickets;
     private final Responses responses;
     private final ResponseSender sender;
     private final ArrayDeque<GatewayClient> paused = new ArrayDeque<>();
 
-    Backpressure(GatewayLimits limits, Tickets tickets, Responses responses, ResponseSender sender) {
+    Backpressure(GatewayLimits limits, Tickets tickets, Responses responses, ResponseSender sender, Wakeable core) {
+        this.core = core;
         this.limits = limits;
         this.tickets = tickets;
         this.responses = responses;
@@ -30,17 +34,31 @@ final class Backpressure {
         return slot;
     }
 
-    void onQueued(GatewayClient client) {
-        if (client.tickets >= limits.ticketsPerClientMax()) {
-            pause(client);
+    /** Like {@link #admit}, but for a write, which shares the slot of the {@code previous} write of its frame if it can. Returns its ticket or {@link Tickets#NONE}. */
+    long admitWrite(GatewayClient client, long id, long usersVersion, long previous, boolean wantsProvisional) {
+        if (tickets.takeAfter(previous)) {
+            return previous + 1;
         }
+        Tickets.Slot slot = admit(client, id, Tickets.Kind.WRITE, usersVersion);
+        if (slot != null && wantsProvisional) {
+            slot.ticket = TicketBits.withProvisional(slot.ticket);
+        }
+        return slot == null ? Tickets.NONE : slot.ticket;
     }
 
-    void onQueueFull(Tickets.Slot slot) {
-        GatewayClient client = slot.client;
-        long id = slot.requestId;
-        tickets.release(slot);
-        refuseBusy(client, id, "the queue of requests is full");
+    /** Wakes the core for a request that was queued, or refuses one that did not fit into its queue. */
+    void afterOffer(GatewayClient client, long ticket, boolean isQueued) {
+        if (isQueued) {
+            core.wake();
+            if (client.tickets >= limits.ticketsPerClientMax()) {
+                pause(client);
+            }
+        } else {
+            Tickets.Slot slot = tickets.find(ticket);
+            long id = slot.requestIdOf(ticket);
+            tickets.release(slot, ticket);
+            refuseBusy(client, id, "the queue of requests is full");
+        }
     }
 
     void onDisconnect(GatewayClient client) {

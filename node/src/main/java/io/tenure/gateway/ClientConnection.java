@@ -10,8 +10,8 @@ public interface ClientConnection {
     /** Buffers a response without blocking. The next {@link #flush} sends it. */
     void send(ClientReply reply);
 
-    /** Buffers the response to a successful write. An implementation can override this to avoid the allocation. */
-    default void sendWritten(long requestId, int nodeId, long term, int leaderId, long index) {
+    /** Buffers one response to {@code count} successful writes with consecutive IDs and indexes. An override can avoid the allocation. */
+    default void sendWritten(long requestId, int nodeId, long term, int leaderId, long index, int count) {
         send(ClientReply.newBuilder()
                 .setId(requestId)
                 .setOutcome(Outcome.DONE)
@@ -19,6 +19,7 @@ public interface ClientConnection {
                 .setTerm(term)
                 .setLeaderId(leaderId)
                 .setIndex(index)
+                .setFollowing(count - 1)
                 .build());
     }
 

@@ -18,6 +18,7 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
+import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.NodeReport;
 import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.ReadMode;
@@ -39,7 +40,6 @@ import io.tenure.security.Users;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Stage;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -63,7 +63,7 @@ public final class ClientGateway implements Stage {
     private final RequestValidator validator;
     private final LocalRead localRead;
     private final ReadPrefetch readPrefetch;
-    private final ReadPrefetch comparePrefetch;
+    private final WriteIntake writes;
     private final ImmediateRead immediateRead;
     private final RequestTrace trace;
     private final Backpressure backpressure;
@@ -101,7 +101,6 @@ public final class ClientGateway implements Stage {
         this.localRead =
                 new LocalRead(replica.published().freshness::get, replica.store(), clock, replica.clockDriftMax());
         this.readPrefetch = new ReadPrefetch(replica.store());
-        this.comparePrefetch = new ReadPrefetch(replica.store());
         this.immediateRead = new ImmediateRead(replica, localRead, clock);
         this.trace = new RequestTrace(listener);
         this.responses = new Responses(cluster, replica, localRead, clock, limits.sessionWindow());
@@ -109,7 +108,8 @@ public final class ClientGateway implements Stage {
         this.watches = new Watches(queues.history(), replica.store(), clock, this::isInSync);
         this.reports = new NodeReports(replica.published(), meter, clock);
         this.sender = new ResponseSender(queues, tickets, responses, gate, meter, reports, clock);
-        this.backpressure = new Backpressure(limits, tickets, responses, sender);
+        this.backpressure = new Backpressure(limits, tickets, responses, sender, queues.core());
+        this.writes = new WriteIntake(replica, backpressure, reservations, meter, trace);
         this.origins = new ClientOrigins(id -> cluster.members().current().has(id));
     }
 
@@ -128,9 +128,14 @@ public final class ClientGateway implements Stage {
     /** Handles a request. An immediate response is buffered until {@link #onReadComplete}. */
     public void onRequest(GatewayClient client, ClientRequest request) {
         long id = request.getId();
-        if (client.closed
-                || refuse(client, id, validator.read(request))
-                || deny(client, id, gate.check(client.caller, request))) {
+        if (client.closed || refuse(client, id, validator.read(request))) {
+            return;
+        }
+        if (request.hasSet() || request.hasSetBatch()) {
+            onSets(client, request);
+            return;
+        }
+        if (deny(client, id, gate.check(client.caller, request))) {
             return;
         }
         client.lastAudited = gate.audit(request, client.lastAudited);
@@ -143,7 +148,8 @@ public final class ClientGateway implements Stage {
             case GET_MANY -> onGetMany(client, request);
             case SCAN -> onScan(client, request);
             case WATCH -> onWatch(client, id, request.getWatch());
-            case TRANSACTION -> onTransaction(client, request);
+            case TRANSACTION -> onTransaction(client, request, confirmingNode(request));
+            case AWAIT_APPLIED -> onAwaitApplied(client, request);
             case OPEN_SESSION -> onOpenSession(client, id);
             case TRANSFER -> onTransfer(client, id, request.getTransfer());
             case BACKUP -> onBackup(client, id, request.getBackup());
@@ -151,17 +157,45 @@ public final class ClientGateway implements Stage {
             case SCRIPT -> onScript(client, id, request.getScript());
             case PUBLISH -> onPublishPart(client, request);
             case STATUS -> onStatus(client, id, request.getStatus());
-            default -> onWrite(client, id, Objects.requireNonNull(validator.write(), "neither a write nor known here"));
+            default -> throw new IllegalStateException("no handler for " + request.getOperationCase());
         }
     }
 
-    /** Handles a SET or compare-and-set that was parsed without allocating a protobuf message. */
-    public void onRequest(GatewayClient client, SetFrame set) {
-        if (!client.closed
-                && !refuse(client, set.id(), validator.read(set))
-                && !deny(client, set.id(), gate.check(client.caller, "SET", validator.write()))) {
-            onWrite(client, set.id(), validator.write());
+    /** Handles writes that were parsed without allocating a protobuf message. Each is checked, and may be refused, by itself. */
+    public void onRequest(GatewayClient client, SetFrame frame) {
+        writes.beginFrame(leads(), frame.confirmingNode());
+        for (int i = 0; i < frame.count() && !client.closed; i++) {
+            long id = frame.id() + i;
+            if (!refuse(client, id, validator.readWrite(frame, i))
+                    && !deny(client, id, gate.check(client.caller, "SET", validator.write()))) {
+                onWrite(client, id, validator.write());
+            }
         }
+    }
+
+    private void onSets(GatewayClient client, ClientRequest request) {
+        writes.beginFrame(leads(), confirmingNode(request));
+        int count = request.hasSet() ? 1 : request.getSetBatch().getKeysAndValuesCount() / 2;
+        for (int i = 0; i < count && !client.closed; i++) {
+            long id = request.getId() + i;
+            if (!refuse(client, id, validator.readWrite(request, i))
+                    && !deny(client, id, gate.check(client.caller, request, "SET", validator.write()))) {
+                onWrite(client, id, validator.write());
+            }
+        }
+    }
+
+    private static int confirmingNode(ClientRequest request) {
+        return request.hasConfirmingNode() ? request.getConfirmingNode() : SetFrame.NO_NODE;
+    }
+
+    /** Returns the part of the handshake that says how clients may send writes, and have them confirmed. */
+    public HelloReply writeCapabilities() {
+        return HelloReply.newBuilder()
+                .setBatchWritesMax(Math.min(Limits.BATCH_WRITES_MAX, limits.ticketsPerClientMax()))
+                .setAwaitsApplied(true)
+                .setEarlyCommit(replica.published().earlyCommit.get())
+                .build();
     }
 
     /** Authorizes a login or request that bypasses this gateway. Returns why it is refused, or null; a refusal is recorded. */
@@ -210,7 +244,7 @@ public final class ClientGateway implements Stage {
 
     /** Flushes the buffered responses. Call it after delivering all requests from one read of the socket. */
     public void onReadComplete(GatewayClient client) {
-        comparePrefetch.onEnd();
+        writes.onReadComplete();
         tickets.forgetTime();
         if (!client.closed) {
             client.connection.flush();
@@ -366,19 +400,11 @@ public final class ClientGateway implements Stage {
         return watches.size();
     }
 
-    private void onTransaction(GatewayClient client, ClientRequest request) {
-        if (refuseForeignSession(
+    private void onTransaction(GatewayClient client, ClientRequest request, int confirmingNode) {
+        if (!refuseForeignSession(
                 client, request.getId(), request.getTransaction().getSession())) {
-            return;
-        }
-        if (leads()) {
-            client.writes++;
-            meter.onTransaction(request.getTransaction());
-            trace.transaction(request.getTransaction().getStepsList());
-        }
-        Slot slot = takeTicket(client, request.getId(), Kind.WRITE);
-        if (slot != null) {
-            afterOffer(client, slot, reservations.offerTransaction(slot.ticket, request, gate.usersVersion()));
+            writes.beginFrame(leads(), confirmingNode);
+            writes.onTransaction(client, request, gate.usersVersion());
         }
     }
 
@@ -391,20 +417,17 @@ public final class ClientGateway implements Stage {
     }
 
     private void onWrite(GatewayClient client, long id, Write write) {
-        if (refuseForeignSession(client, id, write.session())) {
-            return;
+        if (!leads() && responses.isRemoved()) {
+            sender.sendDirect(client, responses.removed(id));
+        } else if (!refuseForeignSession(client, id, write.session())) {
+            writes.onWrite(client, id, write, gate.usersVersion());
         }
-        if (leads()) {
-            client.writes++;
-            meter.onSet(write.isCompareAndSet());
-            if (write.isCompareAndSet()) {
-                comparePrefetch.add(write.key());
-            }
-            trace.write(write);
-        }
-        Slot slot = takeTicket(client, id, Kind.WRITE);
+    }
+
+    private void onAwaitApplied(GatewayClient client, ClientRequest request) {
+        Slot slot = takeTicket(client, request.getId(), Kind.AWAIT_APPLIED);
         if (slot != null) {
-            afterOffer(client, slot, reservations.offerWrite(slot.ticket, write, gate.usersVersion()));
+            afterOffer(client, slot, ring.offer(slot.ticket, request));
         }
     }
 
@@ -523,7 +546,8 @@ public final class ClientGateway implements Stage {
             }
         }));
         if (deciding.hasTransaction()) {
-            onTransaction(host, deciding);
+            // The messages leave only after the leader has committed, so no follower can confirm this write.
+            onTransaction(host, deciding, SetFrame.NO_NODE);
         } else {
             host.connection.onQueued();
             onGetMany(host, deciding);
@@ -549,12 +573,7 @@ public final class ClientGateway implements Stage {
     }
 
     private void afterOffer(GatewayClient client, Slot slot, boolean isQueued) {
-        if (isQueued) {
-            queues.core().wake();
-            backpressure.onQueued(client);
-        } else {
-            backpressure.onQueueFull(slot);
-        }
+        backpressure.afterOffer(client, slot.ticket, isQueued);
     }
 
     @Override

@@ -91,6 +91,9 @@ public final class ClientRing {
 
         void onTransaction(long ticket, TransactionRequest transaction, long usersVersion);
 
+        /** Receives a request to respond once the entry at {@code index} is applied. */
+        void onAwaitApplied(long ticket, long index);
+
         /** {@code owner} is the number of the client's user, or 0 without one. */
         void onOpenSession(long ticket, int owner);
 
@@ -163,7 +166,7 @@ public final class ClientRing {
         return true;
     }
 
-    /** Queues a read of several keys, a scan or a transaction. */
+    /** Queues a read of several keys, a scan, a transaction or a wait for an index. */
     public boolean offer(long ticket, ClientRequest request) {
         long keys = request.hasTransaction()
                 ? Transactions.keyCount(request.getTransaction())
@@ -254,6 +257,8 @@ public final class ClientRing {
         parsedBytes.addAndGet(-next.bytes);
         if (next.request.hasTransaction()) {
             handler.onTransaction(next.ticket, next.request.getTransaction(), drainedUsersVersion);
+        } else if (next.request.hasAwaitApplied()) {
+            handler.onAwaitApplied(next.ticket, next.request.getAwaitApplied().getIndex());
         } else if (next.request.hasScan()) {
             ScanRequest scan = next.request.getScan();
             handler.onRead(

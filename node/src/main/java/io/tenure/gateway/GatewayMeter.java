@@ -25,6 +25,7 @@ public final class GatewayMeter {
     private long transactions;
     private long failedWrites;
     private long watchResyncs;
+    private long earlyConfirmations;
 
     GatewayMeter() {}
 
@@ -72,7 +73,7 @@ public final class GatewayMeter {
     }
 
     void onReply(ClientReply reply) {
-        replies[reply.getOutcomeValue()]++;
+        replies[reply.getOutcomeValue()] += 1 + reply.getFollowing();
         watchResyncs += reply.getWatch().getCompacted() ? 1 : 0;
     }
 
@@ -108,5 +109,14 @@ public final class GatewayMeter {
     /** How often a watch asked for log entries that had already been compacted. */
     public long watchResyncs() {
         return watchResyncs;
+    }
+
+    /** Counts writes of Redis and HTTP clients that this node confirmed before the leader's response arrived. */
+    public void onEarlyConfirmations(int writes) {
+        earlyConfirmations += writes;
+    }
+
+    public long earlyConfirmations() {
+        return earlyConfirmations;
     }
 }

@@ -40,16 +40,20 @@ final class RequestGate {
 
     /** Returns why a request from this connection is refused, or null. */
     Refusal check(Caller connection, ClientRequest request) {
-        String action = request.getOperationCase().name();
+        return check(connection, request, request.getOperationCase().name(), Needs.of(request));
+    }
+
+    /** Like {@link #check(Caller, ClientRequest)}, but for one part of the request. */
+    Refusal check(Caller connection, ClientRequest request, String action, Needs needs) {
         if (!request.hasCaller()) {
-            return check(connection, action, Needs.of(request));
+            return check(connection, action, needs);
         }
         if (connection.identity().kind() != Identity.Kind.NODE) {
             usersVersion = Users.ANY_VERSION;
             access.audit().refused(connection, action, NOT_A_NODE.reason());
             return NOT_A_NODE;
         }
-        return check(ForwardedCallers.decode(request.getCaller()), action, Needs.of(request));
+        return check(ForwardedCallers.decode(request.getCaller()), action, needs);
     }
 
     Refusal check(Caller checked, String action, Needs needs) {

@@ -14,6 +14,7 @@ import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.protocol.proto.SetBatch;
 import io.tenure.protocol.proto.SetRequest;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransactionRequest;
@@ -31,23 +32,22 @@ final class RequestValidator {
     private static final int SHORT_TEXT_BYTES_MAX = 256;
 
     private final GatewayLimits limits;
-    private final Write reused = new Write();
-    private Write write;
+    private final Write write = new Write();
     private byte[] keyRead;
 
     RequestValidator(GatewayLimits limits) {
         this.limits = limits;
     }
 
+    /** Validates a request, apart from its SETs, which {@link #readWrite} validates one by one. */
     String read(ClientRequest request) {
         keyRead = null;
-        write = null;
         return switch (request.getOperationCase()) {
-            case SET -> {
-                SetRequest set = request.getSet();
-                begin(Operation.SET, set.getSession(), set.getBirthIndex(), set.getNumber());
-                yield validateSet(set.getKey(), set.getValue());
-            }
+            case SET_BATCH -> wrongWith(request.getSetBatch());
+            case AWAIT_APPLIED ->
+                request.getAwaitApplied().getIndex() < 1
+                        ? "index " + request.getAwaitApplied().getIndex() + " is not a log index, which is at least 1"
+                        : null;
             case GET -> validateGet(request.getGet());
             case TRANSACTION -> wrongWith(request.getTransaction());
             case PUBLISH -> wrongWith(request.getPublish());
@@ -59,23 +59,47 @@ final class RequestValidator {
             case MEMBERS ->
                 Limits.tooLong("members request", request.getMembers().getSerializedSize(), MEMBERS_BYTES_MAX);
             case USERS -> UserRules.wrongWith(request.getUsers());
-            case OPEN_SESSION, TRANSFER, SCRIPT, CHECK -> null;
+            case SET, OPEN_SESSION, TRANSFER, SCRIPT, CHECK -> null;
             case HISTORY, OPERATION_NOT_SET ->
                 "a request needs an operation: set, get, transaction, get_many, scan, watch, open_session, transfer, status, backup, members, users, script, publish or check";
         };
     }
 
-    /** Validates a write that was parsed without protobuf. Its key and value are known to be ASCII. */
-    String read(SetFrame set) {
-        keyRead = null;
-        begin(Operation.SET, set.session(), set.birthIndex(), set.number());
-        write.onlyAt(set.revision());
-        write.key().wrap(set.bytes(), 0, set.keyLength());
-        write.value().wrap(set.bytes(), set.keyLength(), set.valueLength());
+    private static String wrongWith(SetBatch batch) {
+        int texts = batch.getKeysAndValuesCount();
+        if (texts == 0 || texts % 2 != 0 || texts / 2 > Limits.BATCH_WRITES_MAX) {
+            return "a batch of " + texts + " keys and values; it needs 1 to " + Limits.BATCH_WRITES_MAX
+                    + " keys, each with a value";
+        }
+        int bytes = 0;
+        for (int i = 0; i < texts; i++) {
+            bytes += batch.getKeysAndValues(i).size();
+        }
+        return Limits.tooLong("batch", bytes, Limits.BATCH_WRITES_BYTES_MAX);
+    }
+
+    /** Validates the write at this position of a SET or a batch. */
+    String readWrite(ClientRequest request, int position) {
+        if (request.hasSet()) {
+            SetRequest set = request.getSet();
+            write.begin(Operation.SET, set.getSession(), set.getBirthIndex(), set.getNumber());
+            return validateSet(set.getKey(), set.getValue());
+        }
+        SetBatch batch = request.getSetBatch();
+        write.begin(Operation.SET, batch.getSession(), batch.getBirthIndex(), batch.getFirstNumber() + position);
+        return validateSet(batch.getKeysAndValues(2 * position), batch.getKeysAndValues(2 * position + 1));
+    }
+
+    /** Validates a write that was parsed without protobuf. Its key and value are known to be UTF-8. */
+    String readWrite(SetFrame frame, int position) {
+        write.begin(Operation.SET, frame.session(), frame.birthIndex(), frame.number() + position);
+        write.onlyAt(frame.revision());
+        write.key().wrap(frame.bytes(), frame.keyStart(position), frame.keyLength(position));
+        write.value().wrap(frame.bytes(), frame.valueStart(position), frame.valueLength(position));
         return wrongWithWrite();
     }
 
-    /** The last validated request if it was a plain SET or came as a {@link SetFrame}, otherwise null. */
+    /** The write of the last call of {@link #readWrite}. */
     Write write() {
         return write;
     }
@@ -83,11 +107,6 @@ final class RequestValidator {
     /** The key of the last validated request if it was a GET, otherwise null. */
     byte[] keyRead() {
         return keyRead;
-    }
-
-    private void begin(Operation operation, long session, long birthIndex, long number) {
-        write = reused;
-        write.begin(operation, session, birthIndex, number);
     }
 
     private String validateSet(ByteString key, ByteString value) {

@@ -42,6 +42,8 @@ final class ResponseSender {
     /** The read whose response is being built, or null. Later replies wait for it. */
     private LongRead longRead;
 
+    private final WrittenRun run = new WrittenRun();
+
     ResponseSender(
             ClientQueues queues,
             Tickets tickets,
@@ -92,8 +94,13 @@ final class ResponseSender {
         if (response instanceof WritesDone done) {
             List<Output.Ready> writes = done.writes();
             for (int i = 0; i < writes.size(); i++) {
-                onWritten(done, writes.get(i));
+                onWritten(done, writes.get(i).ticket(), writes.get(i).index());
             }
+            run.send(responses.nodeId(), done);
+        } else if (response instanceof Response.Provisional appended) {
+            onProvisional(appended);
+        } else if (response instanceof Response.Applied applied) {
+            send(applied.ticket(), slot -> responses.applied(slot.requestId, applied));
         } else if (response instanceof Response.Evaluated evaluated) {
             onEvaluated(evaluated);
         } else if (response instanceof Response.Page page) {
@@ -112,21 +119,30 @@ final class ResponseSender {
         }
     }
 
-    private void onWritten(WritesDone done, Output.Ready write) {
-        Tickets.Slot slot = tickets.find(write.ticket());
+    private void onWritten(WritesDone done, long ticket, long index) {
+        Tickets.Slot slot = tickets.find(ticket);
         if (slot != null && slot.kind != Tickets.Kind.WRITE) {
             // The core reports a successful leadership transfer like a write.
-            Reply reply = new Reply(write.ticket(), Outcome.DONE, done.term(), done.leader(), write.index(), 0, null);
-            send(write.ticket(), transfer -> responses.of(transfer, reply));
+            Reply reply = new Reply(ticket, Outcome.DONE, done.term(), done.leader(), index, 0, null);
+            send(ticket, transfer -> responses.of(transfer, reply));
         } else if (slot != null) {
-            GatewayClient client = slot.client;
-            long requestId = slot.requestId;
-            releaseDone(slot);
-            if (!client.closed) {
+            if (!slot.client.closed) {
                 meter.onDone();
-                client.connection.sendWritten(requestId, responses.nodeId(), done.term(), done.leader(), write.index());
-                scheduleFlush(client);
+                if (!run.extend(ticket, index)) {
+                    run.send(responses.nodeId(), done);
+                    run.begin(slot, ticket, index);
+                    scheduleFlush(slot.client);
+                }
             }
+            releaseDone(slot, ticket);
+        }
+    }
+
+    /** A provisional response is optional, so a client that is behind with reading gets none. */
+    private void onProvisional(Response.Provisional appended) {
+        Tickets.Slot slot = tickets.find(appended.ticket());
+        if (slot != null && slot.client.connection.hasRoom()) {
+            send(slot.client, responses.provisional(slot.requestIdOf(appended.ticket()), appended));
         }
     }
 
@@ -137,7 +153,7 @@ final class ResponseSender {
         }
         GatewayClient client = slot.client;
         long requestId = slot.requestId;
-        releaseDone(slot);
+        releaseDone(slot, evaluated.ticket());
         if (!evaluated.result().isOneSet()) {
             send(client, Responses.evaluated(requestId, responses.nodeId(), evaluated));
         } else if (!client.closed) {
@@ -147,10 +163,10 @@ final class ResponseSender {
         }
     }
 
-    private void releaseDone(Tickets.Slot slot) {
+    private void releaseDone(Tickets.Slot slot, long ticket) {
         recorder.onResponse(slot.arrivedAtNanos, slot.times, tickets.now());
         reports.onWrite(tickets.now() - slot.arrivedAtNanos);
-        tickets.release(slot);
+        tickets.release(slot, ticket);
     }
 
     /** Ends a pending request, and sends its response if the client is still connected. */
@@ -161,10 +177,13 @@ final class ResponseSender {
         }
         GatewayClient client = slot.client;
         if (client.closed) {
-            tickets.release(slot);
+            tickets.release(slot, ticket);
             return;
         }
         ClientReply response = build.apply(slot);
+        if (ticket != slot.ticket) {
+            response = response.toBuilder().setId(slot.requestIdOf(ticket)).build();
+        }
         if (slot.mode != null || slot.kind == Tickets.Kind.BACKUP) {
             response = unlessUsersChanged(slot.usersVersion, response);
         }
@@ -173,7 +192,7 @@ final class ResponseSender {
             response = responses.busy(slot.requestId, "earlier responses on this connection have not been read yet");
         }
         meter.onResponse(slot.kind == Tickets.Kind.WRITE, slot.mode, response.getOutcome());
-        tickets.release(slot);
+        tickets.release(slot, ticket);
         send(client, response);
     }
 

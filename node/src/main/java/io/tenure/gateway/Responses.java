@@ -247,6 +247,24 @@ final class Responses {
                 .build();
     }
 
+    ClientReply provisional(long requestId, Response.Provisional appended) {
+        ClientReply.Builder reply = newReply(requestId, Outcome.PROVISIONAL, appended.term(), cluster.nodeId())
+                .setIndex(appended.index())
+                .setFollowing(appended.count() - 1);
+        if (appended.result() != null) {
+            reply.setTransaction(TxnResultCodec.encode(appended.result(), appended.index()));
+        }
+        return reply.build();
+    }
+
+    ClientReply applied(long requestId, Response.Applied applied) {
+        NodeStatus status = status();
+        return newReply(requestId, Outcome.DONE, status.term(), status.leader())
+                .setIndex(applied.index())
+                .setIndexTerm(applied.indexTerm())
+                .build();
+    }
+
     ClientReply of(Tickets.Slot slot, Reply reply) {
         if (slot.kind == Tickets.Kind.GET_BOUNDED && reply.outcome() == io.tenure.raft.Outcome.LEADER_SILENT) {
             return tooOld(slot.requestId, reply, localRead.ageMillisNow());
@@ -259,7 +277,8 @@ final class Responses {
             case GET, GET_SESSION, GET_BOUNDED ->
                 withFound(atIndex(builder, slot.kind, reply), slot.shape, reply.found());
             case WRITE -> builder.setIndex(reply.index()).build();
-            case BACKUP, ADMIN -> throw new IllegalArgumentException(slot.kind + " has its own kind of response");
+            case AWAIT_APPLIED, BACKUP, ADMIN ->
+                throw new IllegalArgumentException(slot.kind + " has its own kind of response");
             case TRANSFER -> withLeaderAddress(builder, reply.leader()).build();
             case OPEN_SESSION ->
                 builder.setSession(SessionOpened.newBuilder()
@@ -332,7 +351,7 @@ final class Responses {
                 .setNodeId(cluster.nodeId())
                 .setTerm(term)
                 .setLeaderId(leader);
-        return outcome == Outcome.DONE ? builder : withLeaderAddress(builder, leader);
+        return outcome == Outcome.DONE || outcome == Outcome.PROVISIONAL ? builder : withLeaderAddress(builder, leader);
     }
 
     private ClientReply.Builder withLeaderAddress(ClientReply.Builder builder, int leader) {

@@ -1,14 +1,15 @@
 package io.tenure.gateway;
 
+import io.tenure.model.request.TicketBits;
 import io.tenure.model.status.CommitTimes;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.stage.Clock;
 import java.util.Arrays;
 
 /**
- * A bounded table of pending requests. A request keeps its slot until its response arrives, even if the client has left, so
- * responses never outnumber slots. A request's handle (ticket) is its slot number and that slot's use count, so a duplicate
- * response cannot match a later request.
+ * A bounded table of pending requests. The writes of one frame share a slot, but each counts as a request and ends by itself. A request is
+ * pending until its response arrives, even if the client has left, which bounds the queued responses. Its handle (ticket) includes the
+ * slot's use count, so a duplicate response cannot match a later request.
  */
 final class Tickets {
     enum Kind {
@@ -17,6 +18,7 @@ final class Tickets {
         GET_SESSION,
         GET_BOUNDED,
         OPEN_SESSION,
+        AWAIT_APPLIED,
         TRANSFER,
         ADMIN,
         BACKUP
@@ -29,9 +31,14 @@ final class Tickets {
         MANY
     }
 
-    /** What is needed to respond to one request. A slot is allocated on first use, and reused after {@link #release}. */
+    /** What is needed to respond to one frame. A slot is allocated on first use, and reused once all its requests have ended. */
     static final class Slot {
+        /** The ticket of the first request. Further writes count up from it, and from {@link #requestId}. */
         long ticket;
+
+        /** A bit for the position of each request that has not ended. */
+        private long open;
+
         GatewayClient client;
         long requestId;
         Kind kind;
@@ -46,21 +53,26 @@ final class Tickets {
 
         /** The write's commit timings, or null if the Raft agent has not sampled it. */
         CommitTimes times;
+
+        long requestIdOf(long ownTicket) {
+            return requestId + TicketBits.position(ownTicket);
+        }
     }
 
-    private static final int SLOT_BITS = 24;
-    private static final int SLOT_MASK = (1 << SLOT_BITS) - 1;
+    /** In the place of a ticket, for a request that has none. */
+    static final long NONE = -1;
 
     private final Clock clock;
     private final Slot[] slots;
     private final int[] free;
     private int freeCount;
+    private int used;
     private long nowNanos;
     private boolean isNowKnown;
 
     Tickets(int ticketsMax, Clock clock) {
-        if (ticketsMax > SLOT_MASK) {
-            throw new IllegalArgumentException("at most " + SLOT_MASK + " tickets");
+        if (ticketsMax > TicketBits.SLOTS_MAX) {
+            throw new IllegalArgumentException("at most " + TicketBits.SLOTS_MAX + " tickets");
         }
         this.clock = clock;
         slots = new Slot[ticketsMax];
@@ -70,19 +82,19 @@ final class Tickets {
     }
 
     int used() {
-        return slots.length - freeCount;
+        return used;
     }
 
     /** Returns the slot for a new request, or null if the table is full. */
     Slot take(GatewayClient client, long requestId, Kind kind, long usersVersion) {
         long now = now();
-        if (freeCount == 0) {
+        if (used == slots.length) {
             return null;
         }
         int index = free[--freeCount];
         if (slots[index] == null) {
             slots[index] = new Slot();
-            slots[index].ticket = index;
+            slots[index].ticket = TicketBits.firstOf(index);
         }
         Slot slot = slots[index];
         slot.client = client;
@@ -90,15 +102,35 @@ final class Tickets {
         slot.kind = kind;
         slot.arrivedAtNanos = now;
         slot.usersVersion = usersVersion;
-        client.tickets++;
+        open(slot, slot.ticket);
         return slot;
+    }
+
+    /** Adds the next write of a frame to the slot of the previous one. Returns false if that has ended, or the table is full. */
+    boolean takeAfter(long previous) {
+        Slot slot = used == slots.length ? null : find(previous);
+        if (slot != null) {
+            open(slot, previous + 1);
+        }
+        return slot != null;
+    }
+
+    private void open(Slot slot, long ticket) {
+        slot.open |= bitOf(ticket);
+        slot.client.tickets++;
+        used++;
+    }
+
+    private static long bitOf(long ticket) {
+        return 1L << TicketBits.position(ticket);
     }
 
     /** Returns the slot of the request with this handle, or null if that request has ended. */
     Slot find(long ticket) {
-        int index = (int) (ticket & SLOT_MASK);
+        int index = TicketBits.slot(ticket);
         Slot slot = index < slots.length ? slots[index] : null;
-        return slot != null && slot.client != null && slot.ticket == ticket ? slot : null;
+        long first = ticket - TicketBits.position(ticket);
+        return slot != null && slot.ticket == first && (slot.open & bitOf(ticket)) != 0 ? slot : null;
     }
 
     void setTimes(CommitTimes times) {
@@ -108,13 +140,18 @@ final class Tickets {
         }
     }
 
-    void release(Slot slot) {
+    /** Ends one request, which {@link #find} must have found in this slot. */
+    void release(Slot slot, long ticket) {
+        slot.open &= ~bitOf(ticket);
         slot.client.tickets--;
-        slot.client = null;
-        slot.mode = null;
         slot.times = null;
-        slot.ticket = (slot.ticket + (1L << SLOT_BITS)) & Long.MAX_VALUE;
-        free[freeCount++] = (int) (slot.ticket & SLOT_MASK);
+        used--;
+        if (slot.open == 0) {
+            slot.client = null;
+            slot.mode = null;
+            slot.ticket = TicketBits.nextUse(slot.ticket);
+            free[freeCount++] = TicketBits.slot(ticket);
+        }
     }
 
     /** The time for latency measurements. It is cached until {@link #forgetTime}, so a batch of requests reads the clock once. */

@@ -3,6 +3,7 @@ package io.tenure.gateway;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.protocol.SetFrame;
 import io.tenure.security.Needs;
+import io.tenure.security.Privilege;
 import io.tenure.storage.entry.Operation;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -84,6 +85,10 @@ public final class Write implements Needs {
 
     @Override
     public void declare(Visitor visitor) {
+        if (visitor.allowsAllKeys()) {
+            visitor.needs(Privilege.IDENTITY);
+            return;
+        }
         // RequestValidator always wraps a byte array, so the key need not be copied.
         visitor.writes(UnsafeByteOperations.unsafeWrap(key.byteArray(), key.wrapAdjustment(), key.capacity()));
     }

@@ -51,7 +51,7 @@ public interface Needs {
                     of(request.getPublish().getTransaction()).declare(visitor);
                     request.getPublish().getMessagesList().forEach(message -> visitor.writes(message.getChannel()));
                 };
-            case OPEN_SESSION -> of(Privilege.IDENTITY);
+            case OPEN_SESSION, AWAIT_APPLIED -> of(Privilege.IDENTITY);
             case STATUS ->
                 of(
                         request.getStatus().getSlowWrites()
@@ -61,7 +61,8 @@ public interface Needs {
             case MEMBERS -> of(isChange(request.getMembers()) ? Privilege.MEMBERS : Privilege.MONITOR);
             case TRANSFER, BACKUP, CHECK -> of(Privilege.ADMIN);
             case USERS -> of(Privilege.USERS);
-            case OPERATION_NOT_SET -> visitor -> {};
+            // A batch is never allowed as a whole. Each of its writes declares its own key.
+            case SET_BATCH, OPERATION_NOT_SET -> visitor -> {};
         };
     }
 

@@ -208,6 +208,12 @@ public final class GatewayFixture {
                     }
 
                     @Override
+                    public void onAwaitApplied(long ticket, long index) {
+                        replies.add(new Response.Applied(ticket, index, 3));
+                        taken.add("AWAIT " + index);
+                    }
+
+                    @Override
                     public void onOpenSession(long ticket, int owner) {
                         took(ticket);
                         taken.add(owner == 0 ? "OPEN" : "OPEN for user " + owner);

@@ -3,6 +3,7 @@ package io.tenure.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tenure.model.request.TicketBits;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyStep;
@@ -16,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The order in which requests reach the Raft core. No request is answered, so tickets count them from 0. Request 0 reserves the key k. */
+/** The order in which requests reach the Raft core. No request is answered, so their slots count them from 0. Request 0 reserves the key k. */
 final class KeyReservationsTest {
     private static final int TICKETS_MAX = 64;
     private static final int WINDOW = 100;
@@ -117,7 +118,9 @@ final class KeyReservationsTest {
 
     private List<Long> passed() {
         node.drainRing();
-        List<Long> passed = List.copyOf(node.tickets);
+        List<Long> passed = node.tickets.stream()
+                .map(ticket -> (long) TicketBits.slot(ticket))
+                .toList();
         node.tickets.clear();
         return passed;
     }

@@ -15,6 +15,7 @@ import io.tenure.protocol.FrameDecoder;
 import io.tenure.protocol.Frames;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.Spans;
+import io.tenure.protocol.proto.AwaitAppliedRequest;
 import io.tenure.protocol.proto.BackupRequest;
 import io.tenure.protocol.proto.ChannelMessage;
 import io.tenure.protocol.proto.CheckRequest;
@@ -32,6 +33,7 @@ import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.ScriptReply;
 import io.tenure.protocol.proto.ScriptRequest;
+import io.tenure.protocol.proto.SetBatch;
 import io.tenure.protocol.proto.SetRequest;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.StepKind;
@@ -97,6 +99,21 @@ final class RequestGateTest {
         Map<ClientRequest.Builder, String> allowed = switch (operation) {
             case GET -> Map.of(ClientGatewayTest.get(1, KEY).toBuilder(), READERS);
             case SET -> Map.of(set(1), WRITERS);
+            case SET_BATCH ->
+                Map.of(
+                        request()
+                                .setSetBatch(SetBatch.newBuilder()
+                                        .setSession(1)
+                                        .setFirstNumber(1)
+                                        .addKeysAndValues(utf8(KEY))
+                                        .addKeysAndValues(utf8("v"))),
+                        WRITERS);
+            case AWAIT_APPLIED ->
+                Map.of(
+                        request()
+                                .setAwaitApplied(
+                                        AwaitAppliedRequest.newBuilder().setIndex(1)),
+                        IDENTIFIED);
             case GET_MANY ->
                 Map.of(getMany(KEY, "app/b"), READERS, getMany(KEY, "other/b"), ADMINS, getMany(), IDENTIFIED);
             case TRANSACTION ->

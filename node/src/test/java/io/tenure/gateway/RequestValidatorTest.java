@@ -14,22 +14,22 @@ final class RequestValidatorTest {
     void exposesTheKeyOfAGetAndTheWriteOfASet() {
         assertThat(requests.read(ClientGatewayTest.get(1, "a"))).isNull();
         assertThat(requests.keyRead()).containsExactly('a');
-        assertThat(requests.write()).isNull();
 
         assertThat(requests.read(ClientGatewayTest.set(1, "bc", "v", 1))).isNull();
         assertThat(requests.keyRead()).isNull();
+        assertThat(requests.readWrite(ClientGatewayTest.set(1, "bc", "v", 1), 0))
+                .isNull();
         assertThat(requests.write().key().getStringWithoutLengthUtf8(0, 2)).isEqualTo("bc");
     }
 
     @Test
     void aRequestWithoutAKeyClearsThePreviousOne() {
-        requests.read(ClientGatewayTest.set(1, "bc", "v", 1));
+        requests.read(ClientGatewayTest.get(1, "bc"));
 
         assertThat(requests.read(ClientRequest.newBuilder()
                         .setStatus(StatusRequest.getDefaultInstance())
                         .build()))
                 .isNull();
         assertThat(requests.keyRead()).isNull();
-        assertThat(requests.write()).isNull();
     }
 }

@@ -10,7 +10,7 @@ final class TicketsTest {
         GatewayClient client = new GatewayClient(GatewayFixture.CALLER, reply -> {});
         Tickets tickets = new Tickets(1, () -> 0);
         long first = tickets.take(client, 1, Tickets.Kind.GET, 0).ticket;
-        tickets.release(tickets.find(first));
+        tickets.release(tickets.find(first), first);
         long second = tickets.take(client, 2, Tickets.Kind.GET, 0).ticket;
 
         assertThat(tickets.find(first)).isNull();

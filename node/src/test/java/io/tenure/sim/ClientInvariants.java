@@ -33,9 +33,15 @@ final class ClientInvariants {
         }
 
         /** A write was acknowledged; its version. */
-        long acknowledged(String key, String value) {
+        long acknowledged(String key, String value, long index) {
             long version = committed.indexOfValue(value);
             require(version > 0, "the write of {} to {} was acknowledged, and no node has it committed", value, key);
+            require(
+                    version == index,
+                    "the write of {} is entry {}, but was acknowledged as entry {}",
+                    value,
+                    version,
+                    index);
             raise(key, version);
             return version;
         }

@@ -285,6 +285,9 @@ enum Script {
     /** The first copy of a request for a lock comes last. */
     LATE_LOCK(() -> Scenario.calm(3, 100, Scenario.SMALL).withSnapshots(), TransactionScripts::lateLock),
 
+    /** A failover keeps the first half of the writes of one frame. */
+    HALF_A_BATCH_SURVIVES(() -> Scenario.calm(3, 100, Scenario.SMALL), BatchScripts::halfABatchSurvives),
+
     /** A condition is judged by a leader that is none any more. */
     CONFLICT_AT_AN_OLD_LEADER(
             () -> Scenario.calm(3, 1000, Scenario.SMALL).clock(0, 0.1, 0.9), TransactionScripts::conflictAtAnOldLeader),

@@ -71,6 +71,7 @@ final class SimClient {
     private Timeline.Event wake;
     private int writes;
     private int found;
+    private long batchedWrites;
     private boolean finished;
     private long finishedAt = Timeline.NEVER;
 
@@ -144,6 +145,11 @@ final class SimClient {
                 .count();
     }
 
+    /** How many attempts to write have shared their frame. */
+    long batchedWrites() {
+        return batchedWrites;
+    }
+
     /** How many reads were answered. */
     int found() {
         return found;
@@ -184,6 +190,7 @@ final class SimClient {
                 links.put(connect.connection(), link);
                 link.connect();
             } else if (action instanceof Action.Send send) {
+                batchedWrites += send.request().getSetBatch().getKeysAndValuesCount() / 2;
                 links.get(send.connection()).request(send.request());
             } else if (action instanceof Action.Close close) {
                 links.remove(close.connection()).close();
@@ -235,7 +242,11 @@ final class SimClient {
     }
 
     private void write() {
-        write(random.nextInt(12) == 0 ? random.nextInt(1500) : 0);
+        // Writes that start together share a frame.
+        for (int left = random.nextInt(4) == 0 ? 2 + random.nextInt(3) : 1; left > 0; left--) {
+            startWrite(random.nextInt(world.scenario().keys), random.nextInt(12) == 0 ? random.nextInt(1500) : 0);
+        }
+        act();
     }
 
     /** Writes a value of at least so many characters to some key. */
@@ -250,6 +261,12 @@ final class SimClient {
 
     /** Writes a value of at least so many characters to that key. */
     void write(int key, int length) {
+        startWrite(key, length);
+        act();
+    }
+
+    /** Like {@link #write(int, int)}, but the write leaves only at the next {@link #act}. */
+    void startWrite(int key, int length) {
         String value = "c" + id + "-" + ++writes;
         if (length > 0) {
             value += " " + "x".repeat(length);
@@ -263,7 +280,6 @@ final class SimClient {
                 now() + drawPatience(),
                 null);
         open.put(number, write);
-        act();
     }
 
     /** Sends one request about the members after a pause. */
@@ -327,8 +343,9 @@ final class SimClient {
         }
         world.story().tellIfKept(now(), () -> "client " + id + ": " + what(done) + " -> " + what(result));
         String client = "c" + id;
-        if (result instanceof Result.Written) {
-            seen.merge(done.key, world.witness().reads().acknowledged(done.key, done.value), Math::max);
+        if (result instanceof Result.Written written) {
+            seen.merge(
+                    done.key, world.witness().reads().acknowledged(done.key, done.value, written.index()), Math::max);
             world.onProgress();
             told.add(Operation.write(client, done.key, done.value, done.invoke, now()));
         } else if (result instanceof Result.Found found) {

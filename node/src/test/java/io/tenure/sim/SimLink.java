@@ -70,7 +70,7 @@ final class SimLink implements ClientConnection {
             process = found;
             onGatewayThread(() -> {
                 handle = process.gateway().connect(GatewayFixture.CALLER, this);
-                HelloReply hello = HelloReply.newBuilder()
+                HelloReply hello = process.gateway().writeCapabilities().toBuilder()
                         .setAccepted(true)
                         .setProtocolVersion(ProtocolVersion.CURRENT)
                         .setClusterId("simulated")
@@ -168,7 +168,9 @@ final class SimLink implements ClientConnection {
         while (!paused && handle != null && !undelivered.isEmpty()) {
             Object message = undelivered.poll();
             if (message instanceof SetFrame set) {
-                ask(set.id(), new Asked(true, null));
+                for (int i = 0; i < set.count(); i++) {
+                    ask(set.id() + i, new Asked(true, null));
+                }
                 process.gateway().onRequest(handle, set);
             } else {
                 ClientRequest request = (ClientRequest) message;
@@ -202,6 +204,10 @@ final class SimLink implements ClientConnection {
 
     @Override
     public void send(ClientReply reply) {
+        if (reply.getOutcome() == Outcome.PROVISIONAL) {
+            nodeEnd.frames().add(reply);
+            return;
+        }
         Asked asked = answer(reply.getId(), reply.getOutcome(), reply.getIndex());
         if (reply.getOutcome() == Outcome.DISK_FULL) {
             world.onDiskFullAnswer();
@@ -216,9 +222,11 @@ final class SimLink implements ClientConnection {
     }
 
     @Override
-    public void sendWritten(long requestId, int node, long term, int leader, long index) {
-        answer(requestId, Outcome.DONE, index);
-        nodeEnd.frames().addWritten(requestId, node, term, leader, index);
+    public void sendWritten(long requestId, int node, long term, int leader, long index, int count) {
+        for (int i = 0; i < count; i++) {
+            answer(requestId + i, Outcome.DONE, index + i);
+        }
+        nodeEnd.frames().addWritten(requestId, node, term, leader, index, count);
     }
 
     @Override

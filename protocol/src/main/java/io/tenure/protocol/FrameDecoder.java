@@ -16,8 +16,7 @@ import java.util.List;
 public final class FrameDecoder extends ByteToMessageDecoder {
     private Parser<? extends MessageLite> parser;
     private int bytesMax;
-    /** Null unless plain writes are read as such. */
-    private SetFrame set;
+    private boolean readsWrites;
 
     /** Null unless somebody wants to know of GETs before they come out. */
     private GetsAhead gets;
@@ -45,11 +44,11 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     }
 
     /**
-     * From now on SETs and compare-and-sets in ASCII come out as {@link SetFrame}, always the same one, whose revision tells which; the messages expected are
+     * From now on SETs and compare-and-sets of text come out as a {@link SetFrame}, which the next frame overwrites. The other messages are
      * {@code ClientRequest}s.
      */
     public void readWrites() {
-        set = new SetFrame();
+        readsWrites = true;
     }
 
     /** From now on the listener hears of short GETs that wait, before the first of them comes out. */
@@ -104,11 +103,11 @@ public final class FrameDecoder extends ByteToMessageDecoder {
             return;
         }
         try {
-            boolean isSet = set != null && Frames.decodeSet(in, bytesMax, set);
-            if (!isSet && gets != null) {
+            SetFrame set = readsWrites ? Frames.decodeSet(in, bytesMax) : null;
+            if (set == null && gets != null) {
                 announced = Math.max(0, (announced == 0 ? gets.announce(in) : announced) - 1);
             }
-            Object message = isSet ? set : Frames.decode(in, parser, bytesMax);
+            Object message = set != null ? set : Frames.decode(in, parser, bytesMax);
             if (message != null) {
                 out.add(message);
             }

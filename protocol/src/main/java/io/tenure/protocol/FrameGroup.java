@@ -50,13 +50,13 @@ public final class FrameGroup {
         }
     }
 
-    /** Adds the answer to a write that is done, as {@code ClientReply} has it. */
-    public void addWritten(long requestId, int nodeId, long term, int leaderId, long index) {
+    /** Adds one {@code ClientReply} for {@code count} successful SETs with consecutive IDs and indexes. */
+    public void addWritten(long requestId, int nodeId, long term, int leaderId, long index, int count) {
         if (closed) {
             return;
         }
         try {
-            WrittenFrame.append(buffer(0), requestId, nodeId, term, leaderId, index);
+            WrittenFrame.append(buffer(0), requestId, nodeId, term, leaderId, index, count);
             added();
         } catch (RuntimeException | Error e) {
             fail(e);

@@ -30,6 +30,13 @@ public final class Frames {
         }
     };
 
+    private static final FastThreadLocal<SetFrame> WRITES = new FastThreadLocal<>() {
+        @Override
+        protected SetFrame initialValue() {
+            return new SetFrame();
+        }
+    };
+
     private Frames() {}
 
     /** Bytes that {@code message} takes on the wire. */
@@ -99,19 +106,16 @@ public final class Frames {
         }
     }
 
-    /** Takes a plain write out of {@code buffer}, into {@code set}, if a whole frame with one is there; else nothing is taken. */
-    static boolean decodeSet(ByteBuf buffer, int bytesMax, SetFrame set) {
+    /** Takes a whole frame of plain writes out of {@code buffer}. If something else comes next, it takes nothing and returns null. */
+    static SetFrame decodeSet(ByteBuf buffer, int bytesMax) {
         int size = wholeSize(buffer, bytesMax);
-        if (size < 0 || size > SCRATCH_BYTES || !SetFrame.begins(buffer, buffer.readerIndex() + HEADER_BYTES, size)) {
-            return false;
+        int start = buffer.readerIndex() + HEADER_BYTES;
+        SetFrame set = size >= 0 && SetFrame.begins(buffer, start, size) ? WRITES.get() : null;
+        if (set == null || !set.read(buffer, start, size)) {
+            return null;
         }
-        byte[] scratch = SCRATCH.get();
-        buffer.getBytes(buffer.readerIndex() + HEADER_BYTES, scratch, 0, size);
-        boolean isSet = set.read(scratch, size);
-        if (isSet) {
-            buffer.skipBytes(HEADER_BYTES + size);
-        }
-        return isSet;
+        buffer.skipBytes(HEADER_BYTES + size);
+        return set;
     }
 
     /** Bytes of the message that comes next; -1 if its frame is not there in whole. */

@@ -14,6 +14,12 @@ public final class Limits {
     /** The keys of a page or a batch. Every version accepts so many keys, steps and conditions in one request. */
     public static final int KEYS_A_REQUEST_MAX = 1000;
 
+    /** The SETs that may share one frame. */
+    public static final int BATCH_WRITES_MAX = 64;
+
+    /** The keys and values of the SETs that share one frame. A node checks them all before it serves anything else. */
+    public static final int BATCH_WRITES_BYTES_MAX = 32 << 10;
+
     /** The keys of one read, and the keys that one transaction changes. */
     public static final int ATOMIC_KEYS_MAX = 10_000;
 

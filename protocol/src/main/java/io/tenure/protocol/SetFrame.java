@@ -1,6 +1,9 @@
 package io.tenure.protocol;
 
+import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.StepKind;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -8,9 +11,9 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * A write that was parsed from its frame without the protobuf runtime. It is a {@code SetRequest}, or a compare-and-set: a transaction that
- * sets one key if the key has a certain revision. Other requests, and unusual encodings of these two, are parsed as messages. A
- * connection has one instance, which the next frame overwrites; use {@link #copy} to keep it.
+ * The writes of one frame, parsed without the protobuf runtime. The frame is a {@code SetBatch}, a {@code SetRequest}, or a compare-and-set:
+ * a transaction that sets one key if the key has a certain revision. Other requests, and unusual encodings of these three, are parsed as
+ * messages. A thread has one instance, which the next frame overwrites; use {@link #copy} to keep it.
  *
  * <p>The fast path for compare-and-set, which starts here, raises their rate by 18% with 1,024 in flight, and saves 29% of the CPU time of
  * the leader's network thread. These are medians of 98 pairs of 200 ms, in which a cluster under {@code bench.jar load} had it on and off.
@@ -19,6 +22,18 @@ public final class SetFrame {
     /** In the place of the revision, of a write without a condition. */
     public static final long ANY_REVISION = -1;
 
+    /** In the place of the confirming node, if the request names none. */
+    public static final int NO_NODE = -1;
+
+    /** Longer frames are parsed as messages, which bounds the array that each thread keeps. */
+    private static final int BYTES_MAX = 256 << 10;
+
+    /** The leader encodes a compare-and-set in a single step, so it must be short. */
+    private static final int COMPARE_AND_SET_BYTES_MAX = 16 << 10;
+
+    private static final int BATCH = ClientRequest.SET_BATCH_FIELD_NUMBER << 3 | 2;
+    private static final int KEY_OR_VALUE = 4 << 3 | 2;
+    private static final int CONFIRMING_NODE = ClientRequest.CONFIRMING_NODE_FIELD_NUMBER << 3;
     private static final int ID = 1 << 3;
     private static final int SET = 2 << 3 | 2;
     private static final int SESSION = 1 << 3 | 1;
@@ -48,12 +63,17 @@ public final class SetFrame {
     private long number;
     private long revision;
     private byte[] bytes = new byte[BYTES_INITIAL];
-    private int keyLength;
-    private int valueLength;
+    private int frameLength;
+    private int confirmingNode;
+
+    // The positions in bytes of the first key, its value, the second key, and so on.
+    private final int[] starts = new int[2 * Limits.BATCH_WRITES_MAX];
+    private final int[] lengths = new int[2 * Limits.BATCH_WRITES_MAX];
+    private int texts;
 
     SetFrame() {}
 
-    /** Whether a frame of {@code length} bytes at {@code index} begins as writes do; all others are told at a glance. */
+    /** Whether the frame of {@code length} bytes at {@code index} may be one of these writes, judging by its first bytes. */
     static boolean begins(ByteBuf buffer, int index, int length) {
         int at = index;
         int end = index + length;
@@ -64,40 +84,59 @@ public final class SetFrame {
             }
             at++;
         }
-        return at < end && (buffer.getByte(at) == SET || buffer.getByte(at) == TRANSACTION);
+        int tag = at < end ? buffer.getUnsignedByte(at) : 0;
+        return tag == TRANSACTION
+                ? length <= COMPARE_AND_SET_BYTES_MAX
+                : (tag == SET || tag == BATCH) && length <= BYTES_MAX;
     }
 
     /**
-     * Reads a frame if it is a SET or compare-and-set, and plain: every field at most once, in order, nothing else, and key and value in ASCII. If it is
-     * anything else, what this holds means nothing.
+     * Reads a frame if its encoding is plain: the fields are in order, there are no others, and keys and values are UTF-8. If it returns
+     * false, the contents of this instance mean nothing.
      */
-    boolean read(byte[] frame, int length) {
-        Cursor cursor = new Cursor(frame, length);
-        id = cursor.varint(ID);
-        boolean isSet = cursor.next(SET);
-        // A length that is not there counts as 0, and as a failure.
-        if ((isSet || cursor.next(TRANSACTION)) && cursor.length() == cursor.left()) {
-            session = cursor.fixed64(SESSION);
-            birthIndex = cursor.varint(BIRTH_INDEX);
-            number = cursor.varint(NUMBER);
-            revision = ANY_REVISION;
-            return isSet ? readKeyAndValue(cursor, KEY, VALUE) : readCompareAndSet(cursor);
+    boolean read(ByteBuf buffer, int index, int length) {
+        if (bytes.length < length) {
+            bytes = new byte[Math.max(length, Math.min(BYTES_MAX, 2 * bytes.length))];
         }
-        return false;
+        buffer.getBytes(index, bytes, 0, length);
+        frameLength = length;
+        Cursor cursor = new Cursor(bytes, length);
+        id = cursor.varint(ID);
+        long tag = cursor.tag();
+        int operationLength = cursor.length();
+        cursor.end = cursor.at + operationLength;
+        if (!readOperation(cursor, tag) || cursor.left() > 0) {
+            return false;
+        }
+        cursor.end = length;
+        confirmingNode = NO_NODE;
+        if (cursor.left() > 0) {
+            confirmingNode = cursor.tag() == CONFIRMING_NODE ? (int) cursor.varint() : NO_NODE;
+            cursor.failed |= confirmingNode < 0;
+        }
+        return !cursor.failed && cursor.left() == 0 && isAllText();
     }
 
-    /** One that stays as it is. */
-    public SetFrame copy() {
-        SetFrame copy = new SetFrame();
-        copy.id = id;
-        copy.session = session;
-        copy.birthIndex = birthIndex;
-        copy.number = number;
-        copy.revision = revision;
-        copy.bytes = bytes.clone();
-        copy.keyLength = keyLength;
-        copy.valueLength = valueLength;
-        return copy;
+    private boolean readOperation(Cursor cursor, long tag) {
+        session = cursor.fixed64(SESSION);
+        birthIndex = cursor.varint(BIRTH_INDEX);
+        number = cursor.varint(NUMBER);
+        revision = ANY_REVISION;
+        texts = 0;
+        if (tag == SET) {
+            readText(cursor, KEY);
+            readText(cursor, VALUE);
+            return true;
+        }
+        return tag == BATCH ? readBatch(cursor) : tag == TRANSACTION && readCompareAndSet(cursor);
+    }
+
+    private boolean readBatch(Cursor cursor) {
+        int total = 0;
+        while (texts < starts.length && cursor.isAt(KEY_OR_VALUE)) {
+            total += readText(cursor, KEY_OR_VALUE);
+        }
+        return texts > 0 && texts % 2 == 0 && total <= Limits.BATCH_WRITES_BYTES_MAX;
     }
 
     private boolean readCompareAndSet(Cursor cursor) {
@@ -108,42 +147,64 @@ public final class SetFrame {
         // In zigzag, so one that is odd is below 0.
         long zigZag = cursor.next(CONDITION_REVISION) ? cursor.varint() : 1;
         revision = zigZag >>> 1;
-        return (zigZag & 1) == 0
+        boolean isOneSet = (zigZag & 1) == 0
                 && cursor.left() == leftBehindCondition
                 && cursor.next(STEP)
                 && cursor.length() == cursor.left()
-                && cursor.varint(STEP_KIND) == StepKind.SET_VALUE
-                && readKeyAndValue(cursor, STEP_KEY, STEP_VALUE)
-                && Arrays.equals(bytes, 0, keyLength, cursor.bytes, comparedAt, comparedAt + comparedLength);
+                && cursor.varint(STEP_KIND) == StepKind.SET_VALUE;
+        readText(cursor, STEP_KEY);
+        readText(cursor, STEP_VALUE);
+        return isOneSet
+                && Arrays.equals(
+                        bytes, starts[0], starts[0] + lengths[0], bytes, comparedAt, comparedAt + comparedLength);
     }
 
-    private boolean readKeyAndValue(Cursor cursor, int keyTag, int valueTag) {
-        keyLength = cursor.next(keyTag) ? cursor.length() : 0;
-        int keyAt = cursor.skip(keyLength);
-        valueLength = cursor.next(valueTag) ? cursor.length() : 0;
-        int valueAt = cursor.skip(valueLength);
-        if (cursor.failed || cursor.left() > 0) {
-            return false;
-        }
-        int length = keyLength + valueLength;
-        if (bytes.length < length) {
-            bytes = new byte[Math.max(length, 2 * bytes.length)];
-        }
-        System.arraycopy(cursor.bytes, keyAt, bytes, 0, keyLength);
-        System.arraycopy(cursor.bytes, valueAt, bytes, keyLength, valueLength);
-        return isAscii(bytes, length);
+    /** Records the position of a key or value, which is empty if its field is absent, and returns its length. */
+    private int readText(Cursor cursor, int tag) {
+        int length = cursor.next(tag) ? cursor.length() : 0;
+        starts[texts] = cursor.skip(length);
+        lengths[texts++] = length;
+        return length;
     }
 
-    private static boolean isAscii(byte[] text, int length) {
+    private boolean isAllText() {
+        for (int i = 0; i < texts; i++) {
+            if (!isAscii(starts[i], starts[i] + lengths[i])
+                    && !UnsafeByteOperations.unsafeWrap(bytes, starts[i], lengths[i])
+                            .isValidUtf8()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isAscii(int start, int end) {
         long all = 0;
-        int at = 0;
-        for (; at <= length - Long.BYTES; at += Long.BYTES) {
-            all |= (long) LONGS.get(text, at);
+        int at = start;
+        for (; at <= end - Long.BYTES; at += Long.BYTES) {
+            all |= (long) LONGS.get(bytes, at);
         }
-        for (; at < length; at++) {
-            all |= text[at];
+        for (; at < end; at++) {
+            all |= bytes[at];
         }
         return (all & NOT_ASCII) == 0;
+    }
+
+    /** Returns an instance that the next frame does not overwrite. */
+    public SetFrame copy() {
+        SetFrame copy = new SetFrame();
+        copy.read(Unpooled.wrappedBuffer(bytes), 0, frameLength);
+        return copy;
+    }
+
+    /** The number of writes. Each has the next {@link #id} and the next {@link #number}. */
+    public int count() {
+        return texts / 2;
+    }
+
+    /** As in {@code ClientRequest}, or {@link #NO_NODE}. */
+    public int confirmingNode() {
+        return confirmingNode;
     }
 
     /** As in {@code ClientRequest}. */
@@ -171,25 +232,31 @@ public final class SetFrame {
         return revision;
     }
 
-    /** The key, then the value, from the beginning on; what comes behind them means nothing. */
+    /** The array that contains the keys and values. */
     public byte[] bytes() {
         return bytes;
     }
 
-    /** Bytes of the key. */
-    public int keyLength() {
-        return keyLength;
+    public int keyStart(int write) {
+        return starts[2 * write];
     }
 
-    /** Bytes of the value. */
-    public int valueLength() {
-        return valueLength;
+    public int keyLength(int write) {
+        return lengths[2 * write];
+    }
+
+    public int valueStart(int write) {
+        return starts[2 * write + 1];
+    }
+
+    public int valueLength(int write) {
+        return lengths[2 * write + 1];
     }
 
     /** Reads fields one after the other. A frame that is cut short or malformed fails, and reads on as zeros. */
     private static final class Cursor {
         private final byte[] bytes;
-        private final int end;
+        private int end;
         private int at;
         private boolean failed;
 
@@ -202,9 +269,21 @@ public final class SetFrame {
             return end - at;
         }
 
+        /** Reads a tag of one or two bytes. */
+        long tag() {
+            int from = at;
+            long tag = varint();
+            failed |= at - from > 2;
+            return tag;
+        }
+
+        boolean isAt(int tag) {
+            return at < end && bytes[at] == tag;
+        }
+
         /** Whether a field with this tag comes now; then it is past the tag. */
         boolean next(int tag) {
-            boolean comes = at < end && bytes[at] == tag;
+            boolean comes = isAt(tag);
             at += comes ? 1 : 0;
             return comes;
         }

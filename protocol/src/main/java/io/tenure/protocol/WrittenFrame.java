@@ -1,6 +1,7 @@
 package io.tenure.protocol;
 
 import io.netty.buffer.ByteBuf;
+import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
 
 /** The answer to a write that is done, as a frame: a {@code ClientReply} written without the runtime of protobuf. */
@@ -14,6 +15,7 @@ final class WrittenFrame {
 
     private static final int TRANSACTION = 15 << 3 | 2;
 
+    private static final int FOLLOWING = ClientReply.FOLLOWING_FIELD_NUMBER << 3;
     private static final int HELD = 1 << 3;
     private static final int CHANGED = 2 << 3;
     private static final int SETTLED = 3 << 3;
@@ -27,9 +29,11 @@ final class WrittenFrame {
 
     private WrittenFrame() {}
 
-    /** Writes the frame of a plain SET to the end of {@code buffer}, which grows if need be. */
-    static void append(ByteBuf buffer, long requestId, int nodeId, long term, int leaderId, long index) {
-        end(buffer, begin(buffer, requestId, nodeId, term, leaderId, index));
+    /** Writes the frame for {@code count} plain SETs with consecutive IDs and indexes to the end of {@code buffer}, which grows if need be. */
+    static void append(ByteBuf buffer, long requestId, int nodeId, long term, int leaderId, long index, int count) {
+        int header = begin(buffer, requestId, nodeId, term, leaderId, index);
+        field(buffer, FOLLOWING, count - 1);
+        end(buffer, header);
     }
 
     /** The same of a transaction that held, and whose only step has set its key without a deadline. */
@@ -82,10 +86,13 @@ final class WrittenFrame {
 
     /** A field that is 0 is left out, as always. */
     private static void field(ByteBuf buffer, int tag, long value) {
-        if (value == 0) {
-            return;
+        if (value != 0) {
+            varint(buffer, tag);
+            varint(buffer, value);
         }
-        buffer.writeByte(tag);
+    }
+
+    private static void varint(ByteBuf buffer, long value) {
         long rest = value;
         for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
             buffer.writeByte((int) ((rest & 0x7f) | 0x80));

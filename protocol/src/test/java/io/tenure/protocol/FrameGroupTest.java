@@ -76,7 +76,7 @@ class FrameGroupTest {
     void aFailureIsTheChannelsAlone() {
         channel.config().setAllocator(new NoMemory());
         group.add(get(1, 1));
-        group.addWritten(2, 0, 1, 0, 5);
+        group.addWritten(2, 0, 1, 0, 5, 1);
         group.flush();
         assertThat(channel.<Object>readOutbound()).isNull();
         assertThatThrownBy(channel::checkException).hasMessage("none left");

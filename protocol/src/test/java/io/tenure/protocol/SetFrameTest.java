@@ -11,6 +11,7 @@ import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.SetBatch;
 import io.tenure.protocol.proto.SetRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.StepReply;
@@ -32,7 +33,7 @@ class SetFrameTest {
         for (int i = 0; i < 20_000; i++) {
             ClientRequest request = request(text(random.nextInt(40)), text(random.nextInt(300)));
             byte[] bytes = request.toByteArray();
-            assertThat(set.read(bytes, bytes.length)).isTrue();
+            assertThat(read(bytes, bytes.length)).isTrue();
             assertThat(again(set)).isEqualTo(request);
             assertThat(again(set.copy())).isEqualTo(request);
         }
@@ -81,17 +82,61 @@ class SetFrameTest {
                         .setGet(GetRequest.newBuilder())
                         .build()))
                 .isFalse();
-        assertThat(read(request("kéy", "value"))).isFalse();
-        assertThat(read(request("key", "välue"))).isFalse();
-        assertThat(set.read(new byte[0], 0)).isFalse();
+        ByteString notText = ByteString.copyFrom(new byte[] {'a', (byte) 0xc3});
+        assertThat(read(request("kéy", "välue"))).isTrue();
+        assertThat(read(ClientRequest.newBuilder()
+                        .setSet(SetRequest.newBuilder().setKey(notText))
+                        .build()))
+                .isFalse();
+        assertThat(read(ClientRequest.newBuilder()
+                        .setSet(SetRequest.newBuilder().setValue(notText))
+                        .build()))
+                .isFalse();
+        assertThat(read(new byte[0], 0)).isFalse();
+        assertCorruptCopiesAreReadLikeMessages(good);
+    }
+
+    @Test
+    void aBatchIsReadAsTheMessageWouldBe() throws Exception {
+        for (int count = 2; count <= Limits.BATCH_WRITES_MAX; count++) {
+            ClientRequest request = batch(2 * count, 200);
+            assertThat(read(request)).isTrue();
+            assertThat(again(set.copy())).isEqualTo(request);
+        }
+        assertCorruptCopiesAreReadLikeMessages(batch(8, 4).toByteArray());
+    }
+
+    @Test
+    void aBatchBeyondItsLimitsIsLeftToTheMessages() {
+        assertThat(List.of(batch(0, 5), batch(3, 5), batch(130, 5), batch(100, 2000)))
+                .noneMatch(this::read);
+    }
+
+    private ClientRequest batch(int texts, int lengthMax) {
+        SetBatch.Builder batch = SetBatch.newBuilder()
+                .setSession(number())
+                .setBirthIndex(number())
+                .setFirstNumber(number());
+        for (int i = 0; i < texts; i++) {
+            batch.addKeysAndValues(ByteString.copyFromUtf8(text(random.nextInt(lengthMax))));
+        }
+        return ClientRequest.newBuilder()
+                .setId(number())
+                .setSetBatch(batch)
+                .setConfirmingNode(random.nextInt(3))
+                .build();
+    }
+
+    private void assertCorruptCopiesAreReadLikeMessages(byte[] good) throws Exception {
         for (int i = 0; i < 100_000; i++) {
             byte[] bytes = good.clone();
             for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {
                 bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
             }
             int length = random.nextInt(4) == 0 ? random.nextInt(bytes.length + 1) : bytes.length;
-            if (set.read(bytes, length)) {
-                assertThat(again(set)).isEqualTo(ClientRequest.parseFrom(ByteString.copyFrom(bytes, 0, length)));
+            if (read(bytes, length)) {
+                assertThat(again(set))
+                        .isEqualTo(withoutBatchOfOne(ClientRequest.parseFrom(ByteString.copyFrom(bytes, 0, length))));
             }
         }
     }
@@ -106,10 +151,17 @@ class SetFrameTest {
                     .setTerm(number() - 1)
                     .setLeaderId(random.nextInt(5) - 1)
                     .setIndex(number())
+                    .setFollowing(random.nextInt(3))
                     .build();
             ByteBuf written = Unpooled.buffer();
             WrittenFrame.append(
-                    written, reply.getId(), reply.getNodeId(), reply.getTerm(), reply.getLeaderId(), reply.getIndex());
+                    written,
+                    reply.getId(),
+                    reply.getNodeId(),
+                    reply.getTerm(),
+                    reply.getLeaderId(),
+                    reply.getIndex(),
+                    reply.getFollowing() + 1);
             ByteBuf expected = Frames.encode(reply, Unpooled.buffer().alloc());
             assertThat(written).isEqualTo(expected);
             expected.release();
@@ -145,21 +197,43 @@ class SetFrameTest {
 
     private boolean read(ClientRequest request) {
         byte[] bytes = request.toByteArray();
-        return set.read(bytes, bytes.length);
+        return read(bytes, bytes.length);
+    }
+
+    private boolean read(byte[] bytes, int length) {
+        ByteBuf frame = Unpooled.wrappedBuffer(bytes);
+        return SetFrame.begins(frame, 0, length) && set.read(frame, 0, length);
     }
 
     private static ClientRequest again(SetFrame read) {
-        ByteString bytes = ByteString.copyFrom(read.bytes(), 0, read.keyLength() + read.valueLength());
-        ClientRequest plain = ClientRequest.newBuilder()
-                .setId(read.id())
-                .setSet(SetRequest.newBuilder()
-                        .setSession(read.session())
-                        .setBirthIndex(read.birthIndex())
-                        .setNumber(read.number())
-                        .setKey(bytes.substring(0, read.keyLength()))
-                        .setValue(bytes.substring(read.keyLength())))
-                .build();
-        return onlyAt(read.revision(), plain);
+        SetBatch.Builder batch = SetBatch.newBuilder()
+                .setSession(read.session())
+                .setBirthIndex(read.birthIndex())
+                .setFirstNumber(read.number());
+        for (int i = 0; i < read.count(); i++) {
+            batch.addKeysAndValues(ByteString.copyFrom(read.bytes(), read.keyStart(i), read.keyLength(i)));
+            batch.addKeysAndValues(ByteString.copyFrom(read.bytes(), read.valueStart(i), read.valueLength(i)));
+        }
+        ClientRequest.Builder request =
+                ClientRequest.newBuilder().setId(read.id()).setSetBatch(batch);
+        if (read.confirmingNode() != SetFrame.NO_NODE) {
+            request.setConfirmingNode(read.confirmingNode());
+        }
+        return onlyAt(read.revision(), withoutBatchOfOne(request.build()));
+    }
+
+    private static ClientRequest withoutBatchOfOne(ClientRequest request) {
+        SetBatch batch = request.getSetBatch();
+        return batch.getKeysAndValuesCount() != 2
+                ? request
+                : request.toBuilder()
+                        .setSet(SetRequest.newBuilder()
+                                .setSession(batch.getSession())
+                                .setBirthIndex(batch.getBirthIndex())
+                                .setNumber(batch.getFirstNumber())
+                                .setKey(batch.getKeysAndValues(0))
+                                .setValue(batch.getKeysAndValues(1)))
+                        .build();
     }
 
     private static ClientRequest onlyAt(long revision, ClientRequest plain) {

@@ -161,5 +161,10 @@ public class RingHopBenchmark extends Forked {
         public void onOpenSession(long ticket, int owner) {
             throw new IllegalStateException("nobody opens a session");
         }
+
+        @Override
+        public void onAwaitApplied(long ticket, long index) {
+            throw new IllegalStateException("nobody waits for an index");
+        }
     }
 }

@@ -6,8 +6,10 @@ final class Attempt {
     private final Operation operation;
     private final Node node;
     private final long sentAtNanos;
+    private final Node confirmingNode;
 
-    Attempt(long requestId, Operation operation, Node node, long sentAtNanos) {
+    Attempt(long requestId, Operation operation, Node node, long sentAtNanos, Node confirmingNode) {
+        this.confirmingNode = confirmingNode;
         this.requestId = requestId;
         this.operation = operation;
         this.node = node;
@@ -28,5 +30,10 @@ final class Attempt {
 
     long sentAtNanos() {
         return sentAtNanos;
+    }
+
+    /** The follower that is to confirm a provisional response, or null if the request asks for none. */
+    Node confirmingNode() {
+        return confirmingNode;
     }
 }

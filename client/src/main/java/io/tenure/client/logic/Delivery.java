@@ -10,7 +10,6 @@ import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.StatusRequest;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,6 +28,8 @@ final class Delivery {
     final LeaderSearch search;
     final MemberRefresh refresh;
     final ClusterChoice choice;
+    final Confirmations confirmations;
+    final Nearest nearest;
     final SessionNumbers numbers = new SessionNumbers();
 
     private final long attemptTimeoutNanos;
@@ -40,11 +41,10 @@ final class Delivery {
     /** Reads that any node may answer. */
     private final Set<Operation> readyForAnyNode = new LinkedHashSet<>();
 
-    private final Nearest nearest;
     private final Silence silence;
     private final ConnectionDenials denials;
 
-    private List<Action> actions = new ArrayList<>();
+    private final Outbox actions = new Outbox();
     private long lastTurnNanos = Long.MIN_VALUE;
     private boolean isSurveying;
     private long lastOperation;
@@ -60,6 +60,7 @@ final class Delivery {
         search = new LeaderSearch(known, attemptTimeoutNanos, random);
         refresh = new MemberRefresh(this, known, attemptTimeoutNanos);
         choice = new ClusterChoice(this, known);
+        confirmations = new Confirmations(this, attemptTimeoutNanos);
         nearest = new Nearest(search.nodes());
         silence = new Silence(this, search, attemptTimeoutNanos);
         denials = new ConnectionDenials(search.nodes());
@@ -228,14 +229,19 @@ final class Delivery {
         if (failureCount == 0) {
             return;
         }
-        ClientRequest report = ClientRequest.newBuilder()
-                .setId(++lastRequest)
-                .setStatus(StatusRequest.newBuilder().setFailedRequests(takeFailureCount()))
-                .build();
+        ClientRequest.Builder report =
+                ClientRequest.newBuilder().setStatus(StatusRequest.newBuilder().setFailedRequests(takeFailureCount()));
         search.nodes().stream()
                 .filter(node -> node.state == Node.State.CONNECTED && !node.isRetired && choice.conflict() == null)
                 .max(Comparator.comparingLong(node -> node.lastHeardNanos))
-                .ifPresent(node -> actions.add(new Action.Send(node.connection, report)));
+                .ifPresent(node -> sendOnce(node, report));
+    }
+
+    /** Sends a request that belongs to no operation, without a timeout or retries, and returns its ID. */
+    long sendOnce(Node node, ClientRequest.Builder request) {
+        actions.add(
+                new Action.Send(node.connection, request.setId(++lastRequest).build()));
+        return lastRequest;
     }
 
     void endAll(long now, String because) {
@@ -403,8 +409,10 @@ final class Delivery {
         }
         silence.runTimers(now);
         refresh.turn(now);
+        confirmations.turn(now);
         if (mayDispatch(now)) {
             dispatch(now);
+            actions.endFrame();
         }
     }
 
@@ -446,9 +454,7 @@ final class Delivery {
     }
 
     List<Action> takeActions() {
-        List<Action> taken = actions;
-        actions = new ArrayList<>();
-        return taken;
+        return actions.take();
     }
 
     private void expired(long now, Operation operation) {
@@ -571,17 +577,13 @@ final class Delivery {
         }
         Attempt attempt = operation.attemptAt(node);
         if (attempt == null || node.lastHeardNanos > attempt.sentAtNanos()) {
-            attempt = new Attempt(++lastRequest, operation, node, now);
+            Node confirming = operation.mayCompleteEarly() ? nearest.confirming(now, node) : null;
+            attempt = new Attempt(++lastRequest, operation, node, now, confirming);
             operation.attempts.add(attempt);
             operation.sends++;
             operation.uncertain++;
             node.sent(attempt, Silence.ATTEMPTS_MAX * attemptTimeoutNanos);
-            ClientRequest request = Outcomes.request(operation, attempt.requestId());
-            if (request.hasPublish()) {
-                PublishParts.split(request).forEach(part -> actions.add(new Action.Send(node.connection, part)));
-            } else {
-                actions.add(new Action.Send(node.connection, request));
-            }
+            actions.send(attempt);
         }
         node.listen(now);
         operation.current = attempt;

@@ -24,6 +24,9 @@ final class Nearest {
     private long measureAtNanos = UNSET;
     private long reportAtNanos = UNSET;
 
+    /** The ID of the node in whose process this client runs, or -1. */
+    private int ownNode = -1;
+
     Nearest(List<Node> nodes) {
         this.nodes = nodes;
     }
@@ -97,6 +100,27 @@ final class Nearest {
         return best != null && (leaderNanos == 0 || best.roundTripNanos() < leaderNanos - HOLDER_GAIN_NANOS_MIN)
                 ? best
                 : null;
+    }
+
+    void runsOn(int nodeId) {
+        ownNode = nodeId;
+    }
+
+    /** Returns the follower that should confirm writes to this leader: the client's own node, or else the nearest. Null if the leader is nearer. */
+    Node confirming(long now, Node leader) {
+        if (!leader.commitsEarly) {
+            return null;
+        }
+        Node best = null;
+        for (Node node : nodes) {
+            boolean isNear = ownNode >= 0
+                    ? node.id == ownNode
+                    : node.roundTripNanos() > 0 && node.roundTripNanos() < leader.roundTripNanos();
+            if (isNear && node.id != leader.id && node.canConfirm() && node.availableAtNanos() <= now) {
+                best = best == null || rank(node) < rank(best) ? node : best;
+            }
+        }
+        return best;
     }
 
     private static long rank(Node node) {

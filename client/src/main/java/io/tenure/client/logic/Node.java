@@ -1,6 +1,7 @@
 package io.tenure.client.logic;
 
 import io.tenure.protocol.ClusterIdentity;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.HelloReply;
 import java.util.LinkedHashMap;
@@ -103,6 +104,9 @@ final class Node {
     boolean runsScripts;
 
     boolean ordersMessages;
+    int batchWritesMax;
+    boolean commitsEarly;
+    private boolean awaitsApplied;
 
     /** Whether the timeout of this unresponsive connection has already been extended for a script or a published message in flight. */
     boolean isKeptForScripts;
@@ -190,6 +194,9 @@ final class Node {
         valueBytesMax = hello.getValueBytesMax();
         runsScripts = hello.getRunsScripts();
         ordersMessages = hello.getOrdersMessages();
+        batchWritesMax = Math.min(Limits.BATCH_WRITES_MAX, hello.getBatchWritesMax());
+        commitsEarly = hello.getEarlyCommit();
+        awaitsApplied = hello.getAwaitsApplied();
         lastError = null;
         denial = null;
         hasFailedToConnect = false;
@@ -275,8 +282,7 @@ final class Node {
         replaceAtNanos = NEVER;
         polls -= pollsIn(attempt);
         if (attempt != null && pollsIn(attempt) == 0) {
-            long faded = latencyNanos - latencyNanos / LATENCY_MEMORY;
-            latencyNanos = Math.max(1, Math.max(now - attempt.sentAtNanos(), faded));
+            recordLatency(now - attempt.sentAtNanos());
         }
         giveUpAtNanos = attempts.isEmpty() ? NEVER : now + silenceNanosMax;
         silentAtNanos = attempts.size() == polls ? NEVER : silentAtNanos(now);
@@ -284,6 +290,20 @@ final class Node {
         suspicions = 0;
         suspectUntilNanos = Long.MIN_VALUE;
         return attempt;
+    }
+
+    void recordLatency(long nanos) {
+        latencyNanos = Math.max(1, Math.max(nanos, latencyNanos - latencyNanos / LATENCY_MEMORY));
+    }
+
+    /** Returns the attempt in flight with this ID, or null. */
+    Attempt attempt(long requestId) {
+        return attempts.get(requestId);
+    }
+
+    /** Whether the node can be asked now to confirm provisional responses. */
+    boolean canConfirm() {
+        return state == State.CONNECTED && awaitsApplied;
     }
 
     void disconnected(String reason, long newRetryAtNanos) {

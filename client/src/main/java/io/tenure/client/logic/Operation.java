@@ -181,6 +181,11 @@ final class Operation {
                 || (users != null && (users.hasPut() || users.hasRemove()));
     }
 
+    /** Whether the next attempt may ask for a provisional response. It may not if an earlier attempt can be in the log. */
+    boolean mayCompleteEarly() {
+        return (kind == OperationCase.SET || kind == OperationCase.TRANSACTION) && uncertain == 0;
+    }
+
     boolean isRead() {
         return kind == OperationCase.GET || kind == OperationCase.GET_MANY || rangeRequest != null;
     }

@@ -23,11 +23,21 @@ final class Outcomes {
 
     private Outcomes() {}
 
-    static ClientRequest request(Operation operation, long requestId) {
-        ClientRequest.Builder request = ClientRequest.newBuilder().setId(requestId);
-        if (operation.forwardedFor != null) {
-            request.setCaller(operation.forwardedFor);
+    /** Returns the fields of a request other than its operation. */
+    static ClientRequest.Builder envelope(Attempt attempt) {
+        ClientRequest.Builder request = ClientRequest.newBuilder().setId(attempt.requestId());
+        if (attempt.operation().forwardedFor != null) {
+            request.setCaller(attempt.operation().forwardedFor);
         }
+        if (attempt.confirmingNode() != null) {
+            request.setConfirmingNode(attempt.confirmingNode().id);
+        }
+        return request;
+    }
+
+    static ClientRequest request(Attempt attempt) {
+        Operation operation = attempt.operation();
+        ClientRequest.Builder request = envelope(attempt);
         WriteId name = operation.writeId;
         request = switch (operation.kind) {
             case SET ->
@@ -77,8 +87,8 @@ final class Outcomes {
             case CHECK -> request.setCheck(operation.check);
             case USERS -> request.setUsers(operation.users);
             case SCRIPT -> request.setScript(operation.script);
-            case BACKUP, HISTORY, OPERATION_NOT_SET ->
-                throw new IllegalArgumentException("the request logic does not send " + operation.kind);
+            case SET_BATCH, AWAIT_APPLIED, BACKUP, HISTORY, OPERATION_NOT_SET ->
+                throw new IllegalArgumentException("no operation is of the kind " + operation.kind);
         };
         return request.build();
     }
@@ -91,9 +101,10 @@ final class Outcomes {
                 .setResent(operation.uncertain > 1);
     }
 
-    static Result success(Operation operation, ClientReply reply) {
+    /** {@code index} is that of this operation, which differs from the reply's if several SETs share the reply. */
+    static Result success(Operation operation, ClientReply reply, long index) {
         return switch (operation.kind) {
-            case SET -> new Result.Written(reply.getNodeId(), reply.getTerm(), reply.getIndex());
+            case SET -> new Result.Written(reply.getNodeId(), reply.getTerm(), index);
             case TRANSACTION ->
                 new Result.Evaluated(reply.getNodeId(), reply.getTerm(), reply.getIndex(), reply.getTransaction());
             case GET_MANY -> new Result.FoundMany(reply.getNodeId(), reply.getIndex(), reply.getVersionsList());

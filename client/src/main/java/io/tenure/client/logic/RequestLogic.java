@@ -51,6 +51,7 @@ public final class RequestLogic {
     private ForwardedCaller forwardedFor;
     private long turnNanos;
     private boolean isTurnDue;
+    private int earlyConfirmationCount;
 
     /**
      * Starts without any connection.
@@ -380,12 +381,59 @@ public final class RequestLogic {
     public void reply(long now, int connection, ClientReply reply) {
         Node node = delivery.search.nodeOf(connection);
         if (node != null && node.state == Node.State.CONNECTED && isOfOwnCluster(now, node, reply)) {
-            Attempt attempt = delivery.take(now, node, reply.getId());
-            if (attempt != null) {
-                onReply(now, attempt, isOldFollower(attempt, reply) ? asNotLeader(reply) : reply);
+            if (delivery.confirmations.awaits(connection, reply)) {
+                delivery.confirmations.onApplied(reply).forEach(write -> completeEarly(now, write));
+            } else {
+                for (int i = 0; i <= Math.min(reply.getFollowing(), Limits.BATCH_WRITES_MAX - 1); i++) {
+                    replyTo(now, node, reply, i);
+                }
             }
         }
         wantTurn(now);
+    }
+
+    /** Handles a reply for one of the requests that share it. */
+    private void replyTo(long now, Node node, ClientReply reply, int position) {
+        long requestId = reply.getId() + position;
+        long index = reply.getIndex() + position;
+        boolean isProvisional = reply.getOutcome() == Outcome.PROVISIONAL;
+        // A leader without a majority still sends provisional responses, so they must not postpone any timeout.
+        Attempt attempt = isProvisional ? node.attempt(requestId) : delivery.take(now, node, requestId);
+        if (attempt == null) {
+            return;
+        }
+        if (isProvisional) {
+            delivery.confirmations.onProvisional(attempt, reply, index);
+        } else if (reply.getOutcome() == Outcome.DONE) {
+            done(now, attempt, reply, index);
+        } else {
+            onFailure(now, attempt, isOldFollower(attempt, reply) ? asNotLeader(reply) : reply);
+        }
+    }
+
+    private void completeEarly(long now, Confirmations.Provisional write) {
+        Attempt attempt = write.attempt();
+        if (attempt.operation().state == Operation.State.ENDED) {
+            return;
+        }
+        if (attempt.operation().current == attempt) {
+            attempt.node().recordLatency(now - attempt.sentAtNanos());
+            delivery.search.leads(attempt.node(), write.reply().getTerm());
+        }
+        earlyConfirmationCount++;
+        succeed(attempt.operation(), write.reply(), write.index());
+    }
+
+    /** Has this node confirm writes early, whatever the measured round trips are, because the client runs in its process. */
+    public void confirmAt(int nodeId) {
+        delivery.nearest.runsOn(nodeId);
+    }
+
+    /** Returns how many writes a follower has confirmed before the leader's response arrived, since the last call. */
+    public int takeEarlyConfirmationCount() {
+        int taken = earlyConfirmationCount;
+        earlyConfirmationCount = 0;
+        return taken;
     }
 
     /** Returns false, and disconnects, if a status reply reveals another cluster. The handshake's cluster identity may be incomplete. */
@@ -489,13 +537,9 @@ public final class RequestLogic {
         wantTurn(now);
     }
 
-    private void onReply(long now, Attempt attempt, ClientReply reply) {
+    private void onFailure(long now, Attempt attempt, ClientReply reply) {
         Operation operation = attempt.operation();
         Outcome outcome = reply.getOutcome();
-        if (outcome == Outcome.DONE) {
-            done(now, attempt, reply);
-            return;
-        }
         if (saysNotAppended(outcome)) {
             operation.uncertain--;
         }
@@ -561,7 +605,7 @@ public final class RequestLogic {
         }
     }
 
-    private void done(long now, Attempt attempt, ClientReply reply) {
+    private void done(long now, Attempt attempt, ClientReply reply, long index) {
         Operation operation = attempt.operation();
         boolean mayOutlastLeadership =
                 operation.kind == OperationCase.TRANSFER || operation.kind == OperationCase.SCRIPT;
@@ -601,13 +645,17 @@ public final class RequestLogic {
             }
             return;
         }
+        succeed(operation, reply, index);
+    }
+
+    private void succeed(Operation operation, ClientReply reply, long index) {
         if (operation.isWrite) {
             delivery.numbers.done();
         }
         if (operation.isWrite || operation.isRead()) {
-            see(reply.getIndex());
+            see(index);
         }
-        delivery.end(operation, operation.isProbe() ? null : Outcomes.success(operation, reply));
+        delivery.end(operation, operation.isProbe() ? null : Outcomes.success(operation, reply, index));
     }
 
     /** Whether a follower replied BUSY. The search then moves on, because that node may stay busy, as with a stalled disk. */

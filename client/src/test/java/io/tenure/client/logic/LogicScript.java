@@ -39,6 +39,9 @@ final class LogicScript {
     final List<Integer> connects = new ArrayList<>();
     final List<Integer> closed = new ArrayList<>();
     private final Map<Integer, Integer> nodes = new TreeMap<>();
+    /** What the handshakes announce in addition to {@link #hello}. */
+    HelloReply capabilities = HelloReply.getDefaultInstance();
+
     long now = 5;
     private boolean accepting = true;
     /** Nodes at which nobody listens. */
@@ -61,7 +64,12 @@ final class LogicScript {
     }
 
     long set(String key, String value) {
-        return after(logic.write(now, OperationCase.SET, utf8(key), utf8(value), now + DEADLINE_MILLIS * MILLIS, null));
+        return after(startSet(key, value, DEADLINE_MILLIS));
+    }
+
+    /** Starts a write that leaves at the next {@link #absorb}. */
+    long startSet(String key, String value, long timeoutMillis) {
+        return logic.write(now, OperationCase.SET, utf8(key), utf8(value), now + timeoutMillis * MILLIS, null);
     }
 
     long get(String key) {
@@ -101,7 +109,15 @@ final class LogicScript {
     }
 
     void answer(Sent to, ClientReply.Builder reply) {
-        logic.reply(now, to.connection(), reply.setId(to.request().getId()).build());
+        answer(to, 0, reply);
+    }
+
+    /** Responds to the write at this position of a batch. */
+    void answer(Sent to, int position, ClientReply.Builder reply) {
+        logic.reply(
+                now,
+                to.connection(),
+                reply.setId(to.request().getId() + position).build());
         absorb();
     }
 
@@ -202,7 +218,10 @@ final class LogicScript {
             } else if (denying.contains(connect.node())) {
                 logic.denied(now, connect.connection(), "unknown token");
             } else if (accepting) {
-                logic.connected(now, connect.connection(), hello(connect.node()).build());
+                logic.connected(
+                        now,
+                        connect.connection(),
+                        hello(connect.node()).mergeFrom(capabilities).build());
             }
         } else if (action instanceof Action.Send send) {
             sent.add(new Sent(nodes.get(send.connection()), send.connection(), send.request()));

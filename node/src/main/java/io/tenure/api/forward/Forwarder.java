@@ -88,7 +88,7 @@ public final class Forwarder implements Stage {
         admission = new Admission(network.memory().bytesMax() / 2);
         dialsTls = network.channels().dialer() != Dialer.PLAINTEXT;
         startNanos = network.clock().nanoTime();
-        ownHello = HelloReply.newBuilder()
+        ownHello = gateway.writeCapabilities().toBuilder()
                 .setAccepted(true)
                 .setClusterId(cluster.clusterId())
                 .setNodeId(cluster.nodeId())
@@ -101,6 +101,7 @@ public final class Forwarder implements Stage {
                 TimeUnit.MILLISECONDS.toNanos(ATTEMPT_MILLIS),
                 members.values().stream().map(HostPort::toString).toList(),
                 new SplittableRandom());
+        logic.confirmAt(cluster.nodeId());
 
         useMembers();
         driver = new RequestDriver(
@@ -305,6 +306,7 @@ public final class Forwarder implements Stage {
         logic.tick(now());
         driver.carryOutActions();
         gateway.reports().onFailed(logic.takeFailureCount());
+        gateway.meter().onEarlyConfirmations(logic.takeEarlyConfirmationCount());
         driver.flush(UNSENT_BYTES_MAX);
         return 0;
     }

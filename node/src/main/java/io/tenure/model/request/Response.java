@@ -8,6 +8,8 @@ public sealed interface Response
         permits Reply,
                 WritesDone,
                 Response.Evaluated,
+                Response.Provisional,
+                Response.Applied,
                 Response.Page,
                 Response.Invalid,
                 Response.BackupPart,
@@ -18,6 +20,16 @@ public sealed interface Response
      * @param index its log index; if it has no entry, the result reflects nothing after this index
      */
     record Evaluated(long ticket, long term, int leader, long index, TxnResult result) implements Response {}
+
+    /**
+     * Writes with consecutive tickets were appended at consecutive indexes. They stay pending, because they may never commit.
+     *
+     * @param result the result of a transaction, or null for plain SETs
+     */
+    record Provisional(long ticket, int count, long term, long index, TxnResult result) implements Response {}
+
+    /** This node has applied the log up to the entry at {@code index}, which is of {@code indexTerm}. */
+    record Applied(long ticket, long index, long indexTerm) implements Response {}
 
     /**
      * One page of a scan of the state at {@code index}.

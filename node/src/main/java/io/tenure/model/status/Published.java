@@ -5,7 +5,9 @@ import io.tenure.raft.MemberView;
 import io.tenure.raft.lease.Lease;
 import io.tenure.stage.Wakeup;
 import java.util.Collections;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -44,6 +46,12 @@ public final class Published {
 
     /** Is woken after each change of {@link #ledTerm}. */
     public final Wakeup ledTermChanges = new Wakeup();
+
+    /** Whether this node has the setting {@code earlyCommit}. It is set before any client connects. */
+    public final AtomicBoolean earlyCommit = new AtomicBoolean();
+
+    /** The members whose nearby clients would gain from provisional responses of this node. Empty without {@link #earlyCommit}. */
+    public final AtomicReference<Set<Integer>> confirmingNodes = new AtomicReference<>(Set.of());
 
     public final PlacementState placement = new PlacementState();
 }

@@ -225,6 +225,13 @@ public final class ClientRequests implements ClientRing.Handler {
                 });
     }
 
+    @Override
+    public void onAwaitApplied(long ticket, long index) {
+        budget.spend(TurnBudget.ITEM_BYTES);
+        pending.add(ticket, new PendingRequest.AwaitApplied());
+        step.accept(new Input.ReadHere(ticket, index, KeyHash.NONE));
+    }
+
     /** Opens a session at the commit index, which is confirmed like a read because a stale index could make the session seem expired. */
     @Override
     public void onOpenSession(long ticket, int owner) {

@@ -85,6 +85,9 @@ public final class PendingRequests {
         } else if (request instanceof TxnResult result) {
             batch.results()
                     .add(new Response.Evaluated(ticket, raft.currentTerm(), raft.leader(), ready.index(), result));
+        } else if (request instanceof PendingRequest.AwaitApplied) {
+            long index = raft.commitIndex(); // The batch ends there.
+            batch.results().add(new Response.Applied(ticket, index, raft.log().term(index)));
         } else if (request instanceof PendingRequest.RetryAfterUpgrade) {
             batch.results().add(refusal(ticket, Outcome.BUSY));
         } else {

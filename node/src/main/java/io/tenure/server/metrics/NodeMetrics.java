@@ -306,6 +306,14 @@ public final class NodeMetrics {
                 meter.transactions());
         text.counter("tenure_watch_resyncs", "Watches whose position was no longer in the log.", meter.watchResyncs());
         text.counter(
+                "tenure_provisional_responses",
+                "Writes for which this node, as leader, sent a provisional response, so that a follower could confirm them.",
+                meter.replies(Outcome.PROVISIONAL));
+        text.counter(
+                "tenure_early_confirmations",
+                "Writes of Redis and HTTP clients that this node confirmed before the leader's response arrived.",
+                meter.earlyConfirmations());
+        text.counter(
                 "tenure_network_client_grpc_received_bytes",
                 "Bytes received on the client and Redis ports. Only the name refers to gRPC, to match etcd's.",
                 traffic.receivedBytes());
@@ -314,7 +322,9 @@ public final class NodeMetrics {
                 "Bytes sent on the client and Redis ports. Only the name refers to gRPC, to match etcd's.",
                 traffic.sentBytes());
         for (Outcome outcome : Outcome.values()) {
-            if (outcome != Outcome.UNRECOGNIZED && outcome != Outcome.OUTCOME_UNSPECIFIED) {
+            if (outcome != Outcome.UNRECOGNIZED
+                    && outcome != Outcome.OUTCOME_UNSPECIFIED
+                    && outcome != Outcome.PROVISIONAL) {
                 text.counter(
                         "tenure_requests",
                         "Responses to clients and to forwarding nodes, by outcome.",

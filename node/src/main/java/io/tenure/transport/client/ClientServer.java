@@ -153,6 +153,7 @@ public final class ClientServer {
                         + " client connections (limits.connectionsMax)";
         return validator.validateClient(hello, limits.keyBytesMax(), limits.valueBytesMax(), objection).toBuilder()
                 .mergeFrom(gateway.clusterIdentity().asHello())
+                .mergeFrom(gateway.writeCapabilities())
                 .setRunsScripts(gateway.runsScripts())
                 .setOrdersMessages(true)
                 .addAllRedisDatabases(redisDatabases)
@@ -262,14 +263,19 @@ public final class ClientServer {
         protected void channelRead0(ChannelHandlerContext ctx, Object request) {
             if (request instanceof SetFrame set) {
                 gateway.onRequest(client, set);
+                requests += set.count() - 1;
             } else if (keysOf((ClientRequest) request) > Limits.KEYS_A_REQUEST_MAX) {
                 decoded = (ClientRequest) request;
                 yieldTurn();
             } else {
                 gateway.onRequest(client, (ClientRequest) request);
+                requests += ((ClientRequest) request).getSetBatch().getKeysAndValuesCount() / 2;
             }
-            if (++requests % REQUESTS_BETWEEN_CHECKS == 0 && network.turns().isSliceOver()) {
-                yieldTurn();
+            if (++requests >= REQUESTS_BETWEEN_CHECKS) {
+                requests = 0;
+                if (network.turns().isSliceOver()) {
+                    yieldTurn();
+                }
             }
         }
 
@@ -332,8 +338,8 @@ public final class ClientServer {
         }
 
         @Override
-        public void sendWritten(long requestId, int nodeId, long term, int leaderId, long index) {
-            replies.addWritten(requestId, nodeId, term, leaderId, index);
+        public void sendWritten(long requestId, int nodeId, long term, int leaderId, long index, int count) {
+            replies.addWritten(requestId, nodeId, term, leaderId, index, count);
             closeIfUnread();
         }
 

@@ -1,5 +1,6 @@
 package io.tenure.transport.client;
 
+import com.google.protobuf.ByteString;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.fuzz.Choices;
 import io.tenure.fuzz.FramedBytes;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Bytes on a connection to node 1's client port: the first says whether a good handshake goes before them and whether the
@@ -70,13 +72,13 @@ public final class ClientPortTarget {
         boolean welcomed = false;
         boolean more = true;
         while (more) {
-            fixture.drainRing();
+            boolean hasTaken = !fixture.drainRing().isEmpty();
             int backups = fixture.backups.drain(
                     read -> fixture.replies.add(new Response.BackupPart(read.ticket(), 1, false, 1, new byte[1])), 2);
-            if (backups > 0) {
+            if (!fixture.replies.isEmpty()) {
                 fixture.gateway.doWork();
             }
-            more = backups > 0 || !fixture.tickets.isEmpty() || fixture.gateway.watchers() > 0;
+            more = hasTaken || backups > 0 || !fixture.tickets.isEmpty() || fixture.gateway.watchers() > 0;
             if (fixture.gateway.watchers() > 0) {
                 fixture.nowNanos += TimeUnit.MILLISECONDS.toNanos(Limits.WATCH_WAIT_MILLIS_MAX);
                 fixture.gateway.doWork();
@@ -107,7 +109,7 @@ public final class ClientPortTarget {
                     expected.isMalformed() ? "open after a malformed frame" : "closed for good frames");
         }
         List<Long> asked = new ArrayList<>(
-                expected.messages().stream().map(ClientRequest::getId).toList());
+                expected.messages().stream().flatMap(ClientPortTarget::idsOf).toList());
         for (long id : answered) {
             if (!asked.remove((Long) id)) {
                 throw new AssertionError("an answer to a request that was not made: " + id);
@@ -117,5 +119,15 @@ public final class ClientPortTarget {
         if (!expected.isMalformed() && !asked.isEmpty()) {
             throw new AssertionError("not answered: " + Arrays.toString(asked.toArray()));
         }
+    }
+
+    /** Each write of a well-formed batch has an ID of its own. */
+    private static Stream<Long> idsOf(ClientRequest request) {
+        List<ByteString> texts = request.getSetBatch().getKeysAndValuesList();
+        boolean isBatch = !texts.isEmpty()
+                && texts.size() % 2 == 0
+                && texts.size() <= 2 * Limits.BATCH_WRITES_MAX
+                && texts.stream().mapToInt(ByteString::size).sum() <= Limits.BATCH_WRITES_BYTES_MAX;
+        return Stream.iterate(request.getId(), id -> id + 1).limit(isBatch ? texts.size() / 2 : 1);
     }
 }

@@ -61,7 +61,7 @@ public final class EchoServer implements AutoCloseable {
     private final Deque<Unforced> unforced = new ArrayDeque<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    private record Unforced(FrameGroup answers, long requestId, long index) {}
+    private record Unforced(FrameGroup answers, long requestId, long index, int count) {}
 
     private EchoServer(int port, Path folder) {
         Transport transport = Transport.best();
@@ -131,7 +131,7 @@ public final class EchoServer implements AutoCloseable {
         long durable = files.durable();
         while (!unforced.isEmpty() && unforced.peek().index <= durable) {
             Unforced write = unforced.poll();
-            write.answers.addWritten(write.requestId, NODE_ID, TERM, NODE_ID, write.index);
+            write.answers.addWritten(write.requestId, NODE_ID, TERM, NODE_ID, write.index, write.count);
             Unforced next = unforced.peek();
             if (next == null || next.index > durable || next.answers != write.answers) {
                 write.answers.flush();
@@ -159,6 +159,7 @@ public final class EchoServer implements AutoCloseable {
                 .setAccepted(true)
                 .setProtocolVersion(ProtocolVersion.CURRENT)
                 .setClusterId("echo")
+                .setBatchWritesMax(Limits.BATCH_WRITES_MAX)
                 .setNodeId(NODE_ID)
                 .setKeyBytesMax(Limits.KEY_BYTES_MAX)
                 .setValueBytesMax(Limits.VALUE_BYTES_MAX_DEFAULT)
@@ -212,12 +213,13 @@ public final class EchoServer implements AutoCloseable {
                         .setTransaction(TransactionRequest.getDefaultInstance())
                         .build()));
             } else if (request instanceof SetFrame set) {
-                value = ByteString.copyFrom(set.bytes(), set.keyLength(), set.valueLength());
+                value = ByteString.copyFrom(set.bytes(), set.valueStart(0), set.valueLength(0));
                 if (files == null) {
-                    answers.addWritten(set.id(), NODE_ID, TERM, NODE_ID, ++index);
+                    answers.addWritten(set.id(), NODE_ID, TERM, NODE_ID, index + 1, set.count());
                 } else {
-                    unforced.add(new Unforced(answers, set.id(), ++index));
+                    unforced.add(new Unforced(answers, set.id(), index + 1, set.count()));
                 }
+                index += set.count();
             } else {
                 answers.add(answer((ClientRequest) request));
             }

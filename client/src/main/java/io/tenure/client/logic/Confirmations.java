@@ -1,0 +1,95 @@
+package io.tenure.client.logic;
+
+import io.tenure.protocol.proto.AwaitAppliedRequest;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.Outcome;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Completes writes early, by asking a nearby follower whether it has applied the entries that the leader's provisional responses name
+ * (docs/internals/requests.md). It is only a shortcut: each write keeps its attempt, timeout and retries, so forgetting a provisional
+ * response is always safe. The question to the follower is not an {@link Attempt}, because a long wait for a commit says nothing about
+ * that node's health, and must not delay the search for a leader.
+ */
+final class Confirmations {
+    /** A write that was appended at {@code index}, in the term of {@code reply}. */
+    record Provisional(Attempt attempt, ClientReply reply, long index) {
+        private boolean hasEnded() {
+            return attempt.operation().state == Operation.State.ENDED;
+        }
+    }
+
+    private record Question(long requestId, Node node, int connection, long sentAtNanos) {}
+
+    private final Delivery delivery;
+    private final long timeoutNanos;
+
+    /** In the order of arrival, which is that of the log while the leader stays the same. */
+    private final ArrayDeque<Provisional> waiting = new ArrayDeque<>();
+
+    /** The question in flight, or null. */
+    private Question question;
+
+    Confirmations(Delivery delivery, long timeoutNanos) {
+        this.delivery = delivery;
+        this.timeoutNanos = timeoutNanos;
+    }
+
+    void onProvisional(Attempt attempt, ClientReply reply, long index) {
+        if (attempt.confirmingNode() != null) {
+            waiting.add(new Provisional(attempt, reply, index));
+        }
+    }
+
+    /** Asks for the first unconfirmed write, unless a question is in flight. It needs no timer, because each new write causes a turn. */
+    void turn(long now) {
+        if (question != null && (isLost(question) || now - question.sentAtNanos() >= timeoutNanos)) {
+            question = null;
+        }
+        while (!waiting.isEmpty()
+                && (waiting.peek().hasEnded()
+                        || !waiting.peek().attempt().confirmingNode().canConfirm())) {
+            waiting.remove();
+        }
+        if (question == null && !waiting.isEmpty()) {
+            Node node = waiting.peek().attempt().confirmingNode();
+            ClientRequest.Builder request = ClientRequest.newBuilder()
+                    .setAwaitApplied(AwaitAppliedRequest.newBuilder()
+                            .setIndex(waiting.peek().index()));
+            question = new Question(delivery.sendOnce(node, request), node, node.connection, now);
+        }
+    }
+
+    private static boolean isLost(Question asked) {
+        return !asked.node().canConfirm() || asked.node().connection != asked.connection();
+    }
+
+    /** Whether this is the response to the question in flight. */
+    boolean awaits(int connection, ClientReply reply) {
+        return question != null && question.connection() == connection && question.requestId() == reply.getId();
+    }
+
+    /** Handles the follower's response, and returns the writes that it proves to be committed. Some may have ended already. */
+    List<Provisional> onApplied(ClientReply applied) {
+        question = null;
+        if (applied.getOutcome() != Outcome.DONE) {
+            waiting.clear();
+        }
+        List<Provisional> confirmed = new ArrayList<>();
+        while (!waiting.isEmpty() && isDecided(waiting.peek(), applied)) {
+            Provisional write = waiting.remove();
+            // Only an entry of the same leader proves that the log before it is that leader's log.
+            if (write.reply().getTerm() == applied.getIndexTerm()) {
+                confirmed.add(write);
+            }
+        }
+        return confirmed;
+    }
+
+    private static boolean isDecided(Provisional write, ClientReply applied) {
+        return write.index() <= applied.getIndex() || write.reply().getTerm() < applied.getIndexTerm();
+    }
+}

@@ -1,0 +1,97 @@
+package io.tenure.client.logic;
+
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.PublishParts;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.ClientRequest.OperationCase;
+import io.tenure.protocol.proto.SetBatch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Collects the actions for the driver. SETs that are sent one after the other share a frame, if their node accepts that. Each remains an
+ * attempt of its own, so deadlines, retries and outcomes do not depend on the frame. No write waits for others to join it.
+ */
+final class Outbox {
+    private List<Action> actions = new ArrayList<>();
+
+    // The frame of SETs that can still grow. Its first attempt is null if there is none.
+    private Attempt first;
+    private SetBatch.Builder batch;
+    private int count;
+    private int bytes;
+
+    void add(Action action) {
+        endFrame();
+        actions.add(action);
+    }
+
+    void send(Attempt attempt) {
+        Operation operation = attempt.operation();
+        if (operation.kind != OperationCase.SET) {
+            ClientRequest request = Outcomes.request(attempt);
+            if (request.hasPublish()) {
+                PublishParts.split(request).forEach(part -> add(new Action.Send(attempt.node().connection, part)));
+            } else {
+                add(new Action.Send(attempt.node().connection, request));
+            }
+            return;
+        }
+        int addedBytes = operation.key.size() + operation.value.size();
+        if (first != null && bytes + addedBytes <= Limits.BATCH_WRITES_BYTES_MAX && continuesFrame(attempt)) {
+            batch = batch == null ? batchOf(first.operation()) : batch;
+            batch.addKeysAndValues(operation.key).addKeysAndValues(operation.value);
+        } else {
+            endFrame();
+            first = attempt;
+        }
+        count++;
+        bytes += addedBytes;
+    }
+
+    private boolean continuesFrame(Attempt attempt) {
+        WriteId firstId = first.operation().writeId;
+        WriteId id = attempt.operation().writeId;
+        return count < first.node().batchWritesMax
+                && attempt.node() == first.node()
+                && attempt.requestId() == first.requestId() + count
+                && attempt.confirmingNode() == first.confirmingNode()
+                && id.session() == firstId.session()
+                && id.birthIndex() == firstId.birthIndex()
+                && id.number() == firstId.number() + count
+                && Objects.equals(attempt.operation().forwardedFor, first.operation().forwardedFor);
+    }
+
+    private static SetBatch.Builder batchOf(Operation write) {
+        return SetBatch.newBuilder()
+                .setSession(write.writeId.session())
+                .setBirthIndex(write.writeId.birthIndex())
+                .setFirstNumber(write.writeId.number())
+                .addKeysAndValues(write.key)
+                .addKeysAndValues(write.value);
+    }
+
+    /** Call it before the connection or the request ID of a write that was sent can change. */
+    void endFrame() {
+        if (first != null) {
+            ClientRequest request = batch == null
+                    ? Outcomes.request(first)
+                    : Outcomes.envelope(first).setSetBatch(batch).build();
+            actions.add(new Action.Send(first.node().connection, request));
+            first = null;
+            batch = null;
+            count = 0;
+            bytes = 0;
+        }
+    }
+
+    List<Action> take() {
+        if (actions.isEmpty()) {
+            return List.of();
+        }
+        List<Action> taken = actions;
+        actions = new ArrayList<>();
+        return taken;
+    }
+}

@@ -1,0 +1,81 @@
+package io.tenure.gateway;
+
+import io.tenure.model.status.Published;
+import io.tenure.protocol.proto.ClientRequest;
+
+/** Counts, traces and queues the writes that have been validated and authorized. Confined to the network thread. */
+final class WriteIntake {
+    private final Published published;
+    private final Backpressure backpressure;
+    private final KeyReservations reservations;
+    private final GatewayMeter meter;
+    private final RequestTrace trace;
+    private final ReadPrefetch comparePrefetch;
+
+    // The frame that is being received.
+    private boolean leads;
+    private boolean wantsProvisional;
+    private long lastId;
+    private long lastTicket;
+
+    WriteIntake(
+            ReplicaView replica,
+            Backpressure backpressure,
+            KeyReservations reservations,
+            GatewayMeter meter,
+            RequestTrace trace) {
+        this.published = replica.published();
+        this.backpressure = backpressure;
+        this.reservations = reservations;
+        this.meter = meter;
+        this.trace = trace;
+        comparePrefetch = new ReadPrefetch(replica.store());
+    }
+
+    /** Call it before the writes of each frame. {@code confirmingNode} is negative if the frame names none. */
+    void beginFrame(boolean isLeader, int confirmingNode) {
+        leads = isLeader;
+        wantsProvisional =
+                confirmingNode >= 0 && published.confirmingNodes.get().contains(confirmingNode);
+        lastTicket = Tickets.NONE;
+    }
+
+    void onWrite(GatewayClient client, long id, Write write, long usersVersion) {
+        if (leads) {
+            client.writes++;
+            meter.onSet(write.isCompareAndSet());
+            if (write.isCompareAndSet()) {
+                comparePrefetch.add(write.key());
+            }
+            trace.write(write);
+        }
+        long ticket = admit(client, id, usersVersion);
+        if (ticket != Tickets.NONE) {
+            backpressure.afterOffer(client, ticket, reservations.offerWrite(ticket, write, usersVersion));
+        }
+    }
+
+    void onTransaction(GatewayClient client, ClientRequest request, long usersVersion) {
+        if (leads) {
+            client.writes++;
+            meter.onTransaction(request.getTransaction());
+            trace.transaction(request.getTransaction().getStepsList());
+        }
+        long ticket = admit(client, request.getId(), usersVersion);
+        if (ticket != Tickets.NONE) {
+            backpressure.afterOffer(client, ticket, reservations.offerTransaction(ticket, request, usersVersion));
+        }
+    }
+
+    private long admit(GatewayClient client, long id, long usersVersion) {
+        // A slot derives request IDs from tickets, so the write after a refused one needs a new slot.
+        long previous = id == lastId + 1 ? lastTicket : Tickets.NONE;
+        lastId = id;
+        lastTicket = backpressure.admitWrite(client, id, usersVersion, previous, wantsProvisional);
+        return lastTicket;
+    }
+
+    void onReadComplete() {
+        comparePrefetch.onEnd();
+    }
+}
