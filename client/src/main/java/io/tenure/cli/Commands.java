@@ -2,6 +2,7 @@ package io.tenure.cli;
 
 import io.tenure.cli.backup.BackupCommand;
 import io.tenure.cli.cluster.ClusterCommands;
+import io.tenure.cli.cluster.UpgradeFormatCommand;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.keys.GetCommand;
 import io.tenure.cli.keys.LockCommand;
@@ -63,7 +64,8 @@ final class Commands {
                             new Entry("user", UserCommand.class),
                             new Entry("slow", ClusterCommands.Slow.class),
                             new Entry("placement", ClusterCommands.Placement.class),
-                            new Entry("transfer", ClusterCommands.Transfer.class))),
+                            new Entry("transfer", ClusterCommands.Transfer.class),
+                            new Entry("upgrade-format", UpgradeFormatCommand.class))),
             new Group(
                     "Other commands",
                     List.of(new Entry("shell", ShellCommand.class), new Entry("help", HelpCommand.class))));

@@ -1,5 +1,6 @@
 package io.tenure.cli;
 
+import io.tenure.cli.cluster.UpgradeFormatCommand;
 import io.tenure.cli.common.Connection;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.keys.AskOption;
@@ -92,6 +93,7 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
         boolean takesCommand = !line.getSubcommands().isEmpty();
         boolean takesText = !takesCommand
                 && !(line.getCommand() instanceof MembersCommand.Change)
+                && !(line.getCommand() instanceof UpgradeFormatCommand)
                 && !line.getCommandSpec().qualifiedName().startsWith("kv user");
         if (first.startsWith("-")) {
             return "unknown option '" + first + "'" + (takesText ? "; " + END_OF_OPTIONS + usage(line) : "");

@@ -41,14 +41,47 @@ final class MemberRequests {
     }
 
     List<Member> list() {
+        return members(describe());
+    }
+
+    int format() {
+        return requireFormatSupport(describe()).getMembers().getFormat();
+    }
+
+    private ClientReply describe() {
         MembersRequest request = MembersRequest.newBuilder().setBasedOn(-1).build();
-        return members(await.apply(new Call.Admin(request, 0, loop.deadlineNanos())));
+        return await.apply(new Call.Admin(request, 0, loop.deadlineNanos()));
+    }
+
+    /** An older leader ignores the fields that it does not know, and would report a change as complete. */
+    private static ClientReply requireFormatSupport(ClientReply reply) {
+        if (reply.getMembers().getFormat() == 0) {
+            throw new InvalidRequestException(
+                    "the leader, node " + reply.getNodeId()
+                            + ", runs a version that does not know storage format 4; upgrade all nodes first",
+                    reply.getNodeId(),
+                    reply.getTerm());
+        }
+        return reply;
+    }
+
+    void upgradeFormat(int format) {
+        if (format <= 0) {
+            throw new IllegalArgumentException(format + " is not a storage format; use 4");
+        }
+        complete(MembersRequest.newBuilder().setUpgradeFormat(format).build(), ChangeOptions.DEFAULT);
     }
 
     List<Member> change(MemberChange change, ChangeOptions options) {
+        return complete(
+                request(change).setAllowFewVoters(options.allowsFewVoters()).build(), options);
+    }
+
+    /** Repeats the request until the leader reports that it is done. */
+    private List<Member> complete(MembersRequest request, ChangeOptions options) {
         MemberChangeLogic logic = new MemberChangeLogic(
                 loop.now(),
-                request(change).setAllowFewVoters(options.allowsFewVoters()).build(),
+                request,
                 options.timeout().map(time -> OptionalLong.of(time.toNanos())).orElse(OptionalLong.empty()));
         ClientReply last = ClientReply.getDefaultInstance();
         String reported = "";
@@ -57,6 +90,9 @@ final class MemberRequests {
             long deadlineNanos = Math.min(loop.deadlineNanos(), logic.deadlineNanos());
             try {
                 last = send(logic, deadlineNanos);
+                if (request.getUpgradeFormat() != 0 || request.getUpdate().getReadLeasePrefixesCount() > 0) {
+                    requireFormatSupport(last);
+                }
                 if (last.getMembers().getDone()) {
                     return members(last);
                 }

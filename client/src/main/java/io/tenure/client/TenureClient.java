@@ -496,6 +496,29 @@ public final class TenureClient implements AutoCloseable {
                         Objects.requireNonNull(changeOptions, "changeOptions is null"));
     }
 
+    /**
+     * Returns the number of the storage format that the leader has applied.
+     *
+     * @throws InvalidRequestException if the leader runs version 0.2.0 or older
+     * @throws NotDoneException if no leader responds
+     */
+    public int storageFormat() {
+        return new MemberRequests(loop, this::await).format();
+    }
+
+    /**
+     * Upgrades the cluster's storage format, and waits until that is committed. <b>This cannot be undone</b>, and version 0.2.0 cannot
+     * read the data afterwards. The cluster keeps serving. The call needs the admin role, and is always safe to repeat.
+     *
+     * @param format must be 4, which stores binary values in Base64, and allows read leases for prefixes and on learners
+     * @throws InvalidRequestException if a member runs an older version or has the setting {@code formatMax}; the message names it
+     * @throws NotDoneException if no leader responds to the first request within {@link ClientOptions#timeout}
+     * @throws OutcomeUnknownException if the upgrade makes no progress for a minute
+     */
+    public void upgradeFormat(int format) {
+        new MemberRequests(loop, this::await).upgradeFormat(format);
+    }
+
     /** Returns the methods that list and change the users of a secured cluster. */
     public Users users() {
         return new Users(loop, this::await, index -> StatusRound.awaitApplied(loop, options.addresses(), index));

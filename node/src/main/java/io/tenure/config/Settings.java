@@ -30,6 +30,7 @@ import java.util.stream.Stream;
  * @param strictLease whether the leader refuses both reads and writes without a lease
  * @param clockDriftMax the largest error of a clock's rate, as a fraction (docs/internals/lease.md, 1.1)
  * @param formatMax the highest format of log and snapshots to which the cluster may upgrade
+ * @param dataFormat the format to which this node upgrades the cluster when it leads; 1 if the file asks for none
  * @param security empty if the node has no TLS and no users
  * @param declinesSecurity whether the file says {@code security: none}, so that the node need not warn
  * @param dumpsValues whether {@code dump.txt} shows values ({@code dump.values})
@@ -47,6 +48,7 @@ public record Settings(
         boolean strictLease,
         double clockDriftMax,
         int formatMax,
+        int dataFormat,
         Threading threading,
         SettingsLimits limits,
         SettingsSnapshots snapshots,
@@ -289,6 +291,7 @@ public record Settings(
         security.ifPresent(tls -> text.append(tls.summary()).append('\n'));
         text.append(timingSummary()).append("\n");
         text.append("threading " + lower(threading) + ", log level " + lower(logLevel)
+                + (dataFormat > Format.FIRST ? ", upgrade to format " + dataFormat : "")
                 + (formatMax < Format.LATEST ? ", no upgrade beyond format " + formatMax : "") + "\n");
         text.append(placement.summary(members)).append('\n');
         text.append(dump.summary())

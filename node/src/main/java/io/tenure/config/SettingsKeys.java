@@ -23,6 +23,7 @@ public final class SettingsKeys {
             "strictLease",
             "clockDriftMax",
             "formatMax",
+            "dataFormat",
             "threading",
             "limits",
             "snapshots",

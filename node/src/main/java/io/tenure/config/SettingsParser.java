@@ -117,6 +117,7 @@ final class SettingsParser {
                 strictLease,
                 clockDriftMax,
                 formatMax,
+                dataFormat(formatMax),
                 top.choice("threading", Threading.SHARED),
                 SettingsLimits.read(top.section("limits", SettingsKeys.LIMITS)),
                 SettingsSnapshots.read(top.section("snapshots", SettingsKeys.SNAPSHOTS)),
@@ -133,6 +134,18 @@ final class SettingsParser {
                 dump(dump),
                 dump.bool("values", security.isEmpty()),
                 top.choice("logLevel", LogLevel.INFO));
+    }
+
+    private int dataFormat(int formatMax) {
+        int format = top.whole("dataFormat", Format.FIRST, Format.FOURTH, Format.LATEST);
+        if (format > formatMax) {
+            throw top.refuse(
+                    "formatMax",
+                    Integer.toString(formatMax),
+                    "dataFormat needs format " + format,
+                    "only one of the two");
+        }
+        return format;
     }
 
     private void refuseObstaclesToReadLeases(boolean strictLease, int formatMax) {

@@ -139,7 +139,7 @@ final class RequestGate {
     }
 
     private static String describe(MembersRequest request) {
-        return "MEMBERS"
+        return (request.getUpgradeFormat() == 0 ? "MEMBERS" : "UPGRADE-FORMAT to " + request.getUpgradeFormat())
                 + (request.hasJoin() ? " join " + request.getJoin().getPeerAddress() : "")
                 + (request.hasUpdate() ? describe(request.getUpdate()) : "")
                 + (request.getAddCount() > 0 ? " add " + request.getAddList() : "")

@@ -58,7 +58,7 @@ public interface Needs {
                                         || request.getStatus().hasReport()
                                 ? Privilege.MONITOR
                                 : Privilege.IDENTITY);
-            case MEMBERS -> of(isChange(request.getMembers()) ? Privilege.MEMBERS : Privilege.MONITOR);
+            case MEMBERS -> of(privilegeFor(request.getMembers()));
             case TRANSFER, BACKUP, CHECK -> of(Privilege.ADMIN);
             case USERS -> of(Privilege.USERS);
             // A batch is never allowed as a whole. Each of its writes declares its own key.
@@ -106,6 +106,13 @@ public interface Needs {
                 }
             }
         };
+    }
+
+    private static Privilege privilegeFor(MembersRequest request) {
+        if (request.getUpgradeFormat() != 0) {
+            return Privilege.ADMIN;
+        }
+        return isChange(request) ? Privilege.MEMBERS : Privilege.MONITOR;
     }
 
     /** Every field but {@code based_on} counts as a change, so that a new one is not open to monitors by mistake. */

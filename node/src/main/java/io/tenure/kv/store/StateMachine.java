@@ -293,6 +293,8 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
             cluster = cluster.with(ConfigurationText.parse(line.text()).at(new EntryId(index, line.term())));
         } else if (line.operation() == Operation.USER) {
             cluster = cluster.withUser(line.text());
+        } else if (line.format() == Format.FOURTH) {
+            cluster = cluster.upgradedToFourthAt(index);
         } else if (line.format() == Format.THIRD) {
             cluster = cluster.upgradedAt(index);
         } else {
@@ -313,7 +315,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
 
     /** The storage format, as of the applied index or later. Any thread. */
     public int format() {
-        return cluster.upgradeIndex() > 0 ? Format.THIRD : switchIndex > 0 ? Format.SECOND : Format.FIRST;
+        return Format.after(switchIndex, cluster.upgradeIndex(), cluster.fourthIndex());
     }
 
     /** Whether a TXN is half applied. Readers notice that by {@link #transactionMark}. */

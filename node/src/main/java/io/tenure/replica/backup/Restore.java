@@ -77,15 +77,14 @@ public final class Restore {
                             "a restored cluster begins with one member, so that no two nodes can start from different data",
                             "only this node");
         }
-        if (settings.formatMax() < Format.LATEST) {
-            throw settings.source()
-                    .refuse(
-                            "formatMax",
-                            Integer.toString(settings.formatMax()),
-                            "a restored cluster always has the latest format",
-                            "no formatMax");
-        }
+        requireFormat(Format.THIRD, "a restored cluster has at least format 3");
         requireEmpty();
+    }
+
+    private void requireFormat(int format, String why) {
+        if (settings.formatMax() < format) {
+            throw settings.source().refuse("formatMax", Integer.toString(settings.formatMax()), why, "no formatMax");
+        }
     }
 
     /** Sets whether the new cluster has the users of the old cluster, which is the default. */
@@ -160,6 +159,9 @@ public final class Restore {
     }
 
     private Created write(SavedState state, RandomGenerator random) throws IOException {
+        requireFormat(
+                state.store().format(),
+                "the old cluster had format " + state.store().format());
         Instant lastAsTime = Instant.EPOCH.plus(state.last().index(), ChronoUnit.MICROS);
         requireClockAfter(
                 lastAsTime,
@@ -177,10 +179,16 @@ public final class Restore {
         DirectoryIdentity identity = new DirectoryIdentity(settings.clusterId(), settings.nodeId());
         new MetadataFiles(disk, directory.path())
                 .write(Metadata.first(identity, random.nextLong(1, Long.MAX_VALUE))
-                        .withUpgrades(new FormatUpgrades(state.store().switchIndex(), base.index()))
+                        .withUpgrades(
+                                new FormatUpgrades(state.store().switchIndex(), base.index(), fourthIndex(state, base)))
                         .withInstall(base)
                         .withInstalled());
         return new Created(state.store().size(), base.index(), namesOf(usersOf(state)));
+    }
+
+    /** Only data of format 4 gives a cluster of format 4, so that a restore does not end the option to roll back. */
+    private static long fourthIndex(SavedState state, EntryId base) {
+        return state.store().format() >= Format.FOURTH ? base.index() : 0;
     }
 
     /** Returns the names of the current users. Removed users still have {@code USER} records, and are left out. */
@@ -208,7 +216,7 @@ public final class Restore {
                 store.switchIndex(),
                 state.timeMillis(),
                 base.index(),
-                new ClusterState(base.index(), null, usersOf(state)));
+                new ClusterState(base.index(), fourthIndex(state, base), null, usersOf(state)));
         try (SnapshotWriter writer = new SnapshotWriter(disk, directory.path(), header);
                 SnapshotValues values = store.snapshot()) {
             while (values.next()) {

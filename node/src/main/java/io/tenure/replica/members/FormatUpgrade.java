@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether the members allow a storage format, and appends its {@code FORMAT} entry. Every write other than a plain SET needs
- * format 2. Changes of members or users, and large transactions, need format 3. Confined to the Raft agent's thread.
+ * format 2. Changes of members or users, and large transactions, need format 3. Only an operator asks for format 4.
+ * Confined to the Raft agent's thread.
  */
 public final class FormatUpgrade {
     private static final Logger LOGGER = LoggerFactory.getLogger(FormatUpgrade.class);
@@ -33,6 +34,9 @@ public final class FormatUpgrade {
     /** The term in which this node has appended {@code FORMAT 3}. */
     private long upgradeTerm = -1;
 
+    /** The term in which this node has appended {@code FORMAT 4}. */
+    private long fourthTerm = -1;
+
     public FormatUpgrade(int self, Raft raft, StateMachine store, SessionTable sessions, MemberFormats formats) {
         this.self = self;
         this.raft = raft;
@@ -45,6 +49,15 @@ public final class FormatUpgrade {
     public boolean hasAppliedOwnEntry() {
         long applied = store.appliedIndex();
         return applied >= raft.log().base().index() && raft.log().term(applied) == raft.currentTerm();
+    }
+
+    int appliedFormat() {
+        return store.format();
+    }
+
+    /** The format that a new member must allow. It counts an upgrade that is not applied yet. */
+    int formatForNewMembers() {
+        return fourthTerm == raft.currentTerm() ? Format.FOURTH : Math.max(Format.THIRD, store.format());
     }
 
     public boolean needsThird() {
@@ -137,6 +150,18 @@ public final class FormatUpgrade {
         if (upgradeTerm != raft.currentTerm()) {
             Input input = new Input.Administer(LineEncoder.formatUpgrade(Format.THIRD, raft.currentTerm()));
             upgradeTerm = append(step, input, Format.THIRD, cause) ? raft.currentTerm() : upgradeTerm;
+        }
+    }
+
+    /** Appends the missing entries up to {@code FORMAT 4}, once per term. All members must allow that format. */
+    void beginFourth(Consumer<Input> step, String cause) {
+        if (needsThird()) {
+            beginThird(step, cause);
+        }
+        boolean hasThird = !needsThird() || upgradeTerm == raft.currentTerm();
+        if (hasThird && fourthTerm != raft.currentTerm()) {
+            Input input = new Input.Administer(LineEncoder.formatUpgrade(Format.FOURTH, raft.currentTerm()));
+            fourthTerm = append(step, input, Format.FOURTH, cause) ? raft.currentTerm() : fourthTerm;
         }
     }
 

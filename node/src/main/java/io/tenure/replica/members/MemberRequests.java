@@ -31,7 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the requests that list and change members. Each request takes at most one step and is answered at once, and the client repeats
+ * Serves the requests that list and change members, or upgrade their format.
+ * Each request takes at most one step and is answered at once, and the client repeats
  * it. So no state is kept for a change, and any later leader can continue it. Confined to the Raft agent's thread.
  */
 public final class MemberRequests {
@@ -43,6 +44,7 @@ public final class MemberRequests {
     private final RandomGenerator random;
 
     private final boolean strictLease;
+    private final int formatInSettings;
     private final List<Settings.Member> listed;
     private final IntFunction<String> statedAddress;
 
@@ -61,6 +63,7 @@ public final class MemberRequests {
         listed = settings.members();
         this.placement = placement;
         strictLease = settings.strictLease();
+        formatInSettings = settings.dataFormat();
         holdersInSettings = settings.members().stream()
                 .filter(Settings.Member::readLease)
                 .map(Settings.Member::id)
@@ -73,8 +76,7 @@ public final class MemberRequests {
     /** Returns the leader's response; {@code step} passes an input to the core. */
     public Response serve(long ticket, MembersRequest request, Consumer<Input> step) {
         try {
-            Optional<String> waitingFor =
-                    ChangePlan.isChange(request) ? proceed(request, step).map(this::withFullVoters) : Optional.empty();
+            Optional<String> waitingFor = takeStep(request, step).map(this::withFullVoters);
             return new Response.Administered(
                     ticket,
                     raft.currentTerm(),
@@ -87,11 +89,67 @@ public final class MemberRequests {
         }
     }
 
+    private Optional<String> takeStep(MembersRequest request, Consumer<Input> step) throws ChangePlan.RefusedException {
+        if (request.getUpgradeFormat() != 0) {
+            return upgradeFormat(request, step);
+        }
+        return ChangePlan.isChange(request) ? proceed(request, step) : Optional.empty();
+    }
+
+    /** Returns what the upgrade waits for; empty if it is complete. */
+    private Optional<String> upgradeFormat(MembersRequest request, Consumer<Input> step)
+            throws ChangePlan.RefusedException {
+        if (ChangePlan.isChange(request)) {
+            throw new ChangePlan.RefusedException("a request can upgrade the format or change members, but not both");
+        }
+        if (request.getUpgradeFormat() != Format.FOURTH) {
+            throw new ChangePlan.RefusedException("the leader can upgrade only to storage format " + Format.FOURTH
+                    + ", not to " + request.getUpgradeFormat());
+        }
+        if (upgrade.appliedFormat() >= Format.FOURTH) {
+            return Optional.empty();
+        }
+        Obstacle obstacle = obstacleToFourth();
+        if (obstacle != null) {
+            return Optional.of(describe(obstacle));
+        }
+        List<Integer> behind = upgrade.membersBehind(Format.FOURTH);
+        if (!behind.isEmpty() && upgrade.formatForNewMembers() < Format.FOURTH) {
+            throw new ChangePlan.RefusedException(
+                    nodes(behind) + " did not allow storage format " + Format.FOURTH
+                            + " when last connected, so nothing was changed. Run this version without formatMax on every member, or remove a member that is gone for good");
+        }
+        if (request.getBasedOn() == raft.configuration().position().index()) {
+            upgrade.beginFourth(step, "an operator's request");
+        }
+        return Optional.of("the storage format is being upgraded to " + Format.FOURTH);
+    }
+
+    private Obstacle obstacleToFourth() {
+        if (!upgrade.hasAppliedOwnEntry() || raft.lease() == null) {
+            return new Obstacle(Obstacle.Kind.NEW_LEADER, List.of());
+        }
+        return raft.configuration().position().index() > raft.commitIndex()
+                ? new Obstacle(Obstacle.Kind.CHANGE_IN_PROGRESS, List.of())
+                : null;
+    }
+
+    /** On the leader, takes the next step toward the format and the read leases that its settings ask for. */
+    public void applySettings(Consumer<Input> step) {
+        if (upgrade.appliedFormat() < formatInSettings
+                && raft.role() == Role.LEADER
+                && obstacleToFourth() == null
+                && upgrade.membersBehind(Format.FOURTH).isEmpty()) {
+            upgrade.beginFourth(step, "the settings");
+        }
+        applyReadLeases(step);
+    }
+
     /**
      * Appends the read leases from the leader's settings to the log, as long as the log has no configuration yet. Read leases are granted
      * only according to the log, because the settings of two nodes may differ.
      */
-    public void applySettings(Consumer<Input> step) {
+    private void applyReadLeases(Consumer<Input> step) {
         Configuration current = raft.configuration();
         if (holdersInSettings.isEmpty() || !current.isFounding() || raft.role() != Role.LEADER) {
             return;
@@ -136,6 +194,12 @@ public final class MemberRequests {
         Configuration next = ChangePlan.next(current, request, this::hasLeft).orElse(null);
         if (next == null) {
             return Optional.empty();
+        }
+        if (request.hasJoin() && request.getJoin().getFormatAllowed() < upgrade.formatForNewMembers()) {
+            throw new ChangePlan.RefusedException("the cluster has storage format " + upgrade.formatForNewMembers()
+                    + ", but the new node allows only format "
+                    + request.getJoin().getFormatAllowed()
+                    + ". Start it with the cluster's version, and without formatMax");
         }
         boolean needsUpgrade = upgrade.needsThird();
         if (needsUpgrade) {
@@ -234,6 +298,7 @@ public final class MemberRequests {
         Configuration current = raft.configuration();
         MembersReply.Builder reply = MembersReply.newBuilder()
                 .setDone(waitingFor.isEmpty())
+                .setFormat(upgrade.appliedFormat())
                 .setWaitingFor(waitingFor.orElse(""))
                 .setConfigurationIndex(current.position().index());
         for (Member member : current.members()) {

@@ -6,7 +6,7 @@ import java.util.Arrays;
 
 /**
  * The format versions of log and snapshots. A cluster writes format 1 until its log has the entry {@code FORMAT 2},
- * and format 2 until it has {@code FORMAT 3}. Until each of these upgrades, any node can be downgraded to a version that only knows the
+ * format 2 until it has {@code FORMAT 3}, and so on. Until each of these upgrades, any node can be downgraded to a version that only knows the
  * earlier format (docs/internals/storage.md).
  */
 public final class Format {
@@ -26,12 +26,20 @@ public final class Format {
     public static final int SECOND_CHANGES_MAX = 1000;
 
     /** The newest format that this version reads. */
-    public static final int LATEST = THIRD;
+    public static final int LATEST = FOURTH;
 
     /** A snapshot's first line is this prefix and the format number. */
     public static final String SNAPSHOT = "tenure-snapshot ";
 
     private Format() {}
+
+    /** Returns the format after the upgrades at these log indexes, where 0 means that an upgrade has not happened. */
+    public static int after(long secondIndex, long thirdIndex, long fourthIndex) {
+        if (fourthIndex > 0) {
+            return FOURTH;
+        }
+        return thirdIndex > 0 ? THIRD : secondIndex > 0 ? SECOND : FIRST;
+    }
 
     /** Whether the entry is {@code FORMAT 2}. Revisions begin with that entry, so no key has a revision below its index. */
     public static boolean isUpgradeToSecond(Entry entry) {
@@ -47,15 +55,17 @@ public final class Format {
     }
 
     /**
-     * Whether the entry needs format 3. Unlike {@link #of}, this parses nothing. It returns false for a large {@code TXN}. That is safe:
-     * such an entry follows {@code FORMAT 3}, and a node that lacks {@code FORMAT 3} accepts no later entry.
+     * Returns the format that a reader of format 2 needs for the entry. Unlike {@link #of}, this parses nothing, so it misses a large
+     * {@code TXN}, Base64 and prefixes. That is safe: they follow their {@code FORMAT} entry, and a node that lacks an entry accepts no
+     * later one.
      */
-    public static boolean isThird(Entry entry) {
-        return entry.keyHash() == Entry.MANY_KEYS
-                && (Operation.MEMBERS.begins(entry) || Operation.USER.begins(entry) || upgradeOf(entry) == THIRD);
+    public static int ofOperation(Entry entry) {
+        boolean isThird =
+                entry.keyHash() == Entry.MANY_KEYS && (Operation.MEMBERS.begins(entry) || Operation.USER.begins(entry));
+        return isThird ? THIRD : Math.max(SECOND, upgradeOf(entry));
     }
 
-    /** Returns the lowest format that allows the entry, except that a long {@code TXN} counts as format 2 (see {@link #isThird}). */
+    /** Returns the lowest format that allows the entry, except that a long {@code TXN} counts as format 2, and {@code MEMBERS} as 3 (see {@link #ofOperation}). */
     public static int of(Entry entry) {
         if (entry.keyHash() == Entry.NO_KEY) {
             return entry.session() == Entry.NO_SESSION ? FIRST : SECOND;
@@ -63,8 +73,11 @@ public final class Format {
         if (entry.session() != Entry.NO_SESSION && !SessionTag.isTransactional(entry.session())) {
             return FIRST;
         }
-        if (isThird(entry)) {
-            return THIRD;
+        if (ofOperation(entry) > SECOND) {
+            return ofOperation(entry);
+        }
+        if (Base64Field.occursIn(entry)) {
+            return FOURTH;
         }
         if (SessionTag.isTransactional(entry.session()) && entry.length() > LineParser.STEP_BYTES) {
             return SECOND; // Parsing so long a line is slow, and every transaction needs at least format 2.

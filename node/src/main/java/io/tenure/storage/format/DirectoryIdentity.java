@@ -1,5 +1,6 @@
 package io.tenure.storage.format;
 
+import io.tenure.storage.entry.Format;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -8,19 +9,18 @@ import java.util.regex.Pattern;
  * that settings cannot contain. An older version then takes the directory for another cluster's and leaves it alone.
  */
 public record DirectoryIdentity(String clusterId, int nodeId) {
-    private static final String SECOND = " (needs a release that reads format 2, since entry ";
-    private static final String THIRD = " (needs a release that reads format 3, since entry ";
-    private static final String AFTER_SECOND = "; format 2 since entry ";
-    private static final Pattern UPGRADED = Pattern.compile("(.*)(?:" + Pattern.quote(SECOND) + "|"
-            + Pattern.quote(THIRD) + "([1-9]\\d{0,17})" + Pattern.quote(AFTER_SECOND) + ")(\\d{1,18})\\)");
+    private static final Pattern UPGRADED = Pattern.compile(
+            "(.*) \\(needs a release that reads (format [2-4], since entry \\d{1,18}(?:; format [23] since entry \\d{1,18}){0,2})\\)");
+    private static final Pattern UPGRADE = Pattern.compile("format (\\d),? since entry (\\d+)");
 
     /** Returns the log indexes of the format upgrades, parsed from the cluster ID's suffix. The latest may not be in the log yet. */
     public FormatUpgrades upgrades() {
         Matcher name = UPGRADED.matcher(clusterId);
-        return name.matches()
-                ? new FormatUpgrades(
-                        Long.parseLong(name.group(3)), name.group(2) == null ? 0 : Long.parseLong(name.group(2)))
-                : FormatUpgrades.NONE;
+        long[] indexes = new long[Format.LATEST + 1];
+        for (Matcher upgrade = UPGRADE.matcher(name.matches() ? name.group(2) : ""); upgrade.find(); ) {
+            indexes[Integer.parseInt(upgrade.group(1))] = Long.parseLong(upgrade.group(2));
+        }
+        return new FormatUpgrades(indexes[Format.SECOND], indexes[Format.THIRD], indexes[Format.FOURTH]);
     }
 
     /** Returns the identity as it appears in the settings, without the suffix for format upgrades. */
@@ -30,10 +30,17 @@ public record DirectoryIdentity(String clusterId, int nodeId) {
     }
 
     DirectoryIdentity with(FormatUpgrades upgrades) {
-        String suffix = upgrades.thirdIndex() > 0 ? THIRD + upgrades.thirdIndex() + AFTER_SECOND : SECOND;
-        return upgrades.equals(FormatUpgrades.NONE)
-                ? plain()
-                : new DirectoryIdentity(plain().clusterId + suffix + upgrades.secondIndex() + ')', nodeId);
+        long[] indexes = {0, 0, upgrades.secondIndex(), upgrades.thirdIndex(), upgrades.fourthIndex()};
+        int newest = Format.after(upgrades.secondIndex(), upgrades.thirdIndex(), upgrades.fourthIndex());
+        if (newest == Format.FIRST) {
+            return plain();
+        }
+        StringBuilder name = new StringBuilder(plain().clusterId);
+        name.append(" (needs a release that reads format " + newest + ", since entry " + indexes[newest]);
+        for (int format = newest - 1; format >= Format.SECOND; format--) {
+            name.append("; format " + format + " since entry " + indexes[format]);
+        }
+        return new DirectoryIdentity(name + ")", nodeId);
     }
 
     @Override

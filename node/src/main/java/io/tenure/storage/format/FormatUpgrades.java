@@ -9,20 +9,25 @@ import io.tenure.storage.entry.Format;
  *
  * @param secondIndex the index of {@code FORMAT 2}; 0 if there is none
  * @param thirdIndex the index of {@code FORMAT 3}; 0 if there is none
+ * @param fourthIndex the index of {@code FORMAT 4}; 0 if there is none
  */
-public record FormatUpgrades(long secondIndex, long thirdIndex) {
-    public static final FormatUpgrades NONE = new FormatUpgrades(0, 0);
+public record FormatUpgrades(long secondIndex, long thirdIndex, long fourthIndex) {
+    public static final FormatUpgrades NONE = new FormatUpgrades(0, 0, 0);
 
     /** Returns the format upgrades that a snapshot includes. */
     public static FormatUpgrades of(SnapshotHeader header) {
-        return new FormatUpgrades(header.switchIndex(), header.cluster().upgradeIndex());
+        return new FormatUpgrades(
+                header.switchIndex(),
+                header.cluster().upgradeIndex(),
+                header.cluster().fourthIndex());
     }
 
     /** Returns the format upgrade that a {@code FORMAT} entry makes, or {@link #NONE} for any other entry. */
     public static FormatUpgrades of(long index, Entry entry) {
         return switch (Format.upgradeOf(entry)) {
-            case Format.SECOND -> new FormatUpgrades(index, 0);
-            case Format.THIRD -> new FormatUpgrades(0, index);
+            case Format.SECOND -> new FormatUpgrades(index, 0, 0);
+            case Format.THIRD -> new FormatUpgrades(0, index, 0);
+            case Format.FOURTH -> new FormatUpgrades(0, 0, index);
             default -> NONE;
         };
     }
@@ -33,11 +38,15 @@ public record FormatUpgrades(long secondIndex, long thirdIndex) {
                 ? this
                 : new FormatUpgrades(
                         others.secondIndex > 0 ? others.secondIndex : secondIndex,
-                        others.thirdIndex > 0 ? others.thirdIndex : thirdIndex);
+                        others.thirdIndex > 0 ? others.thirdIndex : thirdIndex,
+                        others.fourthIndex > 0 ? others.fourthIndex : fourthIndex);
     }
 
     /** Returns the format upgrades that remain after the log is truncated from {@code index} on. */
     public FormatUpgrades before(long index) {
-        return new FormatUpgrades(secondIndex < index ? secondIndex : 0, thirdIndex < index ? thirdIndex : 0);
+        return new FormatUpgrades(
+                secondIndex < index ? secondIndex : 0,
+                thirdIndex < index ? thirdIndex : 0,
+                fourthIndex < index ? fourthIndex : 0);
     }
 }

@@ -370,9 +370,10 @@ public final class SnapshotReader implements AutoCloseable {
             case 0 -> {
                 if (text.equals(Format.SNAPSHOT + Format.SECOND)) {
                     header = new long[header.length + 1];
-                } else if (text.equals(Format.SNAPSHOT + Format.THIRD)) {
+                } else if (text.equals(Format.SNAPSHOT + Format.THIRD)
+                        || text.equals(Format.SNAPSHOT + Format.FOURTH)) {
                     header = new long[header.length + 1];
-                    third = new ThirdFormatHeader();
+                    third = new ThirdFormatHeader(text.equals(Format.SNAPSHOT + Format.FOURTH));
                 } else if (!text.equals(Format.SNAPSHOT + Format.FIRST)) {
                     throw corrupt('"' + Format.SNAPSHOT + Format.FIRST + "\" expected, or up to " + Format.LATEST
                             + ", not \"" + text + '"');

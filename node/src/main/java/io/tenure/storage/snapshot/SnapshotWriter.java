@@ -65,8 +65,8 @@ public final class SnapshotWriter implements AutoCloseable {
         this.path = directory + '/' + TEMPORARY;
         file = disk.openNew(path);
         switchIndex = header.switchIndex();
-        boolean isThird = header.cluster().upgradeIndex() > 0;
-        format = switchIndex == 0 ? Format.FIRST : isThird ? Format.THIRD : Format.SECOND;
+        format = Format.after(
+                switchIndex, header.cluster().upgradeIndex(), header.cluster().fourthIndex());
         ascii(Format.SNAPSHOT).number(format).line();
         ascii(LAST)
                 .number(header.last().index())
@@ -82,7 +82,7 @@ public final class SnapshotWriter implements AutoCloseable {
                 ascii(TIME).number(header.timeMillis());
             }
             line();
-            if (isThird) {
+            if (format >= Format.THIRD) {
                 byte[] lines = ThirdFormatHeader.textOf(header).getBytes(StandardCharsets.UTF_8);
                 add(lines, 0, lines.length);
             }

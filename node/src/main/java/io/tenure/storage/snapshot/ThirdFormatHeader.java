@@ -13,9 +13,10 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The lines that format 3 adds to the header of a snapshot. An instance reads them one at a time.
+ * The lines that formats 3 and 4 add to the header of a snapshot. An instance reads them one at a time.
  *
  * <pre>
+ * format4Index 18             only in format 4
  * upgradeIndex 17
  * restoredAt 0
  * members 19 2 uid=...        the index and term of the configuration and its text, or "members none"
@@ -24,6 +25,7 @@ import java.util.regex.Pattern;
  * </pre>
  */
 final class ThirdFormatHeader {
+    private static final String FOURTH = "format4Index ";
     private static final String UPGRADE = "upgradeIndex ";
     private static final String RESTORED = "restoredAt ";
     private static final String MEMBERS = "members ";
@@ -33,15 +35,24 @@ final class ThirdFormatHeader {
     private static final int FIXED_LINES = 4;
 
     private final SortedMap<String, String> users = new TreeMap<>();
+    private final boolean isFourth;
     private int linesRead;
+    private long fourthIndex;
     private long upgradeIndex;
     private long restoredAt;
     private Configuration configuration;
     private long userCount;
 
+    ThirdFormatHeader(boolean isFourth) {
+        this.isFourth = isFourth;
+    }
+
     static String textOf(SnapshotHeader header) {
         ClusterState cluster = header.cluster();
         StringBuilder text = new StringBuilder();
+        if (cluster.fourthIndex() > 0) {
+            text.append(FOURTH).append(cluster.fourthIndex()).append('\n');
+        }
         text.append(UPGRADE).append(cluster.upgradeIndex()).append('\n');
         text.append(RESTORED).append(header.restoredAt()).append('\n');
         text.append(
@@ -69,8 +80,12 @@ final class ThirdFormatHeader {
      */
     void read(byte[] bytes, int from, int to, long lastIndex) {
         String text = new String(bytes, from, to - from - 1, StandardCharsets.UTF_8);
+        if (isFourth && fourthIndex == 0) {
+            fourthIndex = number(text, FOURTH, 1, lastIndex);
+            return;
+        }
         switch (linesRead++) {
-            case 0 -> upgradeIndex = number(text, UPGRADE, 1, lastIndex);
+            case 0 -> upgradeIndex = number(text, UPGRADE, 1, isFourth ? fourthIndex : lastIndex);
             case 1 -> restoredAt = number(text, RESTORED, 0, lastIndex);
             case 2 -> configuration = text.equals(NO_MEMBERS) ? null : configuration(text, lastIndex);
             case 3 -> userCount = number(text, USERS, 0, Integer.MAX_VALUE);
@@ -120,6 +135,6 @@ final class ThirdFormatHeader {
     }
 
     ClusterState cluster() {
-        return new ClusterState(upgradeIndex, configuration, Collections.unmodifiableSortedMap(users));
+        return new ClusterState(upgradeIndex, fourthIndex, configuration, Collections.unmodifiableSortedMap(users));
     }
 }

@@ -13,14 +13,9 @@ import java.util.function.ToIntFunction;
 final class FrameFormat {
     private FrameFormat() {}
 
-    /** Whether a frame that this node has made is too new for a peer. For format 2, that is decided without parsing any line. */
+    /** Whether a frame that this node has made is too new for a peer. From format 2 on, that is decided without parsing any line. */
     static boolean exceeds(PeerFrame frame, int formatRead) {
-        return of(
-                        frame,
-                        formatRead < Format.SECOND
-                                ? Format::of
-                                : entry -> Format.isThird(entry) ? Format.THIRD : Format.SECOND)
-                > formatRead;
+        return of(frame, formatRead < Format.SECOND ? Format::of : Format::ofOperation) > formatRead;
     }
 
     private static int of(PeerFrame frame, ToIntFunction<Entry> formatOf) {
