@@ -56,6 +56,16 @@ public final class Condition {
         return new Condition(of(Utf8.copy("key", key)).setRevision(revision));
     }
 
+    /** Returns a condition that succeeds if the key has no TTL, or is absent. A new TTL does not change a key's revision. */
+    public static Condition hasNoTimeToLive(String key) {
+        return new Condition(of(Utf8.encode("key", key)).setDeadlineMillis(0));
+    }
+
+    /** Like {@link #hasNoTimeToLive(String)}, for binary data. */
+    public static Condition hasNoTimeToLive(byte[] key) {
+        return new Condition(of(Utf8.copy("key", key)).setDeadlineMillis(0));
+    }
+
     private static KeyCondition.Builder of(ByteString key) {
         return KeyCondition.newBuilder().setKey(key);
     }
@@ -74,8 +84,11 @@ public final class Condition {
     @Override
     public String toString() {
         return wire.getKey().toStringUtf8()
-                + (wire.hasPresent()
-                        ? (wire.getPresent() ? " is present" : " is absent")
-                        : wire.hasValue() ? " has the given value" : " has revision " + wire.getRevision());
+                + switch (wire.getTestCase()) {
+                    case PRESENT -> wire.getPresent() ? " is present" : " is absent";
+                    case VALUE -> " has the given value";
+                    case DEADLINE_MILLIS -> " has no TTL";
+                    default -> " has revision " + wire.getRevision();
+                };
     }
 }

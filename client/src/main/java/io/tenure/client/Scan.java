@@ -5,6 +5,7 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.PastScanRequest;
 import io.tenure.protocol.proto.ScanRequest;
 import java.util.Objects;
 
@@ -67,6 +68,20 @@ public final class Scan {
                         .setLeastIndex(index)
                         .setSpan(wire.getReverse() ? span.setEnd(key) : span.setStart(Spans.behind(key))),
                 readOptions);
+    }
+
+    Scan over(KeySpan span) {
+        return new Scan(wire.toBuilder().setSpan(span), readOptions);
+    }
+
+    PastScanRequest at(long revision) {
+        return PastScanRequest.newBuilder()
+                .setSpan(wire.getSpan())
+                .setRevision(revision)
+                .setLimit(wire.getLimit())
+                .setReverse(wire.getReverse())
+                .setKeysOnly(wire.getKeysOnly())
+                .build();
     }
 
     ClientRequest request(ReadMode usual) {

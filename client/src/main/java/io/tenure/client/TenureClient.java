@@ -14,6 +14,7 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -340,6 +341,33 @@ public final class TenureClient implements AutoCloseable {
             }
         }
         return deletion.deleted();
+    }
+
+    /** Returns a revision whose state has every write to the range that was acknowledged before this call. A majority confirms it. */
+    public long currentRevision(KeyRange range) {
+        return scan(Scan.of(range).withLimit(0).withReadOptions(ReadOptions.of(ReadMode.QUORUM)))
+                .index();
+    }
+
+    /** Returns a query for the past changes of a range. This method does not contact the cluster. */
+    public KeyHistory history(KeyRange range) {
+        return new KeyHistory(this, Objects.requireNonNull(range, "range is null"));
+    }
+
+    /** Returns a read-only view of the store as it was at a revision. This method does not contact the cluster. */
+    public PastView at(long revision) {
+        return PastView.at(this, revision);
+    }
+
+    /**
+     * Returns a read-only view of the store as it was at a time. By the clock of the node that responds, the state has no later write, and
+     * every write that was acknowledged 3 seconds earlier.
+     *
+     * @throws HistoryUnavailableException if no node knows the state at that time
+     * @throws InvalidRequestException if the time is in the future
+     */
+    public PastView at(Instant time) {
+        return PastView.at(this, Objects.requireNonNull(time, "time is null"));
     }
 
     /** Returns a watch that delivers the changes made after this method returns. */

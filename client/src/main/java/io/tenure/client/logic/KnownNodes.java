@@ -38,6 +38,8 @@ final class KnownNodes {
     /** Whether the member list comes from {@link #supply}, so that the lists in status responses are ignored. */
     private boolean isSupplied;
 
+    private List<Member> reported = List.of();
+
     private int version;
 
     KnownNodes(List<String> addresses) {
@@ -80,6 +82,7 @@ final class KnownNodes {
         if (isSupplied) {
             return;
         }
+        reported = status.getMembersList();
         leader = status.getLeaderId() < 0 ? leader : status.getLeaderId();
         boolean isNews = status.getRemoved() && selfReported.add(status.getNodeId());
         // A removed node no longer receives the log, so its list replaces only a strictly older one.
@@ -106,9 +109,15 @@ final class KnownNodes {
         }
     }
 
+    /** The members in the latest status. Their addresses are not used by themselves unless the members have changed. */
+    List<Member> reportedMembers() {
+        return reported;
+    }
+
     /** Discards the member list, because it may be that of another cluster. */
     void forgetMembers() {
         selfReported.clear();
+        reported = List.of();
         members = Map.of();
         holders = Set.of();
         configurationIndex = 0;

@@ -43,7 +43,7 @@ final class Operation {
     /** The read mode. LEASE changes to FOLLOWER if the read goes to a follower with a read lease. Both are linearizable. */
     ReadMode mode;
 
-    /** The follower with a read lease to which this read is sent first, or null. */
+    /** The node to which this read is sent first, because it has a read lease or has cached a past state, or null. */
     Node holder;
 
     final long startedAtNanos;
@@ -61,8 +61,11 @@ final class Operation {
     /** The conditions and steps, without a request ID, if this is a transaction. */
     TransactionRequest transaction;
 
-    /** The request without its ID, if this is a scan or a watch. */
+    /** The request without its ID, if this is a scan, a watch or a read of the past. */
     ClientRequest rangeRequest;
+
+    /** Null unless this is a read of the past. */
+    HistoryRouting.Responses historyResponses;
 
     /** The request, if this operation lists or changes the members. */
     MembersRequest members;
@@ -197,6 +200,9 @@ final class Operation {
 
     /** Returns how long a node may hold the request as a long poll. */
     long waitNanos() {
+        if (kind == OperationCase.HISTORY) {
+            return HistoryRouting.WAIT_NANOS;
+        }
         return kind == OperationCase.WATCH ? rangeRequest.getWatch().getWaitMillis() * 1_000_000L : 0;
     }
 

@@ -72,6 +72,7 @@ final class Outcomes {
                         .setMode(operation.mode)
                         .setLeastIndex(operation.leastIndex));
             case WATCH -> request.setWatch(operation.rangeRequest.getWatch());
+            case HISTORY -> request.setHistory(operation.rangeRequest.getHistory());
             case OPEN_SESSION -> request.setOpenSession(OpenSessionRequest.getDefaultInstance());
             case STATUS ->
                 request.setStatus(operation.status.toBuilder()
@@ -87,7 +88,7 @@ final class Outcomes {
             case CHECK -> request.setCheck(operation.check);
             case USERS -> request.setUsers(operation.users);
             case SCRIPT -> request.setScript(operation.script);
-            case SET_BATCH, AWAIT_APPLIED, BACKUP, HISTORY, OPERATION_NOT_SET ->
+            case SET_BATCH, AWAIT_APPLIED, BACKUP, OPERATION_NOT_SET ->
                 throw new IllegalArgumentException("no operation is of the kind " + operation.kind);
         };
         return request.build();
@@ -116,7 +117,7 @@ final class Outcomes {
                         reply.getFound() ? reply.getValue() : null,
                         reply.getAgeMillis(),
                         reply.getRevision());
-            case SCAN, WATCH -> new Result.RangeRead(reply);
+            case SCAN, WATCH, HISTORY -> new Result.RangeRead(reply);
             case STATUS -> new Result.Status(reply.getStatus());
             case MEMBERS -> new Result.Members(reply);
             case CHECK -> new Result.Check(reply);

@@ -42,6 +42,7 @@ public final class RequestLogic {
     public static final long NEVER = Long.MAX_VALUE;
 
     private final Delivery delivery;
+    private final HistoryRouting history;
     private final RandomGenerator random;
 
     private String closedBecause;
@@ -67,6 +68,7 @@ public final class RequestLogic {
         }
         this.random = random;
         delivery = new Delivery(attemptTimeoutNanos, addresses, random);
+        history = new HistoryRouting(delivery);
     }
 
     /**
@@ -114,12 +116,15 @@ public final class RequestLogic {
         return submit(now, operation);
     }
 
-    /** Starts a scan, or one long poll of a watch. */
+    /** Starts a scan, one long poll of a watch, or a read of the past. */
     public long readSpan(long now, ClientRequest request, long deadlineNanos) {
         ReadMode mode = request.hasScan() ? request.getScan().getMode() : ReadMode.SESSION;
         Operation operation = delivery.operation(
                 request.getOperationCase(), ByteString.EMPTY, ByteString.EMPTY, mode, now, deadlineNanos);
         operation.rangeRequest = request;
+        if (request.hasHistory()) {
+            history.prepare(now, operation);
+        }
         operation.leastIndex = Math.max(request.getScan().getLeastIndex(), mode == ReadMode.SESSION ? seenIndex : 0);
         return submit(now, operation);
     }
@@ -539,6 +544,9 @@ public final class RequestLogic {
 
     private void onFailure(long now, Attempt attempt, ClientReply reply) {
         Operation operation = attempt.operation();
+        if (operation.kind == OperationCase.HISTORY && history.handles(now, attempt, reply)) {
+            return;
+        }
         Outcome outcome = reply.getOutcome();
         if (saysNotAppended(outcome)) {
             operation.uncertain--;

@@ -1,0 +1,91 @@
+package io.tenure.client;
+
+import io.tenure.protocol.proto.PastChange;
+import java.time.Instant;
+import java.util.Optional;
+
+/** One change of a key in a {@link KeyHistory}. It is immutable. */
+public final class KeyChange {
+    /** What happened to the key. */
+    public enum Kind {
+        /** It got a value. */
+        SET,
+        /** A client deleted it. */
+        DELETED,
+        /** Its TTL ended. */
+        EXPIRED,
+        /** Only its TTL was set or removed. */
+        TTL_CHANGED
+    }
+
+    private final PastChange wire;
+
+    KeyChange(PastChange wire) {
+        this.wire = wire;
+    }
+
+    /** Returns what happened to the key. */
+    public Kind kind() {
+        return switch (wire.getKind()) {
+            case WRITTEN -> Kind.SET;
+            case DELETED -> Kind.DELETED;
+            case EXPIRED -> Kind.EXPIRED;
+            case TTL_CHANGED -> Kind.TTL_CHANGED;
+            case UNRECOGNIZED -> throw new IllegalStateException("this kind of change needs a newer client");
+        };
+    }
+
+    /** Returns the log index of the change. The state just before it has the revision that is one lower. */
+    public long revision() {
+        return wire.getRevision();
+    }
+
+    /** Returns when the node saw the change, by its clock and at most 3 seconds after the write. It is empty if the node does not know. */
+    public Optional<Instant> time() {
+        return wire.getTimeMillis() == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(wire.getTimeMillis()));
+    }
+
+    /**
+     * Returns the key as text.
+     *
+     * @throws IllegalStateException if the key is not valid UTF-8; use {@link #keyBytes}
+     */
+    public String key() {
+        return Utf8.decode("the key", wire.getKey());
+    }
+
+    /** Returns a copy of the key's bytes. */
+    public byte[] keyBytes() {
+        return wire.getKey().toByteArray();
+    }
+
+    /**
+     * Returns the new value as text. It is the empty string unless the kind is {@link Kind#SET}.
+     *
+     * @throws IllegalStateException if the value is not valid UTF-8, or is truncated inside a character; use {@link #valueBytes}
+     */
+    public String value() {
+        return Utf8.decode("the value", wire.getValue());
+    }
+
+    /** Returns a copy of the new value's bytes, up to {@link KeyHistory#withValueBytesMax}. */
+    public byte[] valueBytes() {
+        return wire.getValue().toByteArray();
+    }
+
+    /** Returns the length in bytes of the complete new value. */
+    public int valueLength() {
+        return wire.getValueBytes();
+    }
+
+    /** Returns whether the key had a TTL after the change. */
+    public boolean hasTimeToLive() {
+        return wire.getDeadlineMillis() > 0;
+    }
+
+    /** Returns a description that omits the value, which may be long. */
+    @Override
+    public String toString() {
+        return kind() + " " + wire.getKey().toStringUtf8() + " at revision " + revision();
+    }
+}

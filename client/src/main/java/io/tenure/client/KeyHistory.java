@@ -1,0 +1,89 @@
+package io.tenure.client;
+
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.proto.ChangesReply;
+import io.tenure.protocol.proto.ChangesRequest;
+import io.tenure.protocol.proto.HistoryRequest;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * A query for the past changes of a key range, such as {@code client.history(prefix("app/")).stream().limit(20)}. It is immutable. The nodes
+ * search their files for the changes, so the remarks at {@link PastView} apply.
+ */
+public final class KeyHistory {
+    private static final long UNSET = -1;
+
+    private final HistoryRequests requests;
+    private final ChangesRequest query;
+
+    KeyHistory(TenureClient client, KeyRange range) {
+        this(
+                new HistoryRequests(client),
+                ChangesRequest.newBuilder()
+                        .setSpan(range.wire)
+                        .setAfterRevision(UNSET)
+                        .setUntilRevision(UNSET)
+                        .setLimit(Limits.KEYS_A_REQUEST_MAX));
+    }
+
+    private KeyHistory(HistoryRequests requests, ChangesRequest.Builder query) {
+        this.requests = requests;
+        this.query = query.build();
+    }
+
+    /**
+     * Returns a copy that lists only the changes after this revision. Its stream throws {@link HistoryUnavailableException} if the history
+     * ends before all of them are listed.
+     */
+    public KeyHistory after(long revision) {
+        return new KeyHistory(requests, query.toBuilder().setAfterRevision(HistoryRequests.checkedRevision(revision)));
+    }
+
+    /** Returns a copy that lists only the changes up to and including this revision. The default is the current revision. */
+    public KeyHistory until(long revision) {
+        return new KeyHistory(requests, query.toBuilder().setUntilRevision(HistoryRequests.checkedRevision(revision)));
+    }
+
+    /** Returns a copy that truncates values to this length, which must be 0 or more. */
+    public KeyHistory withValueBytesMax(int bytes) {
+        if (bytes < 0) {
+            throw new IllegalArgumentException("the length is " + bytes + "; it must be 0 or more");
+        }
+        return new KeyHistory(requests, query.toBuilder().setValueBytesMax(bytes));
+    }
+
+    /**
+     * Returns the changes, newest first. Pages are read as the stream is consumed. Without {@link #after}, the stream ends where the history
+     * of the nodes that respond ends.
+     */
+    public Stream<KeyChange> stream() {
+        KeyRange range = new KeyRange(query.getSpan());
+        long after = Math.max(0, query.getAfterRevision());
+        long until =
+                query.getUntilRevision() == UNSET ? requests.client().currentRevision(range) : query.getUntilRevision();
+        requests.requireReached(Math.max(after, until), range);
+        if (until <= after) {
+            return Stream.empty();
+        }
+        ChangesRequest first = query.toBuilder()
+                .setAfterRevision(after)
+                .setUntilRevision(until)
+                .build();
+        return Stream.iterate(read(first), Objects::nonNull, page -> page.hasNext() ? read(page.getNext()) : null)
+                .flatMap(page -> page.getChangesList().stream())
+                .map(KeyChange::new);
+    }
+
+    private ChangesReply read(ChangesRequest request) {
+        try {
+            return requests.send(HistoryRequest.newBuilder().setChanges(request))
+                    .getChanges();
+        } catch (HistoryUnavailableException e) {
+            if (query.getAfterRevision() != UNSET) {
+                throw e;
+            }
+            return ChangesReply.getDefaultInstance();
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package io.tenure.client.logic;
+
+import io.tenure.protocol.proto.HistoryGap;
+import io.tenure.protocol.proto.HistoryRequest;
+import io.tenure.protocol.proto.PastMoment;
+import java.time.Instant;
+import java.util.Comparator;
+
+/** Combines and explains the responses of nodes that cannot read a past state. */
+public final class HistoryGaps {
+    private HistoryGaps() {}
+
+    /** Keeps the nearer state on each side. A time is in the future only if it is so for both nodes. */
+    static HistoryGap merge(HistoryGap one, HistoryGap other) {
+        Comparator<PastMoment> order =
+                Comparator.comparingLong(PastMoment::getRevision).thenComparingLong(PastMoment::getTimeMillis);
+        HistoryGap.Builder merged = one.toBuilder();
+        if (one.getCause() != other.getCause()) {
+            merged.setCause(HistoryGap.Cause.NOT_KEPT);
+        }
+        if (other.hasBefore() && (!one.hasBefore() || order.compare(other.getBefore(), one.getBefore()) > 0)) {
+            merged.setBefore(other.getBefore());
+        }
+        if (other.hasAfter() && (!one.hasAfter() || order.compare(other.getAfter(), one.getAfter()) < 0)) {
+            merged.setAfter(other.getAfter());
+        }
+        return merged.build();
+    }
+
+    /** Returns the error message for a revision that the cluster has not reached. */
+    public static String explainFuture(long revision, long current) {
+        return "revision " + revision + " is in the future; the current revision is " + current;
+    }
+
+    /** Returns the error message for a request that has ended in this gap. */
+    public static String explain(HistoryRequest request, HistoryGap gap) {
+        if (request.hasChanges()) {
+            return "the history does not have the changes of revision "
+                    + request.getChanges().getUntilRevision()
+                    + (gap.hasBefore()
+                            ? "; it continues at revision " + gap.getBefore().getRevision()
+                            : " and before");
+        }
+        String wanted = request.hasScan()
+                ? "revision " + request.getScan().getRevision()
+                : "the time " + Instant.ofEpochMilli(request.getTimeMillis());
+        return wanted
+                + switch (gap.getCause()) {
+                    case NOT_REACHED -> " is in the future";
+                    case AMBIGUOUS_TIME -> " is ambiguous, because the clock was set back";
+                    default -> " is not in the history";
+                }
+                + (gap.hasBefore() ? "; the nearest earlier state is " + describe(gap.getBefore()) : "")
+                + (gap.hasAfter() ? "; the nearest later state is " + describe(gap.getAfter()) : "");
+    }
+
+    private static String describe(PastMoment moment) {
+        return "revision " + moment.getRevision()
+                + (moment.getTimeMillis() == 0 ? "" : " (" + Instant.ofEpochMilli(moment.getTimeMillis()) + ")");
+    }
+}

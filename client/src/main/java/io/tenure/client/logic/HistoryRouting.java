@@ -1,0 +1,142 @@
+package io.tenure.client.logic;
+
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.HistoryGap;
+import io.tenure.protocol.proto.HistoryReply;
+import io.tenure.protocol.proto.HistoryRequest;
+import io.tenure.protocol.proto.Member;
+import io.tenure.protocol.proto.Outcome;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Finds a node for a read of the past. Each node keeps its own history, so a state is lost only if all of them say so. A report of progress
+ * is a result: the caller repeats the request, which then goes to the same node.
+ */
+final class HistoryRouting {
+    /** How long a node may work on a request before it reports its progress. */
+    static final long WAIT_NANOS = 1_000_000_000;
+
+    private static final int REMEMBERED_MAX = 64;
+    private static final String OLD_VERSION = "an old version that keeps no history";
+
+    /** What the nodes have responded to one operation, by node ID. */
+    static final class Responses {
+        private final Set<Integer> lacking = new HashSet<>();
+        private final Set<Integer> busy = new HashSet<>();
+
+        /** Null while only old nodes are lacking. */
+        private HistoryGap gap;
+    }
+
+    private final Delivery delivery;
+
+    /** A node caches the state that it has built, so later pages are cheapest there. */
+    private final Map<Long, Node> servedByRevision = new LinkedHashMap<>();
+
+    HistoryRouting(Delivery delivery) {
+        this.delivery = delivery;
+    }
+
+    void prepare(long now, Operation operation) {
+        operation.historyResponses = new Responses();
+        Node node = servedByRevision.get(revisionOf(operation));
+        if (node != null && node.state == Node.State.CONNECTED && node.availableAtNanos() <= now) {
+            operation.holder = node;
+        }
+    }
+
+    /** Times and lists of changes share revision 0. */
+    private static long revisionOf(Operation operation) {
+        return operation.rangeRequest.getHistory().getScan().getRevision();
+    }
+
+    /** Returns false if the reply is to be handled like that to any other read. */
+    boolean handles(long now, Attempt attempt, ClientReply reply) {
+        Operation operation = attempt.operation();
+        if (Outcomes.isUnknownRequest(reply) || reply.getHistory().hasGap()) {
+            if (operation.current == attempt) {
+                onLacking(now, attempt, reply);
+            }
+            return true;
+        }
+        if (reply.getOutcome() == Outcome.BUSY) {
+            operation.historyResponses.busy.add(attempt.node().id);
+        } else if (reply.getOutcome() == Outcome.DONE) {
+            servedByRevision.put(revisionOf(operation), attempt.node());
+            if (servedByRevision.size() > REMEMBERED_MAX) {
+                servedByRevision.remove(servedByRevision.keySet().iterator().next());
+            }
+        }
+        return false;
+    }
+
+    private void onLacking(long now, Attempt attempt, ClientReply reply) {
+        Operation operation = attempt.operation();
+        Responses responses = operation.historyResponses;
+        HistoryRequest request = operation.rangeRequest.getHistory();
+        operation.recordCause(
+                reply.getNodeId(), reply.getTerm(), record(responses, attempt.node(), request, reply.getHistory()));
+        boolean haveAllResponded = !findOtherNode(responses.lacking);
+        // Most lists are read to their end, which must not fail just because a node is down.
+        boolean isEndOfList = request.hasChanges() && !operation.isInFirstRound() && responses.busy.isEmpty();
+        if (responses.gap != null && (haveAllResponded || isEndOfList)) {
+            HistoryReply.Builder merged = HistoryReply.newBuilder().setGap(responses.gap);
+            delivery.end(
+                    operation,
+                    new Result.RangeRead(reply.toBuilder()
+                            .setOutcome(Outcome.DONE)
+                            .setHistory(merged)
+                            .build()));
+        } else if (haveAllResponded) {
+            delivery.end(
+                    operation, Outcomes.invalid(operation, "all nodes run " + OLD_VERSION + "; upgrade them first"));
+        } else if (isEndOfList) {
+            delivery.giveUp(now, operation);
+        } else {
+            operation.tried(attempt.node());
+            delivery.submit(operation);
+        }
+    }
+
+    /** Returns whether there is a node besides these. The client may have been given only some addresses, so this adds those that it needs. */
+    private boolean findOtherNode(Set<Integer> lacking) {
+        KnownNodes known = delivery.known;
+        boolean knowsOther = known.all().stream()
+                .anyMatch(node -> !node.isRetired && node.foreign == null && !lacking.contains(node.id));
+        if (known.reportedMembers().isEmpty() || known.haveMembersChanged()) {
+            return knowsOther;
+        }
+        List<Member> others = known.reportedMembers().stream()
+                .filter(member -> !lacking.contains(member.getNodeId()))
+                .toList();
+        if (!knowsOther) {
+            others.forEach(member -> known.at(member.getClientAddress()));
+        }
+        return !others.isEmpty();
+    }
+
+    /** Returns the cause to report if the operation times out. */
+    private static String record(Responses responses, Node node, HistoryRequest request, HistoryReply reply) {
+        // Callers make sure that a revision exists, so this node only lags.
+        if (reply.getGap().getCause() == HistoryGap.Cause.NOT_REACHED && !request.hasTimeMillis()) {
+            if (responses.gap == null) {
+                responses.busy.add(node.id);
+            } else {
+                responses.busy.remove(node.id);
+            }
+            return node.name() + " has not reached the revision yet";
+        }
+        responses.busy.remove(node.id);
+        responses.lacking.add(node.id);
+        if (reply.hasGap()) {
+            responses.gap = responses.gap == null ? reply.getGap() : HistoryGaps.merge(responses.gap, reply.getGap());
+        }
+        return responses.gap == null
+                ? node.name() + " runs " + OLD_VERSION
+                : "not all nodes could be asked, and on the others " + HistoryGaps.explain(request, responses.gap);
+    }
+}

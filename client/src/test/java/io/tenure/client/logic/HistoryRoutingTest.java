@@ -1,0 +1,111 @@
+package io.tenure.client.logic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.protocol.proto.ChangesRequest;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.HistoryGap;
+import io.tenure.protocol.proto.HistoryReply;
+import io.tenure.protocol.proto.HistoryRequest;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.PastMoment;
+import io.tenure.protocol.proto.PastScanRequest;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Which nodes a read of the past asks, and when it gives up. */
+final class HistoryRoutingTest {
+    private static final HistoryRequest STATE = HistoryRequest.newBuilder()
+            .setScan(PastScanRequest.newBuilder().setRevision(50))
+            .build();
+    private static final HistoryRequest CHANGES = HistoryRequest.newBuilder()
+            .setChanges(ChangesRequest.newBuilder().setUntilRevision(50))
+            .build();
+
+    private final LogicScript script = new LogicScript(1);
+    private final List<Integer> asked = new ArrayList<>();
+
+    @Test
+    void oldNodesAndGapsAreSkippedAndTheNextRequestGoesToTheNodeThatHasTheState() {
+        ClientReply.Builder[] replies = {
+            old(), gap(10, 60), done(HistoryReply.newBuilder().setProgressPercent(7))
+        };
+        assertThat(historyOf(read(STATE, replies)).getProgressPercent()).isEqualTo(7);
+        assertThat(asked).containsExactly(0, 1, 2);
+        read(STATE, replies);
+        assertThat(asked).containsExactly(2);
+    }
+
+    @Test
+    void aStateThatNoNodeHasEndsWithTheNearestStatesOfAllNodes() {
+        HistoryGap gap = historyOf(read(STATE, gap(10, 60), gap(20, 70), old())).getGap();
+        assertThat(HistoryGaps.explain(STATE, gap))
+                .isEqualTo(
+                        "revision 50 is not in the history; the nearest earlier state is revision 20; the nearest later state is revision 60");
+    }
+
+    @Test
+    void whileANodeIsDownAStateIsNotReportedAsLostButAListOfChangesEnds() {
+        script.down.add(2);
+        Result.Failed failed = (Result.Failed) read(STATE, gap(10, 60), gap(10, 60));
+        assertThat(failed.failure()).isEqualTo(Result.Failure.NOT_DONE);
+        assertThat(failed.reason()).contains("revision 60", "h2:7202");
+        assertThat(historyOf(read(CHANGES, gap(10, 60), gap(10, 60))).hasGap()).isTrue();
+    }
+
+    @Test
+    void aNodeThatIsBusyOrLagsMayStillHaveTheHistory() {
+        ClientReply.Builder lags =
+                done(HistoryReply.newBuilder().setGap(HistoryGap.newBuilder().setCause(HistoryGap.Cause.NOT_REACHED)));
+        assertThat(read(STATE, gap(10, 60), lags, old())).isInstanceOf(Result.Failed.class);
+        assertThat(read(CHANGES, gap(10, 60), LogicScript.reply(0, Outcome.BUSY), old()))
+                .isInstanceOf(Result.Failed.class);
+    }
+
+    @Test
+    void aClusterOfOldNodesRefusesAtOnce() {
+        Result.Failed failed = (Result.Failed) read(STATE, old(), old(), old());
+        assertThat(failed.failure()).isEqualTo(Result.Failure.INVALID);
+        assertThat(failed.reason()).contains("upgrade");
+        assertThat(asked).hasSize(3);
+    }
+
+    private Result read(HistoryRequest request, ClientReply.Builder... replyByNode) {
+        asked.clear();
+        long read = script.logic.readSpan(
+                script.now,
+                ClientRequest.newBuilder().setHistory(request).build(),
+                script.now + 500 * LogicScript.MILLIS);
+        while (!script.results.containsKey(read)) {
+            LogicScript.Sent sent = script.sent.poll();
+            if (sent == null) {
+                script.pass(1);
+            } else if (sent.request().hasHistory()) {
+                asked.add(sent.node());
+                script.answer(sent, replyByNode[sent.node()].setNodeId(sent.node()));
+            }
+        }
+        return script.results.get(read);
+    }
+
+    private static HistoryReply historyOf(Result result) {
+        return ((Result.RangeRead) result).reply().getHistory();
+    }
+
+    private static ClientReply.Builder old() {
+        return LogicScript.reply(0, Outcome.INVALID).setReason("a request needs an operation");
+    }
+
+    private static ClientReply.Builder gap(long before, long after) {
+        return done(HistoryReply.newBuilder()
+                .setGap(HistoryGap.newBuilder()
+                        .setBefore(PastMoment.newBuilder().setRevision(before))
+                        .setAfter(PastMoment.newBuilder().setRevision(after))));
+    }
+
+    private static ClientReply.Builder done(HistoryReply.Builder history) {
+        return LogicScript.reply(0, Outcome.DONE).setHistory(history);
+    }
+}
