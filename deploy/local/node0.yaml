@@ -79,6 +79,10 @@ profile: lan
 # With true, a leader without a valid lease refuses reads and writes. With false, it serves both by contacting a majority.
 # strictLease: false
 
+# With true, a distant follower confirms writes to its nearby clients, which saves them a round trip. In exchange, linearizable reads
+# of a key wait for a write to it that is in flight (docs/regions.md). The leader's value counts. It cannot be used with strictLease.
+# earlyCommit: false
+
 # The first delete, condition or transaction upgrades the cluster to storage format 2. The first change of members, user, read lease or
 # atomic write of over 1,000 keys upgrades it to format 3. Neither upgrade can be undone.
 # With 1 or 2 on any member, such requests are refused, so that you can still roll back to an older version (docs/upgrading.md).

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * @param profile supplies the timing that the file does not set
  * @param adaptiveTiming whether the timing only starts with these values and then adapts to measured round trips
  * @param strictLease whether the leader refuses both reads and writes without a lease
+ * @param earlyCommit whether, while this node leads, distant followers may confirm writes to their nearby clients
  * @param clockDriftMax the largest error of a clock's rate, as a fraction (docs/internals/lease.md, 1.1)
  * @param formatMax the highest format of log and snapshots to which the cluster may upgrade
  * @param dataFormat the format to which this node upgrades the cluster when it leads; 1 if the file asks for none
@@ -46,6 +47,7 @@ public record Settings(
         Timing timing,
         boolean adaptiveTiming,
         boolean strictLease,
+        boolean earlyCommit,
         double clockDriftMax,
         int formatMax,
         int dataFormat,
@@ -292,6 +294,7 @@ public record Settings(
         text.append(timingSummary()).append("\n");
         text.append("threading " + lower(threading) + ", log level " + lower(logLevel)
                 + (dataFormat > Format.FIRST ? ", upgrade to format " + dataFormat : "")
+                + (earlyCommit ? ", earlyCommit" : "")
                 + (formatMax < Format.LATEST ? ", no upgrade beyond format " + formatMax : "") + "\n");
         text.append(placement.summary(members)).append('\n');
         text.append(dump.summary())

@@ -21,6 +21,7 @@ public final class SettingsKeys {
             "electionTimeoutMillis",
             "adaptiveTiming",
             "strictLease",
+            "earlyCommit",
             "clockDriftMax",
             "formatMax",
             "dataFormat",

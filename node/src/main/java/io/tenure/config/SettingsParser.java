@@ -115,6 +115,7 @@ final class SettingsParser {
                 timing,
                 durations.adaptive(),
                 strictLease,
+                earlyCommit(strictLease),
                 clockDriftMax,
                 formatMax,
                 dataFormat(formatMax),
@@ -163,6 +164,19 @@ final class SettingsParser {
                     "a member has readLease: true, which needs format 3",
                     "3, or no readLease");
         }
+    }
+
+    private boolean earlyCommit(boolean strictLease) {
+        boolean earlyCommit = top.bool("earlyCommit", false);
+        if (earlyCommit && strictLease) {
+            String origin = top.has("strictLease") ? "strictLease" : "strictLease, which the profile assignment sets,";
+            throw top.refuse(
+                    "earlyCommit",
+                    "true",
+                    origin + " lets only the leader confirm writes",
+                    "false, or true with strictLease: false");
+        }
+        return earlyCommit;
     }
 
     private List<Member> listedMembers() {

@@ -12,7 +12,7 @@ import java.util.function.ToLongFunction;
  *
  * <ol>
  *   <li>Load the published lease. It must exist, and the key must not be in limbo (written by an entry not yet known to be committed).
- *   <li>Check that the applied index has reached the lease's minimum index.
+ *   <li>Check that the applied index has reached the lease's minimum index, and the last offered entry for the key.
  *   <li>Read the map, while no transaction is half applied.
  *   <li>Read the clock itself, not a cached time. It must be before the lease's end.
  *   <li>Load the lease again. It must have the same term and epoch, and must still cover the time of step 4.
@@ -94,7 +94,12 @@ public final class LeaseRead {
 
     private Step checkApplied() {
         index = store.appliedIndex();
-        return index >= lease.readIndexFloor() ? Step.READ_MAP : Step.NOT_COVERED;
+        return index >= lease.readIndexFloor() && hasAppliedOffers() ? Step.READ_MAP : Step.NOT_COVERED;
+    }
+
+    /** A follower may already have shown an offered write to its clients. */
+    private boolean hasAppliedOffers() {
+        return index >= lease.offered().lastIndex() || index >= lease.offered().indexOf(keyHash.applyAsLong(key));
     }
 
     private Step readMap() {

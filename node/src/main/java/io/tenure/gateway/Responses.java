@@ -373,6 +373,11 @@ final class Responses {
                 new Explained(Outcome.NUMBER_TOO_OLD, "the request ID is too old: it is below the session's window");
             case LEADER_SILENT ->
                 new Explained(Outcome.NOT_CURRENT, node + " knows no leader, or got no response from the leader");
+            case OFFER_UNCOMMITTED ->
+                new Explained(
+                        Outcome.BUSY,
+                        node
+                                + " is waiting for a write that the read must reflect to commit; a member may be slow, full or unreachable");
             case BEHIND ->
                 new Explained(
                         Outcome.NOT_CURRENT, node + " has not yet applied the log entries that the read must reflect");

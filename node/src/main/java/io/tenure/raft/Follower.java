@@ -17,6 +17,9 @@ final class Follower implements RoleState {
     /** The leader's commit index from a ReadIndex reply. It may be beyond the end of this log. */
     private long confirmedCommit;
 
+    /** The offers and reports of this term; null until the first one arrives. */
+    private SyncReports reports;
+
     Follower(NodeState node) {
         this.node = node;
         resetElectionTimer();
@@ -61,6 +64,7 @@ final class Follower implements RoleState {
         verifiedIndex = 0;
         acknowledgedIndex = 0;
         confirmedCommit = 0;
+        reports = null;
         chunks.clear();
     }
 
@@ -69,6 +73,22 @@ final class Follower implements RoleState {
         confirmedCommit = Math.max(confirmedCommit, index);
         if (!node.isInstalling()) {
             node.commitTo(Math.min(confirmedCommit, verifiedIndex));
+        }
+    }
+
+    /** Records an offer or a report of this term. */
+    void onSynced(int from, Message.Synced synced) {
+        if (reports == null) {
+            reports = new SyncReports(node);
+        }
+        reports.onSynced(from, synced);
+    }
+
+    /** Reports and commits what the leader's offers allow. Called once per turn. */
+    void commitEarly() {
+        if (reports != null && !node.isInstalling()) {
+            reports.report(acknowledgedIndex);
+            reports.commit(verifiedIndex);
         }
     }
 

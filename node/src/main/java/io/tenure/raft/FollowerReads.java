@@ -26,16 +26,19 @@ final class FollowerReads {
 
     private static final long UNKNOWN = -1;
 
+    private record Read(long ticket, long keyHash) {}
+
     /** Reads that wait for a ReadIndex reply, or for an index to be committed. */
     private static final class Waiting {
-        private final List<Long> tickets;
+        private final List<Read> reads;
         private final long term;
         private final long sinceNanos;
         private final long deadlineNanos;
         private long index;
+        private long offeredIndex;
 
-        private Waiting(List<Long> tickets, long term, long sinceNanos, long deadlineNanos, long index) {
-            this.tickets = tickets;
+        private Waiting(List<Read> reads, long term, long sinceNanos, long deadlineNanos, long index) {
+            this.reads = reads;
             this.term = term;
             this.sinceNanos = sinceNanos;
             this.deadlineNanos = deadlineNanos;
@@ -48,36 +51,44 @@ final class FollowerReads {
 
     private final NodeState node;
     private final ArrayDeque<Leased> leased = new ArrayDeque<>();
-    private List<Long> unsent = new ArrayList<>();
+    private List<Read> unsent = new ArrayList<>();
     private final Map<Long, Waiting> requests = new HashMap<>();
     private final PriorityQueue<Waiting> byIndex = new PriorityQueue<>(Comparator.comparingLong(each -> each.index));
     /** All waiting reads except those in {@link #unsent}, oldest first. */
     private final Set<Waiting> byAge = new LinkedHashSet<>();
+
+    private final FollowerOfferReads offerReads;
 
     private int size;
     private long lastNumber;
 
     FollowerReads(NodeState node) {
         this.node = node;
+        this.offerReads = new FollowerOfferReads(node);
     }
 
     void onRead(Input.ReadHere read) {
         boolean newest = read.index() == Input.ReadHere.NEWEST;
-        if (newest && node.readLease.isValid(node.now) && size < PENDING_MAX) {
+        if (newest && node.readLease.isValid(node.now) && hasRoom()) {
             size++;
             leased.add(new Leased(read.ticket(), read.keyHash(), node.now));
         } else if (newest && node.leader == NodeState.NO_LEADER) {
             node.refuse(read.ticket(), Outcome.LEADER_SILENT);
-        } else if (size >= PENDING_MAX) {
+        } else if (!hasRoom()) {
             node.refuse(read.ticket(), Outcome.BUSY);
         } else {
             size++;
+            Read added = new Read(read.ticket(), read.keyHash());
             if (newest) {
-                unsent.add(read.ticket());
+                unsent.add(added);
             } else {
-                byIndex.add(startWaiting(List.of(read.ticket()), read.index()));
+                byIndex.add(startWaiting(List.of(added), read.index()));
             }
         }
+    }
+
+    private boolean hasRoom() {
+        return size + offerReads.size() < PENDING_MAX;
     }
 
     /** Handles the leader's reply, and returns whether it has a valid commit index for a pending request. */
@@ -91,17 +102,19 @@ final class FollowerReads {
             return false;
         }
         request.index = reply.index();
+        request.offeredIndex = reply.offeredIndex();
         byIndex.add(request);
-        node.stamps.onConfirmed(request.sinceNanos, reply.index(), node.appliedIndex);
+        node.stamps.onConfirmed(request.sinceNanos, Math.max(reply.index(), reply.offeredIndex()), node.appliedIndex);
         return true;
     }
 
     /** Completes the reads that are ready, fails the expired ones, and sends a ReadIndex request for the new ones. */
-    void finishTurn(boolean leads) {
+    void finishTurn(boolean leads, long verifiedIndex) {
         settleLeased();
         while (!byIndex.isEmpty() && byIndex.peek().index <= node.commitIndex()) {
             answer(byIndex.poll());
         }
+        offerReads.finishTurn(verifiedIndex);
         boolean follows = node.leader != NodeState.NO_LEADER && !leads;
         requests.values().removeIf(each -> {
             boolean over = !follows || each.term != node.term() || node.now - each.deadlineNanos >= 0;
@@ -112,7 +125,7 @@ final class FollowerReads {
         });
         failExpired();
         if (!unsent.isEmpty() && !follows) {
-            unsent.forEach(ticket -> node.refuse(ticket, Outcome.LEADER_SILENT));
+            unsent.forEach(read -> node.refuse(read.ticket, Outcome.LEADER_SILENT));
             size -= unsent.size();
             unsent.clear();
         } else if (!unsent.isEmpty() && requests.size() < REQUESTS_MAX) {
@@ -135,7 +148,7 @@ final class FollowerReads {
                 size--;
                 node.output.ready.add(new Output.Ready(read.ticket, lease.readIndexFloor()));
             } else {
-                unsent.add(read.ticket);
+                unsent.add(new Read(read.ticket, read.keyHash));
             }
         }
     }
@@ -145,19 +158,21 @@ final class FollowerReads {
         if (!leased.isEmpty()) {
             return node.now + 1;
         }
-        return byAge.isEmpty() ? Long.MAX_VALUE : byAge.iterator().next().deadlineNanos;
+        return Math.min(
+                offerReads.wakeAtNanos(),
+                byAge.isEmpty() ? Long.MAX_VALUE : byAge.iterator().next().deadlineNanos);
     }
 
     private void sendRequest() {
         lastNumber = lastNumber == 0 ? node.drawNumber() : lastNumber + 1;
         requests.put(lastNumber, startWaiting(unsent, UNKNOWN));
         unsent = new ArrayList<>();
-        node.send(node.leader, new Message.ReadIndex(node.term(), lastNumber));
+        node.send(node.leader, new Message.ReadIndex(node.term(), lastNumber, true));
     }
 
-    private Waiting startWaiting(List<Long> tickets, long index) {
+    private Waiting startWaiting(List<Read> reads, long index) {
         long timeoutNanos = WAIT_TIMEOUTS * node.timing().electionTimeoutMaxNanos();
-        Waiting waiting = new Waiting(tickets, node.term(), node.now, node.now + timeoutNanos, index);
+        Waiting waiting = new Waiting(reads, node.term(), node.now, node.now + timeoutNanos, index);
         byAge.add(waiting);
         return waiting;
     }
@@ -175,18 +190,24 @@ final class FollowerReads {
 
     private void answer(Waiting waiting) {
         end(waiting);
-        waiting.tickets.forEach(ticket -> node.output.ready.add(new Output.Ready(ticket, waiting.index)));
+        for (Read read : waiting.reads) {
+            if (waiting.offeredIndex > node.commitIndex()) {
+                offerReads.add(read.ticket, read.keyHash, waiting.term, waiting.offeredIndex);
+            } else {
+                node.output.ready.add(new Output.Ready(read.ticket, Math.max(waiting.index, waiting.offeredIndex)));
+            }
+        }
     }
 
     private void giveUp(Waiting waiting) {
         end(waiting);
         boolean unanswered = waiting.index == UNKNOWN;
         Outcome reason = unanswered ? Outcome.LEADER_SILENT : Outcome.BEHIND;
-        waiting.tickets.forEach(ticket -> node.refuse(ticket, reason));
+        waiting.reads.forEach(read -> node.refuse(read.ticket, reason));
     }
 
     private void end(Waiting waiting) {
         byAge.remove(waiting);
-        size -= waiting.tickets.size();
+        size -= waiting.reads.size();
     }
 }

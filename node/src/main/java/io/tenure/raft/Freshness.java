@@ -12,7 +12,7 @@ public final class Freshness {
      * A time and index that a leader has confirmed.
      *
      * @param sinceNanos when this node sent the message that the leader replied to, on this node's clock
-     * @param index the leader's commit index after it received that message
+     * @param index the higher of the leader's commit index and offered index after it received that message
      */
     public record Confirmed(long sinceNanos, long index) {}
 

@@ -44,6 +44,19 @@ public sealed interface Input {
      */
     record Confirm(long ticket, long index) implements Input {}
 
+    /** Asks the leader to let followers commit its entries up to {@code index} by themselves, if that is safe. There is no response. */
+    record Offer(long index) implements Input {}
+
+    /**
+     * A linearizable read at the leader, of keys that an offered but uncommitted entry changes. Such a read must use this input instead of
+     * any other. It gets an {@link Output.Ready} once leadership is confirmed and that entry is committed, and is refused after it has
+     * waited for the entry for an election timeout.
+     *
+     * @param offeredIndex the last such entry when the read arrived; see {@code Raft.offeredKeys}
+     * @param needsRound whether leadership must be confirmed by a majority, even if the lease is valid
+     */
+    record ReadOffered(long ticket, long offeredIndex, boolean needsRound) implements Input {}
+
     /**
      * A read that any node may answer (docs/internals/lease.md, 8). Answered by {@link Output.Ready} or {@link Output.Refused}. A follower
      * refuses the read after waiting an election timeout for the leader's reply and the local commit.

@@ -24,6 +24,7 @@ final class Leader implements RoleState {
     private final PendingWrites writes = new PendingWrites();
     private final LeaderReads reads;
     private final ReadHolders holders;
+    private final Offers offers;
     private final Replication replication;
     private final FullDisks disks;
     private final CommitWatchdog commitWatchdog;
@@ -54,9 +55,10 @@ final class Leader implements RoleState {
         this.roundTrips = new RoundTrips(configuration.members().size());
         this.followers = new Followers(node);
         this.holders = new ReadHolders(node, followers);
+        this.offers = new Offers(node, followers, holders);
         this.disks = new FullDisks(node, followers, lease);
-        this.replication = new Replication(node, lease, holders, disks, this::isCommitIndexCurrent);
-        this.reads = new LeaderReads(node);
+        this.replication = new Replication(node, lease, holders, offers, disks, this::isCommitIndexCurrent);
+        this.reads = new LeaderReads(node, offers);
         this.commitWatchdog = new CommitWatchdog(node, followers);
         this.notice = new CommitNotice(node.commitIndex());
         this.askedSinceNanos = node.now;
@@ -188,6 +190,19 @@ final class Leader implements RoleState {
         }
     }
 
+    void readOffered(Input.ReadOffered read) {
+        Outcome refusal = refusal();
+        if (refusal != null) {
+            node.refuse(read.ticket(), refusal);
+        } else {
+            reads.addOffered(read);
+        }
+    }
+
+    Offers offers() {
+        return offers;
+    }
+
     FullDisks disks() {
         return disks;
     }
@@ -197,18 +212,15 @@ final class Leader implements RoleState {
     }
 
     /** Handles a follower's ReadIndex request. With a valid lease, it needs no round of heartbeats. */
-    void readIndex(int from, long number) {
+    void readIndex(int from, Message.ReadIndex request) {
         if (refusal() != null) {
-            node.send(from, Message.ReadIndexReply.refusal(node.term(), number));
-        } else if (isCommitIndexCurrent()) {
-            readIndexFloor = Math.max(readIndexFloor, node.commitIndex());
-            node.send(from, new Message.ReadIndexReply(node.term(), number, node.commitIndex()));
+            node.send(from, Message.ReadIndexReply.refusal(node.term(), request.number()));
         } else {
-            reads.addFor(from, number);
+            reads.addFor(from, request, isCommitIndexCurrent());
         }
     }
 
-    /** Whether the commit index is known to cover every write that any client has seen (docs/internals/lease.md, 8.4). */
+    /** Whether the commit index and the offers are known to cover every write that any client has seen (docs/internals/lease.md, 8.4). */
     private boolean isCommitIndexCurrent() {
         return ownCommitted && currentLease() != null;
     }
@@ -426,6 +438,7 @@ final class Leader implements RoleState {
                 replication.replicate(follower);
             }
         }
+        offers.send();
         notice.turn(node.now, node.commitIndex(), node.commitIndexForFollowers(), followers.all(), replication::beat);
         if (followers.voters().length == 0) {
             answerReads();
@@ -435,7 +448,8 @@ final class Leader implements RoleState {
 
     /** Completes confirmed reads. Followers may then serve entries not yet applied here, so lease reads here wait until they are. */
     private void answerReads() {
-        readIndexFloor = Math.max(readIndexFloor, reads.onQuorum(lease.quorumSeq()));
+        reads.onQuorum(lease.quorumSeq());
+        readIndexFloor = Math.max(readIndexFloor, reads.sentIndex());
     }
 
     /** Fails all pending requests when leadership ends. */
@@ -448,7 +462,7 @@ final class Leader implements RoleState {
     Lease currentLease() {
         long end = lease.endNanos(node.now, node.now);
         boolean usable = end - node.now > 0 && (ownCommitted || !parameters.strictLease()) && node.isDiskHealthy();
-        return usable ? new Lease(node.term(), lease.epoch(), end, readIndexFloor, limbo) : null;
+        return usable ? new Lease(node.term(), lease.epoch(), end, readIndexFloor, limbo, offers.keys()) : null;
     }
 
     /** Opens the term with a NO-OP: at once, or with strictLease after every old lease has run out. */
@@ -490,7 +504,7 @@ final class Leader implements RoleState {
             heartbeatDueNanos = node.now + node.timing().heartbeatNanos();
             if (isCommitIndexCurrent()) {
                 // This lets the node serve reads with bounded staleness if it is partitioned later.
-                node.stamps.onConfirmed(node.now, node.commitIndex(), node.appliedIndex);
+                node.stamps.onConfirmed(node.now, offers.committedOrOffered(), node.appliedIndex);
             }
         }
         for (Progress follower : followers.all()) {

@@ -14,6 +14,8 @@ import java.util.PriorityQueue;
  *
  * <p>The term's first commit may have to wait for an earlier leader's lease, while the new leader gets its own lease much sooner. So until
  * that commit, a waiting read completes as soon as the new lease covers its key (docs/internals/lease.md, 5.2).
+ *
+ * <p>Once leadership is confirmed, a read may still wait for an offered entry (docs/internals/early-commit.md).
  */
 final class LeaderReads {
     /** Limits the rounds in flight, and so how fast sequence numbers are used. Reads that arrive at the limit share the next round. */
@@ -21,18 +23,24 @@ final class LeaderReads {
 
     private static final int NO_PEER = -1;
 
-    /** Who waits for a read: a follower and its request number, or {@link #NO_PEER} and the ticket of a local request. */
-    private record Reader(int peer, long number) {}
+    /**
+     * Who waits for a read: a follower and its request number, or {@link #NO_PEER} and the ticket of a local request.
+     *
+     * @param offeredIndex the offered entry that must be committed before the response, or 0
+     */
+    private record Reader(int peer, long number, long offeredIndex) {}
 
     /** A read that waits for the leader's first lease. */
     private record Uncovered(long ticket, long keyHash, long askedNanos) {}
 
     /** An {@link Input.Confirm} request that waits for its index to be committed. */
-    private record Unconfirmed(long ticket, long index, long askedNanos) {}
+    private record Unconfirmed(Reader reader, long index, long askedNanos) {}
 
     private record Round(long seq, long readIndex, List<Reader> readers) {}
 
     private final NodeState node;
+    private final Offers offers;
+    private final OfferWaits<Reader> offerWaits;
     private final ArrayDeque<Round> rounds = new ArrayDeque<>();
     private List<Reader> waiting = new ArrayList<>();
     private final ArrayDeque<Uncovered> uncovered = new ArrayDeque<>();
@@ -45,30 +53,57 @@ final class LeaderReads {
     /** Whether the lease was valid in the last call of {@link #settle}. */
     private boolean wasLeased;
 
+    /** The highest read index that was sent to a follower. */
+    private long sentIndex;
+
     private int size;
 
-    LeaderReads(NodeState node) {
+    LeaderReads(NodeState node, Offers offers) {
         this.node = node;
+        this.offers = offers;
+        this.offerWaits = new OfferWaits<>(node);
     }
 
     /** Adds a client's read. See {@link Input.Read} for {@code keyHash}. */
     void add(long ticket, long keyHash) {
         if (keyHash == Entry.NO_KEY) {
-            addFor(NO_PEER, ticket);
+            addToRound(new Reader(NO_PEER, ticket, 0));
         } else {
             uncovered.add(new Uncovered(ticket, keyHash, node.now));
             size++;
         }
     }
 
-    /** Adds a read to the next ReadIndex round. */
-    void addFor(int peer, long number) {
-        waiting.add(new Reader(peer, number));
+    void addOffered(Input.ReadOffered read) {
+        Reader reader = new Reader(NO_PEER, read.ticket(), read.offeredIndex());
+        if (read.needsRound()) {
+            addToRound(reader);
+        } else {
+            addUnconfirmed(reader, 0);
+        }
+    }
+
+    /** Adds a follower's request. It needs no round if {@code isConfirmed}. The leader waits in place of a follower that knows no offers. */
+    void addFor(int peer, Message.ReadIndex request, boolean isConfirmed) {
+        Reader reader = new Reader(peer, request.number(), request.awaitsOffers() ? 0 : offers.uncommittedIndex());
+        if (isConfirmed) {
+            onConfirmed(reader, node.commitIndex());
+        } else {
+            addToRound(reader);
+        }
+    }
+
+    private void addToRound(Reader reader) {
+        waiting.add(reader);
         size++;
     }
 
     void addUnconfirmed(long ticket, long index) {
-        justAsked.add(new Unconfirmed(ticket, index, node.now));
+        addUnconfirmed(new Reader(NO_PEER, ticket, 0), index);
+    }
+
+    private void addUnconfirmed(Reader reader, long index) {
+        justAsked.add(new Unconfirmed(reader, index, node.now));
         size++;
     }
 
@@ -82,18 +117,18 @@ final class LeaderReads {
             unconfirmed.add(justAsked.remove());
         }
         while (ownCommitted && !unconfirmed.isEmpty() && unconfirmed.peek().index <= node.commitIndex()) {
-            long ticket = unconfirmed.remove().ticket;
+            Reader reader = unconfirmed.remove().reader;
             if (isLeased) {
-                node.output.ready.add(new Output.Ready(ticket, node.commitIndex()));
+                onConfirmed(reader, node.commitIndex());
                 size--;
             } else {
-                waiting.add(new Reader(NO_PEER, ticket));
+                waiting.add(reader);
             }
         }
     }
 
     int size() {
-        return size;
+        return size + offerWaits.size();
     }
 
     /** Whether any read is waiting for the first lease. */
@@ -115,7 +150,7 @@ final class LeaderReads {
             }
             uncovered.remove();
             if (ownCommitted || lease.limbo().contains(read.keyHash)) {
-                waiting.add(new Reader(NO_PEER, read.ticket));
+                waiting.add(new Reader(NO_PEER, read.ticket, 0));
             } else {
                 node.output.ready.add(new Output.Ready(read.ticket, lease.readIndexFloor()));
                 size--;
@@ -123,9 +158,9 @@ final class LeaderReads {
         }
     }
 
-    /** Requests another turn at once if reads are waiting only for a later clock reading. */
+    /** Requests another turn at once if reads are waiting only for a later clock reading, and otherwise at the next timeout. */
     long wakeAtNanos() {
-        return (wantLease() && wasLeased) || !justAsked.isEmpty() ? node.now + 1 : Long.MAX_VALUE;
+        return (wantLease() && wasLeased) || !justAsked.isEmpty() ? node.now + 1 : offerWaits.wakeAtNanos();
     }
 
     boolean needsRound() {
@@ -138,22 +173,48 @@ final class LeaderReads {
         waiting = new ArrayList<>();
     }
 
-    /** Completes the rounds up to {@code quorumSeq}. Returns the highest read index that it sent to a follower, or 0. */
-    long onQuorum(long quorumSeq) {
-        long sentIndex = 0;
+    /** Completes the rounds up to {@code quorumSeq}, and the reads that need wait no longer for an offered entry. */
+    void onQuorum(long quorumSeq) {
         while (!rounds.isEmpty() && rounds.peek().seq <= quorumSeq) {
             Round round = rounds.poll();
             for (Reader reader : round.readers) {
-                if (reader.peer == NO_PEER) {
-                    node.output.ready.add(new Output.Ready(reader.number, round.readIndex));
-                } else {
-                    node.send(reader.peer, new Message.ReadIndexReply(node.term(), reader.number, round.readIndex));
-                    sentIndex = round.readIndex;
-                }
+                onConfirmed(reader, round.readIndex);
             }
             size -= round.readers.size();
         }
+        for (Reader reader = offerWaits.pollCommitted(); reader != null; reader = offerWaits.pollCommitted()) {
+            respond(reader, node.commitIndex());
+        }
+        for (Reader reader = offerWaits.pollExpired(); reader != null; reader = offerWaits.pollExpired()) {
+            // A follower's request has timed out at the follower too.
+            if (reader.peer == NO_PEER) {
+                node.refuse(reader.number, Outcome.OFFER_UNCOMMITTED);
+            }
+        }
+    }
+
+    long sentIndex() {
         return sentIndex;
+    }
+
+    private void onConfirmed(Reader reader, long readIndex) {
+        if (reader.offeredIndex > node.commitIndex()) {
+            offerWaits.add(reader, reader.offeredIndex, node.now);
+        } else {
+            respond(reader, Math.max(readIndex, reader.offeredIndex));
+        }
+    }
+
+    /** The offered index has a field of its own, because a follower commits up to the read index. */
+    private void respond(Reader reader, long readIndex) {
+        if (reader.peer == NO_PEER) {
+            node.output.ready.add(new Output.Ready(reader.number, readIndex));
+        } else {
+            long offeredIndex =
+                    offers.keys().lastIndex() > readIndex ? offers.keys().lastIndex() : 0;
+            node.send(reader.peer, new Message.ReadIndexReply(node.term(), reader.number, readIndex, offeredIndex));
+            sentIndex = Math.max(sentIndex, readIndex);
+        }
     }
 
     /** Refuses the reads of local clients, which retry elsewhere. Followers drop their requests when the term changes. */
@@ -162,7 +223,8 @@ final class LeaderReads {
         waiting.forEach(this::refuse);
         uncovered.forEach(read -> node.refuse(read.ticket, Outcome.NOT_LEADER));
         unconfirmed.addAll(justAsked);
-        unconfirmed.forEach(each -> node.refuse(each.ticket, Outcome.NOT_LEADER));
+        unconfirmed.forEach(each -> refuse(each.reader));
+        offerWaits.failAll(this::refuse);
         unconfirmed.clear();
         justAsked.clear();
         rounds.clear();

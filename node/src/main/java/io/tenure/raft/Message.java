@@ -120,7 +120,7 @@ public sealed interface Message extends PeerMessage {
      * Repeats the stamp (see {@link Stamps}) that identifies a follower's latest reply. Only a leader that holds its lease and has
      * committed in its term sends it.
      *
-     * @param commitIndex the leader's commit index after it received the stamp; it may exceed {@code leaderCommit}
+     * @param commitIndex the higher of the leader's commit index and offered index after it received the stamp; it may be uncommitted
      * @param grantsReadLease whether the follower gets a read lease, counted from the stamp, if it appends all entries of the message
      */
     record Echo(long stamp, long commitIndex, boolean grantsReadLease) {
@@ -183,15 +183,25 @@ public sealed interface Message extends PeerMessage {
      * A follower requests the leader's commit index, to serve linearizable reads (docs/internals/lease.md, 8.3).
      *
      * @param number identifies the request, and is unique across the follower's restarts
+     * @param awaitsOffers whether the follower respects {@link ReadIndexReply#offeredIndex}, which version 0.2.0 does not
      */
-    record ReadIndex(long term, long number) implements Message {}
+    record ReadIndex(long term, long number, boolean awaitsOffers) implements Message {
+        public ReadIndex(long term, long number) {
+            this(term, number, false);
+        }
+    }
 
     /**
      * The reply to {@link ReadIndex}.
      *
      * @param index the commit index of a confirmed leader, or -1 for a refusal
+     * @param offeredIndex how far other followers may have committed, if that is beyond {@code index}; otherwise 0
      */
-    record ReadIndexReply(long term, long number, long index) implements Message {
+    record ReadIndexReply(long term, long number, long index, long offeredIndex) implements Message {
+        public ReadIndexReply(long term, long number, long index) {
+            this(term, number, index, 0);
+        }
+
         /** Creates the reply of a node that does not lead the request's term, is overloaded, or lacks the lease that strictLease needs. */
         public static ReadIndexReply refusal(long term, long number) {
             return new ReadIndexReply(term, number, -1);
@@ -241,4 +251,12 @@ public sealed interface Message extends PeerMessage {
      * not adopt the term, because a restarted node may be in a term that no other node has reached.
      */
     record LeaseRelease(long term, Release release) implements Message {}
+
+    /**
+     * States that the sender has synced the log of this term's leader up to {@code index} (docs/internals/early-commit.md). A node in
+     * another term ignores it.
+     *
+     * @param isOffer whether this is the leader's offer, which allows an early commit, rather than a follower's report
+     */
+    record Synced(long term, long index, boolean isOffer) implements Message {}
 }

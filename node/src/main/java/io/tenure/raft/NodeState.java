@@ -47,6 +47,7 @@ final class NodeState {
     final Stamps stamps;
 
     final HeldLease readLease;
+    final EarlyCommitCounts earlyCommits = new EarlyCommitCounts();
 
     /** A lower bound of the applied index, or {@link #NOT_REPORTED} before the first {@link Input.Applied}. */
     long appliedIndex = NOT_REPORTED;

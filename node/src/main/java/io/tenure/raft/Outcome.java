@@ -23,6 +23,8 @@ public enum Outcome {
     LEADER_SILENT,
     /** Certainly not done: the index that the read must see is not committed here yet. */
     BEHIND,
+    /** Certainly not done: the read has waited too long for an entry that a follower may have committed early. */
+    OFFER_UNCOMMITTED,
     /** Certainly not done: the transfer's target is not a member. */
     TARGET_UNKNOWN,
     /** Certainly not done: the transfer's target is a learner, or is being removed. */

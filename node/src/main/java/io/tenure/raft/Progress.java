@@ -17,6 +17,9 @@ final class Progress {
     /** The follower's position in the leader's newest configuration. */
     int slot;
 
+    /** The highest index that the follower was offered (see {@link Offers}). */
+    long offeredIndex;
+
     private final long inflightBytesMax;
     private final ArrayDeque<Inflight> inflight = new ArrayDeque<>();
     private long inflightBytes;

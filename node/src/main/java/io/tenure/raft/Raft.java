@@ -1,6 +1,7 @@
 package io.tenure.raft;
 
 import io.tenure.raft.lease.Lease;
+import io.tenure.raft.lease.OfferedKeys;
 import io.tenure.raft.lease.ReadGrants;
 import io.tenure.raft.lease.Release;
 import java.util.List;
@@ -55,6 +56,12 @@ public final class Raft {
             onRead(read);
         } else if (input instanceof Input.Confirm confirm) {
             onConfirm(confirm);
+        } else if (input instanceof Input.Offer offer) {
+            if (role instanceof Leader leader) {
+                leader.offers().want(offer.index());
+            }
+        } else if (input instanceof Input.ReadOffered read) {
+            onReadOffered(read);
         } else if (input instanceof Input.Deadlines deadlines) {
             node.time.setNeeded(deadlines.any());
         } else if (input instanceof Input.DiskLeft disk) {
@@ -126,8 +133,10 @@ public final class Raft {
             completeChange(leader);
             leadershipTransfer.proceed(leader);
             leader.replicate();
+        } else if (role instanceof Follower follower) {
+            follower.commitEarly();
         }
-        reads.finishTurn(role instanceof Leader);
+        reads.finishTurn(role instanceof Leader, role instanceof Follower follower ? follower.verifiedIndex() : 0);
         node.evict(role instanceof Leader leader ? leader.neededFrom() : Long.MAX_VALUE);
         node.time.runUnder(node.time.isNeeded() ? lease() : null, node.now);
         if (durableIndex() >= node.log.base().index()) {
@@ -240,6 +249,21 @@ public final class Raft {
         return role instanceof Leader leader ? leader.awaitedHolder() : ReadGrants.NOBODY;
     }
 
+    /** Whether this node leads, and would act on an {@link Input.Offer} now. */
+    public boolean mayOffer() {
+        return role instanceof Leader leader && leader.offers().areAllowed();
+    }
+
+    /** Returns what this node has offered since it became the leader; nothing if it does not lead. */
+    public OfferedKeys offeredKeys() {
+        return role instanceof Leader leader ? leader.offers().keys() : OfferedKeys.NONE;
+    }
+
+    /** Returns the counters of early commit. Any thread may call this. */
+    public EarlyCommitCounts earlyCommits() {
+        return node.earlyCommits;
+    }
+
     /** Returns the bound on the staleness of this node's data, or null if there is none. */
     public Freshness freshness() {
         return node.stamps.freshness();
@@ -346,6 +370,10 @@ public final class Raft {
             onReadIndex(from, request);
         } else if (message instanceof Message.ReadIndexReply reply) {
             onReadIndexReply(reply);
+        } else if (message instanceof Message.Synced synced) {
+            if (role instanceof Follower follower && synced.term() == node.term()) {
+                follower.onSynced(from, synced);
+            }
         }
     }
 
@@ -736,6 +764,14 @@ public final class Raft {
         }
     }
 
+    private void onReadOffered(Input.ReadOffered read) {
+        if (role instanceof Leader leader) {
+            leader.readOffered(read);
+        } else {
+            node.refuse(read.ticket(), Outcome.NOT_LEADER);
+        }
+    }
+
     private void onReadHere(Input.ReadHere read) {
         if (role instanceof Leader leader && read.index() == Input.ReadHere.NEWEST) {
             leader.read(read.ticket(), read.keyHash());
@@ -747,7 +783,7 @@ public final class Raft {
     private void onReadIndex(int from, Message.ReadIndex request) {
         adoptTerm(request.term());
         if (role instanceof Leader leader && request.term() == node.term()) {
-            leader.readIndex(from, request.number());
+            leader.readIndex(from, request);
         } else {
             node.send(from, Message.ReadIndexReply.refusal(node.term(), request.number()));
         }

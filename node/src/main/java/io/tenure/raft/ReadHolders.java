@@ -47,6 +47,11 @@ final class ReadHolders {
         return grants.committable(node.now, majorityIndex, node.commitIndex(), this::onSuspended);
     }
 
+    /** Returns the highest index up to {@code index} that read leases allow to offer to this follower. */
+    long offerable(int recipient, long index) {
+        return grants.offerable(node.now, recipient, index, node.commitIndex());
+    }
+
     private void onSuspended(int holder) {
         node.event(Event.Kind.HOLDER_SUSPENDED, holder, node.term());
     }

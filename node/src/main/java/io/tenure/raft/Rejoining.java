@@ -29,7 +29,7 @@ import java.util.TreeSet;
  * committed in its own term has also committed that entry, unless it is from the same term. This node votes again once its durable log
  * reaches both such a leader's commit index and that leader's match index for it, since a leader never sends from below the match index. No
  * acknowledgement from before the loss can reach the leader later: the new incarnation's connection closed the old one before the leader
- * reported its term.
+ * reported its term. The node also waits for the leader's offered index, because a follower may have committed that far with its help.
  *
  * <p><em>Lost promises.</em> These were made before boot. So the node does not vote until the longest lease that any member may request has
  * passed since boot.
@@ -141,7 +141,7 @@ final class Rejoining {
     }
 
     /**
-     * Sets the index to catch up to, after an AppendEntry that carried the leader's actual commit index in its {@link Message.Echo}.
+     * Sets the index to catch up to, after an AppendEntry that carried the leader's commit index or offered index in its {@link Message.Echo}.
      *
      * @param verifiedIndex the last index known to match the leader's log, which is at least the end of the message
      */

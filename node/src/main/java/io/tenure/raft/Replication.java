@@ -10,6 +10,7 @@ final class Replication {
     private final Parameters parameters;
     private final LeaderLease lease;
     private final ReadHolders holders;
+    private final Offers offers;
     private final FullDisks disks;
     private final BooleanSupplier isCommitIndexCurrent;
     private boolean asksForPromises;
@@ -25,10 +26,12 @@ final class Replication {
             NodeState node,
             LeaderLease lease,
             ReadHolders holders,
+            Offers offers,
             FullDisks disks,
             BooleanSupplier isCommitIndexCurrent) {
         this.disks = disks;
         this.holders = holders;
+        this.offers = offers;
         this.isCommitIndexCurrent = isCommitIndexCurrent;
         this.node = node;
         this.parameters = node.parameters;
@@ -163,7 +166,7 @@ final class Replication {
             return null;
         }
         boolean grants = lastIndex == node.log.lastIndex() && holders.grant(follower);
-        return new Message.Echo(follower.stamp(), node.commitIndex(), grants);
+        return new Message.Echo(follower.stamp(), offers.committedOrOffered(), grants);
     }
 
     /** Returns the lease length to request: 0 before the term's NO-OP, and after the lease was given up for a transfer. */

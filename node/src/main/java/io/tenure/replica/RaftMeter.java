@@ -2,6 +2,7 @@ package io.tenure.replica;
 
 import io.tenure.model.status.CountsByNode;
 import io.tenure.raft.Configuration;
+import io.tenure.raft.EarlyCommitCounts;
 import io.tenure.raft.Event;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
@@ -202,6 +203,10 @@ public final class RaftMeter {
 
     public long sendFailuresTo(int peer) {
         return sendFailures.of(peer);
+    }
+
+    public EarlyCommitCounts earlyCommits() {
+        return raft.earlyCommits();
     }
 
     public long heartbeatFailures() {

@@ -115,7 +115,7 @@ public final class BadSettings {
         added(
                 "xyzzy: 1",
                 ":7: xyzzy is not a setting; allowed: nodeId, clusterId, members, bindAddress, dataDir, profile, "
-                        + "heartbeatMillis, leaseMillis, electionTimeoutMillis, adaptiveTiming, strictLease, clockDriftMax, formatMax, threading, "
+                        + "heartbeatMillis, leaseMillis, electionTimeoutMillis, adaptiveTiming, strictLease, earlyCommit, clockDriftMax, formatMax, threading, "
                         + "limits, snapshots, scrub, check, placement, redis, http, security, dump, logLevel");
         added("\"\": 1", ":7: \"\" is not a setting; allowed: " + String.join(", ", SettingsKeys.TOP));
         replaced(
@@ -306,6 +306,9 @@ public final class BadSettings {
                 ":7: profile: a list is not allowed: not a single value; allowed: lan, geo, assignment");
         added("threading: many", ":7: threading: many is not allowed; allowed: shared, dedicated");
         added("logLevel: verbose", ":7: logLevel: verbose is not allowed; allowed: error, warn, info, debug, trace");
+        added(
+                "earlyCommit: true\nstrictLease: true",
+                ":7: earlyCommit: true is not allowed: strictLease lets only the leader confirm writes; allowed: false, or true with strictLease: false");
         added("strictLease: ja", ":7: strictLease: ja is not allowed: neither true nor false; allowed: true, false");
         added("strictLease: 1", ":7: strictLease: 1 is not allowed: neither true nor false; allowed: true, false");
         added("dataDir: “data”", ":7: dataDir: “data” is not allowed: a curly quote; allowed: \" and ', or none");

@@ -78,6 +78,7 @@ final class CanonicalForm {
             case "Lease", "LeaderLease", "OldLeaseWait", "Promises", "ReadGrants", "ReadLease" ->
                 "raft.lease." + simpleName;
             case "Grant", "Reached" -> "raft.lease.ReadGrants$" + simpleName;
+            case "OfferWait" -> "raft.OfferWaits$OfferWait";
             case "Echo" -> "raft.Message$Echo";
             case "LeaseRead" -> "gateway.LeaseRead";
             default -> "raft." + simpleName;
@@ -231,10 +232,11 @@ final class CanonicalForm {
         }
     }
 
-    /** Maps by node id: releases, which are kept for good; promises and waits, of which those that have run out do not count. */
+    /** Maps by node id: releases and reports, which are kept for good; promises and waits, of which those that have run out do not count. */
     private void map(Map<?, ?> map) {
         List<Map.Entry<?, ?>> counting = new ArrayList<>(map.entrySet());
-        counting.removeIf(each -> !(each.getValue() instanceof Release) && deadline(each.getValue()) - now <= 0);
+        counting.removeIf(each -> !(each.getValue() instanceof Release || each.getValue() instanceof Long)
+                && deadline(each.getValue()) - now <= 0);
         number(counting.size());
         for (Map.Entry<?, ?> each : counting) {
             any(each.getKey());

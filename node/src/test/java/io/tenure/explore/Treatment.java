@@ -83,6 +83,16 @@ enum Treatment {
                 "ReadGrants.matchIndexOf",
                 "Echo.commitIndex", // only for bounded reads and rejoining, which are out of scope
                 "LeaderReads.node",
+                "LeaderReads.offers", // as the leader's own
+                "NodeState.earlyCommits", // only metrics
+                "Offers.node",
+                "Offers.followers",
+                "Offers.holders",
+                "Offers.searchedIndex", // only caches what the log says
+                "OfferedEntries.node",
+                "OfferWaits.node",
+                "OfferWait.sinceNanos", // no scope lasts for an election timeout
+                "SyncReports.node",
                 "Replication.isCommitIndexCurrent",
                 "NodeState.entries",
                 "ConfigurationLog.log", // as the node's own

@@ -50,7 +50,7 @@ final class PendingTest {
 
     @Test
     void readsOfOneTurnShareARound() {
-        LeaderReads reads = new LeaderReads(node);
+        LeaderReads reads = readsOf(node);
         reads.add(1, Entry.NO_KEY);
         reads.add(2, Entry.NO_KEY);
         assertThat(reads.needsRound()).isTrue();
@@ -69,7 +69,7 @@ final class PendingTest {
 
     @Test
     void pendingReadsAreRefusedWhenLeadershipIsLost() {
-        LeaderReads reads = new LeaderReads(node);
+        LeaderReads reads = readsOf(node);
         reads.add(1, Entry.NO_KEY);
         reads.startRound(7, 100);
         reads.add(2, Entry.NO_KEY);
@@ -193,5 +193,10 @@ final class PendingTest {
                 assertThat(done).as("certainly not done: %s", key).isFalse();
             default -> assertThat(node.outcomeOf(ticket)).isEqualTo("UNKNOWN");
         }
+    }
+
+    private static LeaderReads readsOf(NodeState leader) {
+        Followers followers = new Followers(leader);
+        return new LeaderReads(leader, new Offers(leader, followers, new ReadHolders(leader, followers)));
     }
 }

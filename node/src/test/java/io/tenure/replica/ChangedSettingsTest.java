@@ -49,6 +49,7 @@ final class ChangedSettingsTest {
             Map.entry("electionTimeoutMillis.max", List.of("500", "3000")),
             Map.entry("adaptiveTiming", List.of("false", "true")),
             Map.entry("strictLease", List.of("false", "true")),
+            Map.entry("earlyCommit", List.of("false", "true")),
             Map.entry("clockDriftMax", List.of("0.001", "0.2")),
             Map.entry("formatMax", List.of("1", "2")),
             Map.entry("threading", List.of("shared", "dedicated")),

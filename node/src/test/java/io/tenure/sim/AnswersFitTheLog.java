@@ -6,6 +6,7 @@ import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanReply;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.StepKind;
@@ -130,11 +131,11 @@ final class AnswersFitTheLog extends Invariant {
 
     /** A page is the state at the very index that it tells. */
     void onScanned(ScanRequest request, long askedFloor, long index, ScanReply told) {
-        require(
-                index >= askedFloor && index <= committed.lastIndex(),
-                "a page of index {}, asked at {}",
-                index,
-                askedFloor);
+        boolean mayTrail =
+                mayTrail(askedFloor) && request.getMode() != ReadMode.QUORUM && request.getMode() != ReadMode.SESSION;
+        boolean isCurrent = index >= askedFloor
+                || (mayTrail && model.scan(request.getSpan(), index).equals(model.scan(request.getSpan(), askedFloor)));
+        require(isCurrent && index <= committed.lastIndex(), "a page of index {}, asked at {}", index, askedFloor);
         List<KeyState> all = new ArrayList<>(model.scan(request.getSpan(), index));
         if (request.getReverse()) {
             Collections.reverse(all);
@@ -176,8 +177,14 @@ final class AnswersFitTheLog extends Invariant {
         withoutEffect.add(name);
     }
 
+    /** Whether a follower may have committed the floor early. A response may then name an earlier index, if its keys are the same at both. */
+    private boolean mayTrail(long askedFloor) {
+        return askedFloor <= committed.highestOffer();
+    }
+
     /** The earliest place that explains an answer binds later ones least. */
-    private void explain(long from, long to, LongPredicate fitsAt, Supplier<String> what) {
+    private void explain(long from, long index, LongPredicate fitsAt, Supplier<String> what) {
+        long to = mayTrail(from) ? Math.max(from, index) : index;
         long at = from;
         while (at <= to && !fitsAt.test(at)) {
             at++;

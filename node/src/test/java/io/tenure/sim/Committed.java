@@ -15,6 +15,8 @@ final class Committed {
 
     private final List<Item> items = new ArrayList<>();
     private final Map<String, Long> indexByValue = new HashMap<>();
+    private final Map<Long, Long> offeredByTerm = new HashMap<>();
+    private long highestOffer;
     private final Rosters rosters;
     private final KeyModel model = new KeyModel();
     private final LineParser parser = new LineParser();
@@ -50,6 +52,21 @@ final class Committed {
     /** Index of the entry that wrote this value, the values of a run being unique; 0 if none did. */
     long indexOfValue(String value) {
         return indexByValue.getOrDefault(value, 0L);
+    }
+
+    void onOffer(long term, long index) {
+        offeredByTerm.merge(term, index, Math::max);
+        highestOffer = Math.max(highestOffer, index);
+    }
+
+    /** The highest index that the leader of this term has offered, or 0. */
+    long offeredIn(long term) {
+        return offeredByTerm.getOrDefault(term, 0L);
+    }
+
+    /** The highest index that any leader has offered, or 0. */
+    long highestOffer() {
+        return highestOffer;
     }
 
     KeyModel model() {

@@ -153,9 +153,11 @@ final class DurabilityInvariants {
     static final class CommittedIsDurable extends Invariant {
         private final List<SimNode> nodes;
         private final StoredIsDurable stored;
+        private final Committed committed;
         private long checked;
 
-        CommittedIsDurable(List<SimNode> nodes, StoredIsDurable stored) {
+        CommittedIsDurable(List<SimNode> nodes, StoredIsDurable stored, Committed committed) {
+            this.committed = committed;
             this.nodes = nodes;
             this.stored = stored;
         }
@@ -168,12 +170,13 @@ final class DurabilityInvariants {
             }
             checked = commitIndex;
             // A leader commits before it appends the final configuration in the same turn.
+            Roster voters = node.raft.role() == Role.LEADER ? node.rosterBeforeTurn : committed.roster();
             require(
-                    node.rosterBeforeTurn.isQuorum(id -> holds(nodes.get(id), commitIndex, node.log.term(commitIndex))),
+                    voters.isQuorum(id -> holds(nodes.get(id), commitIndex, node.log.term(commitIndex))),
                     "{} calls entry {} committed, which is not on the disks of a majority of {}",
                     node,
                     commitIndex,
-                    node.rosterBeforeTurn);
+                    voters);
         }
 
         private boolean holds(SimNode node, long index, long term) {

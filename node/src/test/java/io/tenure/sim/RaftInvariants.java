@@ -121,7 +121,7 @@ final class RaftInvariants {
         }
     }
 
-    /** Nodes never call different entries of one index committed (paper, 5.4.3), and a leader is the first to call one so (5.3). */
+    /** Nodes never call different entries of one index committed (paper, 5.4.3), and followers only what a leader has committed or offered. */
     static final class StateMachineSafety extends Invariant {
         private final Committed committed;
         private final long[] seen;
@@ -144,8 +144,11 @@ final class RaftInvariants {
         void onTurn(SimNode node, long firstChanged) {
             boolean leads = node.raft.role() == Role.LEADER;
             require(
-                    leads || led[node.id] || node.raft.commitIndex() <= committed.lastIndex(),
-                    "{} calls entry {} committed before any leader has",
+                    leads
+                            || led[node.id]
+                            || node.raft.commitIndex()
+                                    <= Math.max(committed.lastIndex(), committed.offeredIn(node.raft.currentTerm())),
+                    "{} calls entry {} committed, which no leader has committed or offered",
                     node,
                     node.raft.commitIndex());
             led[node.id] = leads;

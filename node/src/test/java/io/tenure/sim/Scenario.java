@@ -84,6 +84,13 @@ final class Scenario {
     long remoteNanos;
 
     boolean strictLease;
+
+    /** Whether the nodes have the setting {@code earlyCommit}, as far as their version and {@code strictLease} allow it. */
+    boolean earlyCommit;
+
+    /** The nodes that know no offers, like version 0.2.0, as a bit mask. */
+    private int withoutOffers;
+
     boolean sharedThread;
     SimNetwork.Weather weather;
     long forceNanosMedian;
@@ -129,6 +136,7 @@ final class Scenario {
         if (machines > this.nodes) {
             drawChanges(new SplittableRandom(seed ^ 0x4348_414e));
         }
+        drawEarlyCommit(new SplittableRandom(seed ^ 0x4541_524c));
     }
 
     private Scenario(long seed, int nodes, int spares, RandomGenerator random) {
@@ -194,6 +202,23 @@ final class Scenario {
         if (lateUpgrade >= 0 && nodes >= 3 && random.nextBoolean()) {
             oldRelease = lateUpgrade;
         }
+    }
+
+    private void drawEarlyCommit(RandomGenerator random) {
+        earlyCommit = random.nextBoolean();
+        if (random.nextInt(4) == 0) {
+            withoutOffers = (1 << random.nextInt(nodes)) | (1 << random.nextInt(machines));
+        }
+    }
+
+    /** That node knows no offers. */
+    Scenario withoutOffers(int node) {
+        withoutOffers |= 1 << node;
+        return this;
+    }
+
+    boolean knowsOffers(int node) {
+        return (withoutOffers >> node & 1) == 0 && node != oldRelease;
     }
 
     /** Whether operators change the members by chance. */
@@ -466,6 +491,7 @@ final class Scenario {
         text.append("\nadaptiveTiming: ").append(adaptive[node]);
         text.append("\nformatMax: ").append(isOld ? oldFormat : Format.LATEST);
         text.append("\nstrictLease: ").append(own.strictLease());
+        text.append("\nearlyCommit: ").append(earlyCommit && knowsOffers(node) && !own.strictLease());
         text.append("\nclockDriftMax: ").append(own.clockDriftMax());
         text.append("\nlimits: {").append(own.limits()).append("}");
         text.append("\nsnapshots: {").append(snapshots).append("}");
@@ -483,6 +509,7 @@ final class Scenario {
                 + Arrays.toString(clockRates) + ", heartbeat " + heartbeatMillis + ", election "
                 + electionMillisMin + ".." + electionMillisMax + ", leases " + Arrays.toString(leaseMillis)
                 + " ms" + (isAdaptive() ? ", adaptive " + Arrays.toString(adaptive) : "")
+                + (earlyCommit ? ", earlyCommit" : "")
                 + (strictLease ? ", strictLease" : "") + (sharedThread ? ", shared" : ", dedicated") + ", "
                 + weather + (fillNanosMean > 0 ? ", full disks" : "") + (chokeNanosMean > 0 ? ", chokes" : "")
                 + (memoryBytes[0] > 0 ? ", memory " + Arrays.toString(memoryBytes) : "")

@@ -489,6 +489,54 @@ enum Script {
     MEMBER_DIES_BEFORE_THE_UPGRADE(
             () -> Scenario.calm(3, 1, 300, Scenario.SMALL).withOldRelease(2),
             MemberTrapScripts::memberDiesBeforeTheUpgrade),
+    /** A leader offers only what it has synced. */
+    OFFER_BEFORE_THE_FSYNC(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::leaderHasNotSynced),
+
+    /** A leader offers nothing before its first commit. */
+    OFFER_UNDER_AN_OLD_LEASE(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::oldLeaderStillReads),
+
+    /** An offer waits for the holders of read leases, except for its recipient. */
+    OFFER_PASSES_A_HOLDER(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::holderLacksTheWrite),
+
+    /** A follower counts itself only for what it has synced. */
+    OFFER_TO_A_SLOW_DISK(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::followerHasNotSynced),
+
+    /** Only the reports of voters count. */
+    OFFER_TO_A_LEARNER(
+            () -> Scenario.calm(3, 1, 1000, Scenario.SMALL).patient(), EarlyCommitScripts::learnerHasTheWrite),
+
+    /** An early commit needs a quorum. */
+    OFFER_AMONG_FIVE(() -> EarlyCommitScripts.scenario(5, 1000), EarlyCommitScripts::twoOfFiveHaveTheWrite),
+
+    /** Offers count only in their term. */
+    OFFER_OF_AN_OLD_TERM(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::offersOfAnOldTerm),
+
+    /** A follower reports nothing beyond its offer. */
+    OFFER_AFTER_A_REJOIN(() -> EarlyCommitScripts.scenario(5, 300), EarlyCommitScripts::reporterLosesItsDirectory),
+
+    /** A rejoining node catches up to the offered index. */
+    OFFER_BEFORE_A_REJOIN(() -> EarlyCommitScripts.scenario(3, 300), EarlyCommitScripts::committerLosesItsDirectory),
+
+    /** Reads at the leader wait for the offered writes of their keys. */
+    OFFER_AND_LEADER_READS(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::readsAtTheLeader),
+
+    /** The leader publishes the keys of all unapplied entries up to an offer. */
+    OFFER_OF_EARLIER_WRITES(
+            () -> EarlyCommitScripts.scenario(3, 1000).dedicated(), EarlyCommitScripts::earlierWritesAreOfferedToo),
+
+    /** Reads at a follower wait for offered writes too. */
+    OFFER_AND_FOLLOWER_READS(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::readsAtAnotherFollower),
+
+    /** The leader waits in place of a follower that knows no offers. */
+    OFFER_AND_AN_OLD_FOLLOWER(
+            () -> EarlyCommitScripts.scenario(3, 1000).withoutOffers(2), EarlyCommitScripts::readsAtAnotherFollower),
+
+    /** Data without an offered write ages. */
+    OFFER_AND_BOUNDED_READS(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::boundedReads),
+
+    /** Reads do not wait for an offered write for ever. */
+    OFFER_IS_NEVER_COMMITTED(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::offerIsNeverCommitted),
+
     /** Only a leader with a lease grants read leases. */
     DEPOSED_LEADER_KEEPS_SENDING(
             () -> Scenario.calm(5, 1000, Scenario.SMALL).clock(0, 0.1, 1).patient(),

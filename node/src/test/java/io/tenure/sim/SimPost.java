@@ -70,6 +70,12 @@ final class SimPost {
 
     /** The message as its receiver will get it. */
     PeerMessage onTheWire(int from, int to, PeerMessage message) {
+        if (message instanceof Message.ReadIndex request && !world.scenario().knowsOffers(from)) {
+            return new Message.ReadIndex(request.term(), request.number());
+        }
+        if (message instanceof Message.ReadIndexReply reply && !world.scenario().knowsOffers(to)) {
+            return new Message.ReadIndexReply(reply.term(), reply.number(), reply.index());
+        }
         if (!(message instanceof Message.AppendEntry append)) {
             return message;
         }
@@ -94,8 +100,11 @@ final class SimPost {
                 append.usesDiskReserve());
     }
 
-    /** A node sends an old release nothing of a newer format. */
+    /** A node sends an old release nothing of a newer format, and no offers or reports. */
     private boolean isUnreadable(int to, PeerMessage message) {
+        if (message instanceof Message.Synced) {
+            return !world.scenario().knowsOffers(to);
+        }
         if (to != world.scenario().oldRelease) {
             return false;
         }

@@ -22,6 +22,7 @@ final class Witness {
     private final AnswersFitTheLog answers;
     private final ReleaseOnlyAfterStop released;
     private final LeaseInvariants.LeaseCoversRead covered = new LeaseInvariants.LeaseCoversRead();
+    private final EarlyCommitInvariants.OfferIsPublishedFirst offers;
     private final DurableState durable;
     private final List<SimNode> nodes;
     private final KnownReleases releases;
@@ -86,13 +87,16 @@ final class Witness {
         invariants.add(new LeaderInvariants.LeaderCommits(nodes));
         invariants.add(new LeaderInvariants.LeaderHasDisk(count));
         invariants.add(new RaftInvariants.StateMachineSafety(count, committed));
+        offers = new EarlyCommitInvariants.OfferIsPublishedFirst(committed);
+        invariants.add(offers);
         invariants.add(new ReadLeaseInvariants.HolderIsNamed());
         invariants.add(new ReadLeaseInvariants.HolderDelayIsBounded(count));
         invariants.add(new ReadLeaseInvariants.LimboBeforeAcknowledgement());
         if (clocksKeepBound && !clockStops) {
             invariants.add(new ReadLeaseInvariants.HolderHasAllCommitted(nodes, committed));
+            invariants.add(new EarlyCommitInvariants.LeaseRespectsCommits(nodes, committed));
         }
-        invariants.add(new DurabilityInvariants.CommittedIsDurable(nodes, stored));
+        invariants.add(new DurabilityInvariants.CommittedIsDurable(nodes, stored, committed));
         invariants.add(new RaftInvariants.LeaderCompleteness(count, committed));
         invariants.add(reads);
         invariants.add(state);
@@ -121,6 +125,10 @@ final class Witness {
 
     AnswersFitTheLog answers() {
         return answers;
+    }
+
+    EarlyCommitInvariants.OfferIsPublishedFirst offers() {
+        return offers;
     }
 
     NoFalseAlarm checks() {

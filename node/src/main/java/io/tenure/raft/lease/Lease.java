@@ -3,15 +3,20 @@ package io.tenure.raft.lease;
 import java.util.Arrays;
 
 /**
- * The right of a leader, or of a follower with a {@link ReadLease}, to serve reads locally (docs/internals/lease.md, 8.1). Immutable.
+ * The right of a leader, or of a follower with a {@link ReadLease}, to serve reads locally (docs/internals/lease.md, 8.1).
  *
  * @param term term of the leader
  * @param epoch numbers the leader's leases within the term; 0 on a follower
  * @param endNanos on this node's monotonic clock: the lease is invalid from then on
  * @param readIndexFloor the index that must be applied before a read may use this lease
  * @param limbo keys that the lease does not cover, as hashes (docs/internals/lease.md, 5.2)
+ * @param offered the entries that followers may commit before this leader; it is the only part that changes, and it only grows
  */
-public record Lease(long term, long epoch, long endNanos, long readIndexFloor, Limbo limbo) {
+public record Lease(long term, long epoch, long endNanos, long readIndexFloor, Limbo limbo, OfferedKeys offered) {
+    /** Creates a lease without offers. */
+    public Lease(long term, long epoch, long endNanos, long readIndexFloor, Limbo limbo) {
+        this(term, epoch, endNanos, readIndexFloor, limbo, OfferedKeys.NONE);
+    }
 
     /** Whether {@code other} has the same term and epoch, so that a read may start under one lease and finish under the other. */
     public boolean sameHolderAs(Lease other) {

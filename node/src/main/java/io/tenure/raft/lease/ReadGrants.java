@@ -125,6 +125,17 @@ public final class ReadGrants {
         return limit;
     }
 
+    /** Returns how far the other holders allow {@code recipient} to commit by itself, up to {@code index}. It commits only entries that it has. */
+    public long offerable(long now, int recipient, long index, long commitIndex) {
+        long limit = index;
+        for (Grant grant : grants) {
+            if (grant.holder != recipient && mayBeValid(grant, now)) {
+                limit = Math.min(limit, Math.max(matchIndexOf.applyAsLong(grant.holder), commitIndex));
+            }
+        }
+        return limit;
+    }
+
     private void recordWaiting(long now, long majorityIndex) {
         Reached last = waiting.peekLast();
         if (majorityIndex > (last == null ? overdueIndex : last.index())) {

@@ -36,6 +36,7 @@ public final class ClientRequests implements ClientRing.Handler {
     private final TurnBudget budget;
     private final Proposals proposals;
     private final Expiry expiry;
+    private final OfferedWrites offered;
     private final ClientTransactions transactions;
 
     /** A transaction that was too much work for the previous turn, or null. It continues before any queued request. */
@@ -53,6 +54,7 @@ public final class ClientRequests implements ClientRing.Handler {
         this.step = step;
         this.pending = pending;
         budget = new TurnBudget(clock);
+        offered = new OfferedWrites(raft, budget);
         proposals = new Proposals(raft, step, pending, budget, state.store()::format);
         expiry = new Expiry(raft, store.deadlines(), clock, proposals, step);
         transactions = new ClientTransactions(state, valueBytesMax, pending, proposals, expiry, budget, step);
@@ -64,6 +66,7 @@ public final class ClientRequests implements ClientRing.Handler {
         if (pending.isOutOfSessionIds()) {
             step.accept(new Input.Resign());
         }
+        offered.beginTurn();
         expiry.beginTurn(now);
         transactions.beginTurn();
         proposals.continueEncoding();
@@ -206,6 +209,11 @@ public final class ClientRequests implements ClientRing.Handler {
             return;
         }
         pending.add(ticket, query);
+        long offeredIndex = offered.lastIndexFor(query, mode);
+        if (offeredIndex > raft.commitIndex()) {
+            step.accept(new Input.ReadOffered(ticket, offeredIndex, mode == ReadMode.QUORUM));
+            return;
+        }
         boolean isLeaseCurrent = raft.lease() != null && raft.log().term(raft.commitIndex()) == raft.currentTerm();
         if (isLeaseCurrent && mode != ReadMode.QUORUM && mode != ReadMode.SESSION) {
             // The lease makes this read safe. It goes to the applier only to see all its keys at one log index.

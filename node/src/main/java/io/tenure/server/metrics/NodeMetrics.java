@@ -91,6 +91,7 @@ public final class NodeMetrics {
             addData(text, status, replica.store());
             addLease(text, replica.published().lease.get(), replica.raftMeter());
             addReadLeases(text, replica);
+            EarlyCommitMetrics.addTo(text, replica.raftMeter().earlyCommits());
             addChecks(text, replica.checkFindings());
             List<Integer> voters = replica.published().members.get().current().voters();
             addPeers(text, replica.raftMeter(), voters);

@@ -19,6 +19,7 @@ import io.tenure.protocol.proto.CheckFrame;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.protocol.proto.RequestVote;
 import io.tenure.protocol.proto.RequestVoteReply;
+import io.tenure.protocol.proto.Synced;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.DiskRoom;
 import io.tenure.raft.Entry;
@@ -82,6 +83,11 @@ public final class PeerCodec {
             frame.setReadIndex(ReadIndexCodec.encode(question));
         } else if (message instanceof Message.ReadIndexReply reply) {
             frame.setReadIndexReply(ReadIndexCodec.encode(reply));
+        } else if (message instanceof Message.Synced synced) {
+            frame.setSynced(Synced.newBuilder()
+                    .setTerm(synced.term())
+                    .setIndex(synced.index())
+                    .setIsOffer(synced.isOffer()));
         } else if (message instanceof CheckMessage check) {
             frame.setCheck(check.frame());
         } else if (message instanceof Ping ping) {
@@ -111,10 +117,18 @@ public final class PeerCodec {
             case LEASE_RELEASE -> ReleaseCodec.decode(from, frame.getLeaseRelease());
             case READ_INDEX -> ReadIndexCodec.decode(frame.getReadIndex());
             case READ_INDEX_REPLY -> ReadIndexCodec.decode(frame.getReadIndexReply());
+            case SYNCED -> decode(frame.getSynced());
             case CHECK -> decode(frame.getCheck());
             case PUBLICATIONS -> throw new MalformedFrameException("publications are no message for the Raft agent");
             case MESSAGE_NOT_SET -> throw new MalformedFrameException("a peer frame without a message");
         };
+    }
+
+    private static Message decode(Synced synced) throws MalformedFrameException {
+        String what = "Synced";
+        term(what, synced.getTerm());
+        index(what, "index", synced.getIndex());
+        return new Message.Synced(synced.getTerm(), synced.getIndex(), synced.getIsOffer());
     }
 
     private static CheckMessage decode(CheckFrame check) throws MalformedFrameException {

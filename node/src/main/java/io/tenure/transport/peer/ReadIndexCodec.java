@@ -55,6 +55,7 @@ final class ReadIndexCodec {
         return ReadIndex.newBuilder()
                 .setTerm(question.term())
                 .setNumber(question.number())
+                .setAwaitsOffers(question.awaitsOffers())
                 .build();
     }
 
@@ -64,7 +65,7 @@ final class ReadIndexCodec {
         atLeast(what, "number", question.getNumber(), 1);
         return question.getPing()
                 ? new Ping(question.getNumber())
-                : new Message.ReadIndex(question.getTerm(), question.getNumber());
+                : new Message.ReadIndex(question.getTerm(), question.getNumber(), question.getAwaitsOffers());
     }
 
     static ReadIndexReply encode(Message.ReadIndexReply reply) {
@@ -72,6 +73,7 @@ final class ReadIndexCodec {
                 .setTerm(reply.term())
                 .setNumber(reply.number())
                 .setReadIndex(reply.index())
+                .setOfferedIndex(reply.offeredIndex())
                 .build();
     }
 
@@ -87,7 +89,9 @@ final class ReadIndexCodec {
             return Message.ReadIndexReply.refusal(reply.getTerm(), reply.getNumber());
         }
         index(what, "read_index", reply.getReadIndex());
-        return new Message.ReadIndexReply(reply.getTerm(), reply.getNumber(), reply.getReadIndex());
+        index(what, "offered_index", reply.getOfferedIndex());
+        return new Message.ReadIndexReply(
+                reply.getTerm(), reply.getNumber(), reply.getReadIndex(), reply.getOfferedIndex());
     }
 
     /** The echo in a message of a leader, or null. */

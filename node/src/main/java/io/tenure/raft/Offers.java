@@ -1,0 +1,104 @@
+package io.tenure.raft;
+
+import io.tenure.raft.lease.OfferedKeys;
+
+/**
+ * The leader's side of early commit (docs/internals/early-commit.md). An offer tells a follower how far the leader has synced, and allows
+ * it to commit that far once it has counted a majority itself. Losing or omitting an offer is always safe.
+ */
+final class Offers {
+    private static final int VOTERS_MIN = 3;
+
+    private final NodeState node;
+    private final Followers followers;
+    private final ReadHolders holders;
+    private final OfferedEntries entries;
+
+    /** The last entry for which a client waits at a follower. */
+    private long wantedIndex;
+
+    /** The log has been searched for administrative entries up to here. */
+    private long searchedIndex;
+
+    private long administrativeIndex;
+
+    Offers(NodeState node, Followers followers, ReadHolders holders) {
+        this.node = node;
+        this.followers = followers;
+        this.holders = holders;
+        this.entries = new OfferedEntries(node);
+    }
+
+    OfferedKeys keys() {
+        return entries.keys();
+    }
+
+    /** Returns the highest index that any node may have committed while this node leads. */
+    long committedOrOffered() {
+        return Math.max(node.commitIndex(), keys().lastIndex());
+    }
+
+    /** Returns the offered index if this leader has yet to commit it, and otherwise 0. */
+    long uncommittedIndex() {
+        return keys().lastIndex() > node.commitIndex() ? keys().lastIndex() : 0;
+    }
+
+    void want(long index) {
+        wantedIndex = Math.max(wantedIndex, Math.min(index, node.log.lastIndex()));
+    }
+
+    /** Whether offers may be made now. The term's first commit shows that no earlier leader serves reads any more. */
+    boolean areAllowed() {
+        boolean hasOwnCommit = node.log.term(node.commitIndex()) == node.term();
+        return hasOwnCommit
+                && followers.voters().length + 1 >= VOTERS_MIN
+                && !node.configuration().isJoint()
+                && !isAnyVoterShortOfSpace()
+                && !hasUnappliedAdministration();
+    }
+
+    /** Sends the offers that have become possible. Called once per turn, after the entries have been sent. */
+    void send() {
+        if (wantedIndex <= node.commitIndex() || !areAllowed()) {
+            return;
+        }
+        long syncedIndex = Math.min(wantedIndex, node.durability.durableIndex());
+        long highest = 0;
+        for (Progress follower : followers.all()) {
+            long index = holders.offerable(follower.peer, syncedIndex);
+            if (index > Math.max(follower.offeredIndex, node.commitIndex()) && follower.isReachable()) {
+                follower.offeredIndex = index;
+                highest = Math.max(highest, index);
+                node.send(follower.peer, new Message.Synced(node.term(), index, true));
+                node.earlyCommits.onOffer();
+            }
+        }
+        // The messages leave after this turn, so readers learn of the keys first.
+        entries.publish(node.commitIndexForFollowers(), highest);
+    }
+
+    /** An offered entry that no majority can store would block the reads of its keys. */
+    private boolean isAnyVoterShortOfSpace() {
+        boolean isShort = node.diskFull || node.diskRoom != DiskRoom.PLENTY;
+        for (Progress voter : followers.voters()) {
+            isShort |= voter.isReachable() && (voter.isDiskFull() || voter.diskRoom() != DiskRoom.PLENTY);
+        }
+        return isShort;
+    }
+
+    /** Changes of the members, the users and the format concern more than keys, so no follower applies them before the leader. */
+    private boolean hasUnappliedAdministration() {
+        long appliedIndex = node.commitIndexForFollowers();
+        if (appliedIndex + 1 < node.log.firstInWindow()) {
+            return true;
+        }
+        for (long index = Math.max(searchedIndex, appliedIndex) + 1; index <= node.log.lastIndex(); index++) {
+            Entry entry = node.log.entry(index);
+            if (entry.keyHash() == Entry.MANY_KEYS && entry.usesDiskReserve()) {
+                administrativeIndex = index;
+            }
+        }
+        searchedIndex = node.log.lastIndex();
+        return administrativeIndex > appliedIndex;
+    }
+}
