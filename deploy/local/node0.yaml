@@ -144,6 +144,10 @@ profile: lan
 # check:
 #   everyMillis: 3600000               # The time between two automatic checks. 0 turns them off.
 
+# The history lets you read and restore earlier values, including deleted ones (docs/history.md).
+# history:
+#   bytesMax: 1 GiB                    # The disk space for old log segments and snapshots. 0 keeps none.
+
 # Placement moves leadership automatically, without client errors (docs/regions.md). Use the same values on all nodes.
 # placement:
 #   preferredRegion: us-east1          # Prefer members in this region, whatever their priority. By default, no region is preferred.

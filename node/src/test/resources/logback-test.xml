@@ -13,6 +13,8 @@
   <logger name="io.tenure.replica.RaftAgent" level="${test.log:-ERROR}"/>
   <logger name="io.tenure.replica.ReplicaStorage" level="${test.log:-ERROR}"/>
   <logger name="io.tenure.replica.dump.DumpWriter" level="${test.log:-ERROR}"/>
+  <logger name="io.tenure.storage.history" level="${test.log:-ERROR}"/>
+  <logger name="io.tenure.replica.history" level="${test.log:-ERROR}"/>
   <root level="${test.log:-WARN}">
     <appender-ref ref="OUT"/>
   </root>

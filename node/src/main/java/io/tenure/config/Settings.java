@@ -56,6 +56,7 @@ public record Settings(
         SettingsSnapshots snapshots,
         SettingsScrub scrub,
         SettingsCheck check,
+        SettingsHistory history,
         SettingsPlacement placement,
         SettingsRedis redis,
         SettingsHttp http,
@@ -302,6 +303,7 @@ public record Settings(
                 .append('\n');
         text.append(snapshots.summary()).append('\n');
         text.append(check.summary()).append('\n');
+        text.append(history.summary()).append('\n');
         text.append(scrub.summary()).append('\n').append(limits.summary());
         return text.toString();
     }

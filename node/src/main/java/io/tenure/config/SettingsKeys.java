@@ -30,6 +30,7 @@ public final class SettingsKeys {
             "snapshots",
             "scrub",
             "check",
+            "history",
             "placement",
             "redis",
             "http",
@@ -48,6 +49,7 @@ public final class SettingsKeys {
     static final List<String> SCRUB = componentsOf(SettingsScrub.class);
 
     static final List<String> CHECK = componentsOf(SettingsCheck.class);
+    static final List<String> HISTORY = componentsOf(SettingsHistory.class);
     static final List<String> PLACEMENT = componentsOf(SettingsPlacement.class);
 
     static final List<String> REDIS = componentsOf(SettingsRedis.class);
@@ -67,7 +69,8 @@ public final class SettingsKeys {
             Map.entry("http.", HTTP),
             Map.entry("security.", SECURITY),
             Map.entry("electionTimeoutMillis.", RANGE),
-            Map.entry("check.", CHECK)));
+            Map.entry("check.", CHECK),
+            Map.entry("history.", HISTORY)));
 
     /** Names that differ in more letters than this are not alike. */
     private static final int DISTANCE_MAX = 4;

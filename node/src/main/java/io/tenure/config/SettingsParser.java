@@ -124,6 +124,7 @@ final class SettingsParser {
                 SettingsSnapshots.read(top.section("snapshots", SettingsKeys.SNAPSHOTS)),
                 SettingsScrub.read(top.section("scrub", SettingsKeys.SCRUB)),
                 SettingsCheck.read(top.section("check", SettingsKeys.CHECK)),
+                SettingsHistory.read(top.section("history", SettingsKeys.HISTORY)),
                 SettingsPlacement.read(
                         top.section("placement", SettingsKeys.PLACEMENT),
                         listsAll ? members : List.of(),

@@ -19,6 +19,7 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.HistoryRequest;
 import io.tenure.protocol.proto.NodeReport;
 import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.ReadMode;
@@ -152,6 +153,7 @@ public final class ClientGateway implements Stage {
             case AWAIT_APPLIED -> onAwaitApplied(client, request);
             case OPEN_SESSION -> onOpenSession(client, id);
             case TRANSFER -> onTransfer(client, id, request.getTransfer());
+            case HISTORY -> onHistory(client, id, request.getHistory());
             case BACKUP -> onBackup(client, id, request.getBackup());
             case MEMBERS, USERS, CHECK -> onAdmin(client, request);
             case SCRIPT -> onScript(client, id, request.getScript());
@@ -473,6 +475,18 @@ public final class ClientGateway implements Stage {
             BackupRead read =
                     new BackupRead(slot.ticket, backup.getDownload(), backup.getLeastIndex(), backup.getOffset());
             afterOffer(client, slot, queues.backups().offer(read));
+        }
+    }
+
+    /** A full queue does not pause the connection, which may also carry the writes of other Redis and HTTP clients. */
+    private void onHistory(GatewayClient client, long id, HistoryRequest request) {
+        if (!queues.pastReads().hasRoom()) {
+            sender.sendDirect(client, responses.busy(id, "too many reads of the past are waiting on this node"));
+            return;
+        }
+        Slot slot = takeTicket(client, id, Kind.HISTORY);
+        if (slot != null) {
+            afterOffer(client, slot, queues.pastReads().offer(new HistoryCall(slot.ticket, request)));
         }
     }
 

@@ -26,4 +26,5 @@ public record ClientQueues(
         HistoryFeed history,
         Inbox<CommitTimes> commitTimes,
         Inbox<BackupRead> backups,
-        Inbox<AdminCall> admin) {}
+        Inbox<AdminCall> admin,
+        Inbox<HistoryCall> pastReads) {}

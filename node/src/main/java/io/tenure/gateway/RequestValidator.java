@@ -7,10 +7,13 @@ import io.tenure.protocol.Folders;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.Transactions;
+import io.tenure.protocol.proto.ChangesRequest;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
+import io.tenure.protocol.proto.HistoryRequest;
 import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.PastScanRequest;
 import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
@@ -53,6 +56,7 @@ final class RequestValidator {
             case PUBLISH -> wrongWith(request.getPublish());
             case GET_MANY -> wrongWith(request.getGetMany());
             case SCAN -> wrongWith(request.getScan());
+            case HISTORY -> wrongWith(request.getHistory());
             case WATCH -> wrongWith(request.getWatch());
             case STATUS -> wrongWith(request.getStatus());
             case BACKUP -> request.getBackup().getOffset() < 0 ? "the offset of a backup is negative" : null;
@@ -60,8 +64,8 @@ final class RequestValidator {
                 Limits.tooLong("members request", request.getMembers().getSerializedSize(), MEMBERS_BYTES_MAX);
             case USERS -> UserRules.wrongWith(request.getUsers());
             case SET, OPEN_SESSION, TRANSFER, SCRIPT, CHECK -> null;
-            case HISTORY, OPERATION_NOT_SET ->
-                "a request needs an operation: set, get, transaction, get_many, scan, watch, open_session, transfer, status, backup, members, users, script, publish or check";
+            case OPERATION_NOT_SET ->
+                "a request needs an operation: set, get, transaction, get_many, scan, watch, history, open_session, transfer, status, backup, members, users, script, publish or check";
         };
     }
 
@@ -199,9 +203,38 @@ final class RequestValidator {
         return wrongWith(watch.getSpan());
     }
 
+    private static String wrongWith(HistoryRequest history) {
+        PastScanRequest scan = history.getScan();
+        return switch (history.getQueryCase()) {
+            case TIME_MILLIS ->
+                history.getTimeMillis() < 0 ? "time_millis " + history.getTimeMillis() + " is before 1970" : null;
+            case SCAN -> wrongWithPastPage(scan.getRevision(), scan.getLimit(), scan.getSpan());
+            case CHANGES -> wrongWith(history.getChanges());
+            case QUERY_NOT_SET -> "a history request needs a query: time_millis, scan or changes";
+        };
+    }
+
+    private static String wrongWith(ChangesRequest changes) {
+        if (changes.getUntilRevision() < changes.getAfterRevision()) {
+            return "until_revision " + changes.getUntilRevision() + " is below after_revision "
+                    + changes.getAfterRevision();
+        }
+        if (Integer.compareUnsigned(changes.getSkip(), Limits.ATOMIC_KEYS_MAX) > 0) {
+            return "skip " + Integer.toUnsignedString(changes.getSkip()) + " is not in 0.." + Limits.ATOMIC_KEYS_MAX;
+        }
+        return wrongWithPastPage(changes.getAfterRevision(), changes.getLimit(), changes.getSpan());
+    }
+
     private static String wrongWith(KeySpan span) {
         return Limits.tooLong(
                 "bound", Math.max(span.getStart().size(), span.getEnd().size()), Limits.BOUND_BYTES_MAX);
+    }
+
+    private static String wrongWithPastPage(long revision, int limit, KeySpan span) {
+        if (limit < 1 || limit > Limits.KEYS_A_REQUEST_MAX) {
+            return "limit " + Integer.toUnsignedString(limit) + " is not in 1.." + Limits.KEYS_A_REQUEST_MAX;
+        }
+        return revision < 0 ? "revision " + revision + " is negative" : wrongWith(span);
     }
 
     static KeyInterval spanOf(KeySpan span) {

@@ -109,6 +109,10 @@ final class ResponseSender {
             send(part.ticket(), slot -> responses.backup(slot.requestId, part));
         } else if (response instanceof Response.Administered admin) {
             send(admin.ticket(), slot -> responses.administered(slot.requestId, admin));
+        } else if (response instanceof Response.Past past) {
+            send(past.ticket(), slot -> responses.past(slot.requestId, past));
+        } else if (response instanceof Response.Busy busy) {
+            send(busy.ticket(), slot -> responses.busy(slot.requestId, busy.reason()));
         } else if (response instanceof Response.Invalid invalid) {
             send(invalid.ticket(), slot -> responses.invalid(slot.requestId, invalid.reason()));
         } else if (response instanceof Reply reply && LongRead.isLong(reply)) {
@@ -184,10 +188,11 @@ final class ResponseSender {
         if (ticket != slot.ticket) {
             response = response.toBuilder().setId(slot.requestIdOf(ticket)).build();
         }
-        if (slot.mode != null || slot.kind == Tickets.Kind.BACKUP) {
+        boolean isRead = slot.mode != null || slot.kind == Tickets.Kind.HISTORY;
+        if (isRead || slot.kind == Tickets.Kind.BACKUP) {
             response = unlessUsersChanged(slot.usersVersion, response);
         }
-        if (slot.mode != null && client.connection.isCongested()) {
+        if (isRead && client.connection.isCongested()) {
             // Refuse the read, which can be retried. More unread data would close a connection with writes in flight.
             response = responses.busy(slot.requestId, "earlier responses on this connection have not been read yet");
         }
@@ -222,6 +227,8 @@ final class ResponseSender {
     private static int keysOf(ClientReply response) {
         return response.getVersionsCount()
                 + response.getScan().getKeysCount()
+                + response.getHistory().getScan().getKeysCount()
+                + response.getHistory().getChanges().getChangesCount()
                 + response.getTransaction().getStepsCount();
     }
 

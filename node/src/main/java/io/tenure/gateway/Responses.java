@@ -1,6 +1,7 @@
 package io.tenure.gateway;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.cluster.ClusterView;
@@ -15,6 +16,7 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
 import io.tenure.protocol.proto.BackupReply;
 import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.HistoryReply;
 import io.tenure.protocol.proto.NamedNumber;
 import io.tenure.protocol.proto.NodeReport;
 import io.tenure.protocol.proto.Outcome;
@@ -83,6 +85,19 @@ final class Responses {
                     .build();
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("the Raft agent has made an invalid response", e);
+        }
+    }
+
+    /** The keys and values stay in the history stage's array, so that the network thread does not copy them here. */
+    ClientReply past(long requestId, Response.Past result) {
+        CodedInputStream reply = UnsafeByteOperations.unsafeWrap(result.reply()).newCodedInput();
+        reply.enableAliasing(true);
+        try {
+            return newReply(requestId, Outcome.DONE, status().term(), status().leader())
+                    .setHistory(HistoryReply.parser().parseFrom(reply))
+                    .build();
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("the history stage has made an invalid response", e);
         }
     }
 
@@ -277,7 +292,7 @@ final class Responses {
             case GET, GET_SESSION, GET_BOUNDED ->
                 withFound(atIndex(builder, slot.kind, reply), slot.shape, reply.found());
             case WRITE -> builder.setIndex(reply.index()).build();
-            case AWAIT_APPLIED, BACKUP, ADMIN ->
+            case AWAIT_APPLIED, BACKUP, ADMIN, HISTORY ->
                 throw new IllegalArgumentException(slot.kind + " has its own kind of response");
             case TRANSFER -> withLeaderAddress(builder, reply.leader()).build();
             case OPEN_SESSION ->

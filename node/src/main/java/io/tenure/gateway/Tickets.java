@@ -21,7 +21,8 @@ final class Tickets {
         AWAIT_APPLIED,
         TRANSFER,
         ADMIN,
-        BACKUP
+        BACKUP,
+        HISTORY
     }
 
     /** The form of a read's response. */

@@ -2,6 +2,7 @@ package io.tenure.model;
 
 import io.tenure.raft.TimeReading;
 import io.tenure.stage.Wakeable;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Passes cluster time to the log stage to persist: once a second, or at once on a rewind or a new term. */
 public final class PendingClusterTime {
@@ -9,15 +10,18 @@ public final class PendingClusterTime {
 
     private final Wakeable logStage;
     private volatile TimeReading wanted;
+    private final AtomicLong latestMillis;
 
     /** Begins with what the node has started from. */
     public PendingClusterTime(TimeReading noted, Wakeable logStage) {
         this.wanted = noted;
+        this.latestMillis = new AtomicLong(noted.millis());
         this.logStage = logStage;
     }
 
     /** By the raft agent, before it hands over the writes of the same turn. */
     public void offer(TimeReading time) {
+        latestMillis.lazySet(time.millis());
         if (time.millis() < wanted.millis()
                 || time.term() != wanted.term()
                 || time.millis() - wanted.millis() >= EVERY_MILLIS) {
@@ -29,5 +33,10 @@ public final class PendingClusterTime {
     /** What is to be on disk before the writes that were taken out so far. */
     public TimeReading wanted() {
         return wanted;
+    }
+
+    /** The time that was offered last. Any thread may call it. */
+    public long latestMillis() {
+        return latestMillis.get();
     }
 }

@@ -8,8 +8,10 @@ import io.tenure.config.SettingsTiming;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.raft.Input;
 import io.tenure.raft.Parameters;
+import io.tenure.replica.history.HistoryStage;
 import io.tenure.stage.Clock;
 import io.tenure.storage.disk.Disk;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -31,7 +33,10 @@ public record Dependencies(
         Links links,
         Consumer<Runnable> afterDisk,
         Executor background,
-        Tls tls) {
+        Tls tls,
+        HistoryStage.Resources history) {
+    private static final long SLICE_BYTES_WITHOUT_BUDGET = 1 << 20;
+
     /**
      * What the replica must know about the process's TLS.
      *
@@ -62,13 +67,23 @@ public record Dependencies(
             Bounds bounds,
             Links links,
             Consumer<Runnable> afterDisk,
-            Executor background) {
-        this(disk, clock, random, bounds, links, afterDisk, background, new Tls(true, Map.of()));
+            Executor background,
+            HistoryStage.Resources history) {
+        this(disk, clock, random, bounds, links, afterDisk, background, new Tls(true, Map.of()), history);
     }
 
     /** Creates the dependencies of a replica that runs on one thread, without a memory limit. */
     public Dependencies(Disk disk, Clock clock, RandomGenerator random, Links links) {
-        this(disk, clock, random, new Bounds(MemoryBounds.NONE), links, Runnable::run, Runnable::run);
+        this(
+                disk,
+                clock,
+                random,
+                new Bounds(MemoryBounds.NONE),
+                links,
+                Runnable::run,
+                Runnable::run,
+                new HistoryStage.Resources(
+                        () -> Instant.EPOCH.plusNanos(clock.nanoTime()), SLICE_BYTES_WITHOUT_BUDGET, bytes -> {}));
     }
 
     /** Connects a replica to its peers, once its identity is known. */

@@ -25,6 +25,7 @@ import io.tenure.replica.check.CheckFindings;
 import io.tenure.replica.check.ConsistencyCheck;
 import io.tenure.replica.check.HashStage;
 import io.tenure.replica.dump.AuditLog;
+import io.tenure.replica.history.HistoryStage;
 import io.tenure.replica.members.FormatUpgrade;
 import io.tenure.replica.members.MemberPublisher;
 import io.tenure.replica.members.MemberRequests;
@@ -107,7 +108,8 @@ public final class Replica {
                 storage.history,
                 new Inbox<>(RaftQueues.APPLY_BATCHES_MAX, () -> {}), // The write's response wakes the gateway.
                 storage.backupReads,
-                new Inbox<>(RaftQueues.MEMBER_CALLS_MAX, wakeups.raft));
+                new Inbox<>(RaftQueues.MEMBER_CALLS_MAX, wakeups.raft),
+                storage.past.requests);
         raftAgent = newRaftAgent(
                 settings, dependencies, new RaftQueues(peers, sender, events, clients, storage.queues, batches));
         gateway = newGateway(settings, dependencies, clients, sender);
@@ -214,6 +216,7 @@ public final class Replica {
                 new TreeMap<>(dependencies.tls().statusNumbers());
         StateMachine store = store();
         metrics.putAll(checkFindings.statusNumbers());
+        metrics.putAll(history().statusNumbers());
         metrics.put("dataBytes", store::dataBytes);
         metrics.put("dataBytesMax", store::dataBytesMax);
         metrics.put("dumpErrors", storage.dump::errors);
@@ -253,6 +256,10 @@ public final class Replica {
 
     public CheckFindings checkFindings() {
         return checkFindings;
+    }
+
+    public HistoryStage history() {
+        return storage.past.stage;
     }
 
     public RaftMeter raftMeter() {
@@ -330,6 +337,10 @@ public final class Replica {
         return new Part(hashing, wakeups.check);
     }
 
+    public Part historyStage() {
+        return new Part(history(), wakeups.history);
+    }
+
     public Part backupStage() {
         return new Part(storage.backups, wakeups.backup);
     }
@@ -350,6 +361,7 @@ public final class Replica {
 
     public List<Part> stages() {
         Stream<Part> always = Stream.of(
+                historyStage(),
                 logStage(),
                 snapshotStage(),
                 scrubStage(),

@@ -25,6 +25,7 @@ import io.tenure.replica.backup.BackupStage;
 import io.tenure.replica.dump.AuditLog;
 import io.tenure.replica.dump.DumpStatements;
 import io.tenure.replica.dump.DumpWriter;
+import io.tenure.replica.history.HistoryStage;
 import io.tenure.replica.members.StoredMembers;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
@@ -33,6 +34,7 @@ import io.tenure.storage.disk.ForwardingDisk;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.format.StateFiles;
+import io.tenure.storage.history.HistoryDirectory;
 import io.tenure.storage.wal.DiskWatch;
 import io.tenure.storage.wal.Journal;
 import io.tenure.storage.wal.LogAgent;
@@ -100,6 +102,7 @@ final class ReplicaStorage {
     final ScrubStage scrub;
     final Inbox<BackupRead> backupReads;
     final BackupStage backups;
+    final ReplicaHistory past;
 
     ReplicaStorage(
             Settings settings,
@@ -115,6 +118,7 @@ final class ReplicaStorage {
         this.published = published;
         SettingsLimits limits = settings.limits();
         MemoryBounds memory = dependencies.bounds().memory();
+        HistoryDirectory.deleteIfBelow(limits.diskReserveBytes() / 2, dependencies.disk(), settings.nodeFolder());
         files = StateFiles.of(dependencies.disk(), settings.nodeFolder(), settings.nodeId());
         members = StoredMembers.open(settings, dependencies.disk(), files);
         RefusalFile refusal = new RefusalFile(dependencies.disk(), settings.nodeFolder());
@@ -149,6 +153,7 @@ final class ReplicaStorage {
                 replay.committedBytes());
 
         writtenSnapshots = new Inbox<>(SNAPSHOT_TASKS_MAX, wakeups.log);
+        past = newHistory(responses);
         logAgent = newLogStage(events);
         log = new QuarantineRecorder(
                 logAgent, quarantine, refusal, settings, recovery.incarnation(), this::isOnlyVoter);
@@ -208,6 +213,12 @@ final class ReplicaStorage {
         };
     }
 
+    private ReplicaHistory newHistory(Inbox<Response> responses) {
+        HistoryStage.Present present = new HistoryStage.Present(
+                store::appliedIndex, store::switchIndex, queues.time::latestMillis, published.freshness::get);
+        return new ReplicaHistory(settings, dependencies, wakeups, journal, present, responses);
+    }
+
     private AuditLog newAudit() {
         return new AuditLog(
                 withoutReserve(),
@@ -258,6 +269,7 @@ final class ReplicaStorage {
                                 settings.limits().diskReserveBytes(),
                                 this::compactionReserveBytes,
                                 afterDisk(this::onDiskSpace))
+                        .reclaiming(past.retention)
                         .observedBy(published.disk::set));
     }
 

@@ -14,4 +14,5 @@ final class Wakeups {
     final Wakeup scrub = new Wakeup();
     final Wakeup backup = new Wakeup();
     final Wakeup check = new Wakeup();
+    final Wakeup history = new Wakeup();
 }

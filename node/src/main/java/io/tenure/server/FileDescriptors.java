@@ -5,6 +5,7 @@ import io.tenure.api.http.HttpPort;
 import io.tenure.config.Settings;
 import io.tenure.raft.Configuration;
 import io.tenure.replica.backup.BackupStage;
+import io.tenure.replica.history.HistoryStage;
 import io.tenure.transport.client.ClientServerLimits;
 import io.tenure.transport.peer.PeerServer;
 import java.lang.management.ManagementFactory;
@@ -19,7 +20,7 @@ final class FileDescriptors {
     /**
      * Files that a running node opens for a while: to roll the log, to write a snapshot, to read for peers, to scrub, to free disk space.
      */
-    private static final int FILES_MAX = 24 + BackupStage.DOWNLOADS_MAX;
+    private static final int FILES_MAX = 24 + BackupStage.DOWNLOADS_MAX + HistoryStage.OPEN_FILES_MAX;
 
     private FileDescriptors() {}
 

@@ -3,9 +3,11 @@ package io.tenure.server;
 import io.tenure.api.http.HttpPort;
 import io.tenure.config.SettingsLimits;
 import io.tenure.kv.store.MemoryBounds;
+import io.tenure.replica.history.HistoryStage;
 import io.tenure.stage.Clock;
 import io.tenure.transport.ClientMemory;
 import io.tenure.transport.Network;
+import java.time.InstantSource;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -22,6 +24,7 @@ public final class ProcessResources implements AutoCloseable {
     private final int replicas;
     private final ExecutorService resolver;
     private final Network network;
+    private final ClientMemory clientMemory = new ClientMemory(heap.clientBytesMax(), clock);
     private Network httpNetwork;
 
     /**
@@ -33,11 +36,7 @@ public final class ProcessResources implements AutoCloseable {
     public ProcessResources(int replicas, int peers) {
         this.replicas = replicas;
         resolver = prestarted(Math.max(1, peers), "tenure-resolver");
-        network = Network.open(
-                task -> new Thread(task, "tenure-network"),
-                clock,
-                resolver,
-                new ClientMemory(heap.clientBytesMax(), clock));
+        network = Network.open(task -> new Thread(task, "tenure-network"), clock, resolver, clientMemory);
     }
 
     public Network network() {
@@ -54,6 +53,12 @@ public final class ProcessResources implements AutoCloseable {
 
     MemoryBounds memoryForReplica(SettingsLimits limits) {
         return heap.forReplica(replicas, limits.logWindowBytesMax());
+    }
+
+    /** Each of a replica's two readers of the past may use a quarter of the memory for its clients. */
+    HistoryStage.Resources historyForReplica() {
+        return new HistoryStage.Resources(
+                InstantSource.system(), clientMemory.bytesMax() / 4 / replicas, clientMemory::addShared);
     }
 
     /** Stops the threads. Close the nodes first. */

@@ -142,6 +142,7 @@ final class ReplicaHost implements AutoCloseable {
                         replica.snapshotStage(),
                         replica.scrubStage(),
                         replica.checkStage(),
+                        replica.historyStage(),
                         replica.backupStage())
                 .forEach(runners::startThread);
         for (Replica.Part part : List.of(replica.applierStage(), replica.raftStage())) {
@@ -213,7 +214,8 @@ final class ReplicaHost implements AutoCloseable {
                 Runnable::run,
                 process.background,
                 new Dependencies.Tls(
-                        security.tls().filter(tls -> tls.rules().dialsTls()).isPresent(), security.statusNumbers()));
+                        security.tls().filter(tls -> tls.rules().dialsTls()).isPresent(), security.statusNumbers()),
+                process.historyForReplica());
     }
 
     /** Empty unless the replica serves clients. Any thread. */

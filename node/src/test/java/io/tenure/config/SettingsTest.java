@@ -172,6 +172,7 @@ final class SettingsTest {
                         "a snapshot every 128 MiB of log, 64 MiB of log kept below it, written and sent at up to 64 MiB "
                                 + "per second",
                         "consistency check every 3600000 ms",
+                        "up to 1 GiB of history kept",
                         "all files verified every 30000 ms at up to 4 MiB per second",
                         "limits: keyBytesMax 4096, valueBytesMax 1 MiB, connectionsMax 10000, clientRingBytes 16 MiB, "
                                 + "sessionsMax 10000, requestWindow 4096, outstandingRequestsMax 65536, "
@@ -241,6 +242,7 @@ final class SettingsTest {
                         SettingsKeys.LIMITS,
                         SettingsKeys.SNAPSHOTS,
                         SettingsKeys.CHECK,
+                        SettingsKeys.HISTORY,
                         placement,
                         SettingsKeys.DUMP)
                 .flatMap(List::stream)

@@ -322,7 +322,7 @@ public class ClientGatewayTest {
         return Stream.of(
                 Arguments.of(
                         ClientRequest.newBuilder().setId(1).build(),
-                        "a request needs an operation: set, get, transaction, get_many, scan, watch, open_session, transfer, status, backup, members, users, script, publish or check"),
+                        "a request needs an operation: set, get, transaction, get_many, scan, watch, history, open_session, transfer, status, backup, members, users, script, publish or check"),
                 Arguments.of(
                         ClientRequest.newBuilder()
                                 .setId(1)

@@ -71,6 +71,7 @@ public final class GatewayFixture {
     public volatile Users users = Users.NONE;
     public final RecordedAudit audit = new RecordedAudit();
     final Inbox<AdminCall> adminCalls = new Inbox<>(2, () -> {});
+    public final Inbox<HistoryCall> pastReads = new Inbox<>(64, () -> {});
     public final Inbox<BackupRead> backups = new Inbox<>(2, () -> {});
     Runnable onFind = () -> {};
     int coreWakeups;
@@ -142,7 +143,8 @@ public final class GatewayFixture {
                         new HistoryFeed(2 << 20, () -> {}, () -> {}),
                         new Inbox<>(2, () -> {}),
                         backups,
-                        adminCalls),
+                        adminCalls,
+                        pastReads),
                 new ReplicaView(store, published, 0.01, () -> "", Map.of("answers", () -> 42), List::of),
                 limits,
                 new Access(() -> users, audit),

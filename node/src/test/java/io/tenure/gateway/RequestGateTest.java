@@ -17,11 +17,13 @@ import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.AwaitAppliedRequest;
 import io.tenure.protocol.proto.BackupRequest;
+import io.tenure.protocol.proto.ChangesRequest;
 import io.tenure.protocol.proto.ChannelMessage;
 import io.tenure.protocol.proto.CheckRequest;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
+import io.tenure.protocol.proto.HistoryRequest;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyStep;
@@ -29,6 +31,7 @@ import io.tenure.protocol.proto.MemberUpdate;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.PastScanRequest;
 import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.ScriptReply;
@@ -48,6 +51,7 @@ import io.tenure.security.SessionIds;
 import io.tenure.security.TestUsers;
 import io.tenure.security.Users;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -144,7 +148,7 @@ final class RequestGateTest {
                         ADMINS);
             case WATCH ->
                 Map.of(watch(APP), READERS, watch(APP.toBuilder().clearEnd().build()), ADMINS);
-            case HISTORY -> Map.of();
+            case HISTORY -> callersOfHistory();
             case OPEN_SESSION -> Map.of(request().setOpenSession(OpenSessionRequest.getDefaultInstance()), IDENTIFIED);
             case STATUS -> Map.of(status(false), IDENTIFIED, status(true), MONITORS);
             case TRANSFER -> Map.of(request().setTransfer(TransferRequest.getDefaultInstance()), ADMINS);
@@ -176,6 +180,28 @@ final class RequestGateTest {
                         .map(Identity::toString))
                 .as("callers of %s", request)
                 .containsExactlyInAnyOrder(expected.split(" ")));
+    }
+
+    private static Map<ClientRequest.Builder, String> callersOfHistory() {
+        Map<ClientRequest.Builder, String> allowed = new HashMap<>();
+        allowed.put(request().setHistory(HistoryRequest.newBuilder().setTimeMillis(1)), IDENTIFIED);
+        Map.of(APP, READERS, APP.toBuilder().clearEnd().build(), ADMINS).forEach((span, callers) -> {
+            allowed.put(
+                    request()
+                            .setHistory(HistoryRequest.newBuilder()
+                                    .setScan(PastScanRequest.newBuilder()
+                                            .setSpan(span)
+                                            .setLimit(1))),
+                    callers);
+            allowed.put(
+                    request()
+                            .setHistory(HistoryRequest.newBuilder()
+                                    .setChanges(ChangesRequest.newBuilder()
+                                            .setSpan(span)
+                                            .setLimit(1))),
+                    callers);
+        });
+        return allowed;
     }
 
     private static ClientRequest.Builder publish(ByteString channel) {

@@ -77,6 +77,7 @@ final class ChangedSettingsTest {
             Map.entry("scrub.everyMillis", List.of("50", "3600000")),
             Map.entry("scrub.bytesPerSecondMax", List.of("1 KiB", "1 GiB")),
             Map.entry("check.everyMillis", List.of("0", "1000")),
+            Map.entry("history.bytesMax", List.of("0", "1 KiB")),
             Map.entry("placement.preferredRegion", List.of("eu", "us")),
             Map.entry("placement.settleMillis", List.of("700", "60000")),
             Map.entry("placement.byLatency", List.of("false", "true")),

@@ -383,7 +383,8 @@ final class RaftAgentTest {
                 null,
                 new Inbox<>(16, () -> {}),
                 null,
-                new Inbox<>(16, () -> {}));
+                new Inbox<>(16, () -> {}),
+                null);
         RaftQueues queues =
                 new RaftQueues(peers, new RecordingSender(), new Inbox<>(16, () -> {}), clientQueues, log, applier);
         SnapshotSchedule snapshots = new SnapshotSchedule(1 << 30, 0, EntryId.NONE, 0, 0);

@@ -102,6 +102,10 @@ final class Scenario {
     private final int scrubMillis;
     /** The time between two consistency checks; 0 in scripts. */
     private int checkMillis = 100;
+
+    /** Scripts keep no history, so that their order of events does not depend on it. */
+    boolean hasHistory = true;
+
     /** Mean time between two fillings of disks; 0 if no disk is ever full. */
     final long fillNanosMean;
 
@@ -308,6 +312,7 @@ final class Scenario {
         calm.limits = limits;
         calm.lateMillis = 0;
         calm.checkMillis = 0;
+        calm.hasHistory = false;
         calm.lateUpgrade = -1;
         calm.chokeNanosMean = 0;
         calm.sentMax = Parameters.SENT_MAX;
@@ -497,6 +502,9 @@ final class Scenario {
         text.append("\nsnapshots: {").append(snapshots).append("}");
         text.append("\nplacement: {").append(placement).append("}");
         text.append("\ncheck: {everyMillis: ").append(checkMillis).append("}");
+        text.append("\nhistory: {bytesMax: ")
+                .append(hasHistory ? 16 << (2 * ((seed + node) & 3)) : 0)
+                .append("KiB}");
         text.append("\nscrub: {everyMillis: ").append(scrubMillis).append("}\n");
         return Settings.parse("node" + node + ".yaml", text.toString());
     }

@@ -163,7 +163,7 @@ final class SimDisk {
         return durableNode(path) instanceof SimInode inode ? inode.durableContent(timeline.now()) : null;
     }
 
-    /** Names that the platter holds in a folder now. */
+    /** The names of the files that the platter holds in a folder now. */
     List<String> durableNames(String path) {
         return durableNode(path) instanceof SimFolder folder ? folder.durableNames(timeline.now()) : List.of();
     }
@@ -304,6 +304,15 @@ final class SimDisk {
                 throw new IOException(path + ": no such file");
             }
             parent(path).unlink(operation(0), name(path));
+        }
+
+        @Override
+        public void link(String existing, String added) throws IOException {
+            checkAlive();
+            if (node(existing) == null || node(added) != null) {
+                throw new IOException(existing + ": cannot be linked to " + added);
+            }
+            parent(added).link(operation(0), name(added), node(existing));
         }
 
         @Override

@@ -79,7 +79,9 @@ final class SimFolder {
 
     List<String> durableNames(long now) {
         settle(now);
-        return List.copyOf(durable.keySet());
+        return durable.keySet().stream()
+                .filter(name -> durable.get(name) instanceof SimInode)
+                .toList();
     }
 
     /** The process died: see {@link SimInode#onProcessDeath}. */

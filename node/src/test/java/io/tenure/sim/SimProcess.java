@@ -55,6 +55,7 @@ final class SimProcess {
     private final SimThread snapshotThread;
     private final SimThread scrubThread;
     private final SimThread checkThread;
+    private final SimThread historyThread;
     /** Apart from the other jitter, so that a script without checks does not depend on their thread. */
     private final RandomGenerator checkRandom;
 
@@ -102,6 +103,7 @@ final class SimProcess {
             snapshotThread = repairThread;
             scrubThread = repairThread;
             checkThread = repairThread;
+            historyThread = repairThread;
             return;
         }
         repairThread = null;
@@ -113,6 +115,11 @@ final class SimProcess {
         snapshotThread = thread(replica.snapshotStage());
         scrubThread = thread(replica.scrubStage());
         checkThread = new SimThread(world.timeline(), this, checkRandom, List.of(replica.checkStage()));
+        historyThread = new SimThread(
+                world.timeline(),
+                this,
+                new SplittableRandom(world.scenario().seed - node.id),
+                world.scenario().hasHistory ? List.of(replica.historyStage()) : List.of());
         if (world.scenario().habits(node.id, node.lives).sharedThread()) {
             raftThread = thread(gateway, raft, applier);
             gatewayThread = raftThread;
@@ -136,7 +143,15 @@ final class SimProcess {
     }
 
     private Dependencies dependencies(Disk disk, Clock clock) {
-        return new Dependencies(disk, clock, random, bounds, this::connect, this::afterDisk, Runnable::run);
+        return new Dependencies(
+                disk,
+                clock,
+                random,
+                bounds,
+                this::connect,
+                this::afterDisk,
+                Runnable::run,
+                PastIsExact.resources(world.timeline()));
     }
 
     /** Whether it repairs its files, and takes no part. */
@@ -246,6 +261,7 @@ final class SimProcess {
                 snapshotThread,
                 scrubThread,
                 checkThread,
+                historyThread,
                 dumpThread,
                 applierThread,
                 gatewayThread,
@@ -337,6 +353,9 @@ final class SimProcess {
         raftTurnIsOpen &= !isRaft;
         if (isRaft) {
             afterRaftTurn();
+        } else if (thread == historyThread) {
+            // Files are rolled and deleted between the steps of a reader.
+            thread.stayBusyUntil(world.timeline().now() + 1_000_000);
         } else if (thread == checkThread) {
             // Real hashing takes a while, during which the store changes.
             thread.stayBusyUntil(world.timeline().now() + checkRandom.nextLong(30_000_000));

@@ -191,6 +191,7 @@ public final class Simulate {
         private Forgetting.Tally forgotten = new Forgetting.Tally(0, 0, 0);
         private final Map<Operators.Deed, Long> changes = new EnumMap<>(Operators.Deed.class);
         private Copies.Tally copies = new Copies.Tally(0, 0, 0);
+        private PastIsExact.Tally past = new PastIsExact.Tally(0, 0);
         private long runsWithChanges;
         private long bytesLost;
         private long events;
@@ -221,6 +222,7 @@ public final class Simulate {
             foundRunning += report.foundRunning();
             forgotten = forgotten.plus(report.forgotten());
             copies = copies.plus(report.copies());
+            past = past.plus(report.past());
             report.changes().forEach((deed, count) -> changes.merge(deed, count, Long::sum));
             runsWithChanges += report.changes().containsKey(Operators.Deed.FROM_FORMAT_1)
                             || report.changes().containsKey(Operators.Deed.FROM_FORMAT_2)
@@ -239,7 +241,7 @@ public final class Simulate {
                     "%d seeds: %d writes acknowledged, %d transactions judged, %d keys expired, %d changes watched, %d nodes compared by checks, %d reads answered (%d by lease, %d of"
                             + " those before the leader's first commit; %d by read lease), %d leaders elected, %d crashes, %d compactions, %d snapshots installed,"
                             + " in each seed %d writes and %d reads by lease at least,"
-                            + " %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, %s, %d bytes lost,"
+                            + " %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, %s, %s, %d bytes lost,"
                             + " members changed in %d seeds %s,"
                             + " led again after %d ms at the latest, slowest recovery %d ms, %d events, %.1f s, stories %016x",
                     runs,
@@ -264,6 +266,7 @@ public final class Simulate {
                     foundRunning,
                     forgotten,
                     copies,
+                    past,
                     bytesLost,
                     runsWithChanges,
                     changes,

@@ -44,6 +44,7 @@ final class World {
     private final Copies copies;
     private final SimPost post;
     private final Operators operators;
+    private final PastIsExact past;
 
     /** Null while a script makes the trouble. */
     private Nemesis nemesis;
@@ -83,6 +84,7 @@ final class World {
         for (int id = 0; id < scenario.clients; id++) {
             clients.add(new SimClient(this, id, random.split()));
         }
+        past = new PastIsExact(this, new SplittableRandom(scenario.seed ^ 0x5041_5354));
         operators = new Operators(this, new SplittableRandom(scenario.seed ^ 0x4f50_4552));
     }
 
@@ -105,6 +107,7 @@ final class World {
         moves.begin();
         chokes.begin();
         operators.begin();
+        past.begin();
         post.delayLeaseTalk(true);
         timeline.runUntil(troubleNanos);
         nemesis.end();
@@ -185,6 +188,7 @@ final class World {
                 rot.foundRunning(),
                 forgetting.tally(),
                 copies.tally(),
+                past.tally(),
                 operators.tally(),
                 lost,
                 ledNanos,

@@ -110,6 +110,7 @@ public class LeaseReadBenchmark extends Forked {
                         new HistoryFeed(2 << 20, () -> {}, () -> {}),
                         new Inbox<>(2, () -> {}),
                         new Inbox<>(2, () -> {}),
+                        new Inbox<>(2, () -> {}),
                         new Inbox<>(2, () -> {})),
                 new ReplicaView(store, published, 0.01, () -> "", Map.of(), List::of),
                 new GatewayLimits(Limits.KEY_BYTES_MAX, 1 << 20, REQUESTS_MAX, REQUESTS_MAX, WINDOW),

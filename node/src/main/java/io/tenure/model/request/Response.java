@@ -13,6 +13,8 @@ public sealed interface Response
                 Response.Page,
                 Response.Invalid,
                 Response.BackupPart,
+                Response.Past,
+                Response.Busy,
                 Response.Administered {
     /**
      * The result of a transaction.
@@ -49,6 +51,13 @@ public sealed interface Response
     /** The result of a request about members or users; {@code reply} is a serialized {@code ClientReply} with only that part. */
     @SuppressWarnings("ArrayRecordComponent") // Nobody changes the array, or compares the records.
     record Administered(long ticket, long term, byte[] reply) implements Response {}
+
+    /** The result of a read of the past; {@code reply} is a serialized {@code HistoryReply}. */
+    @SuppressWarnings("ArrayRecordComponent") // Nobody changes the array, or compares the records.
+    record Past(long ticket, byte[] reply) implements Response {}
+
+    /** The request was not served, but a retry may help. {@code reason} is human-readable. */
+    record Busy(long ticket, String reason) implements Response {}
 
     /** The request was not applied, and a retry would not help. {@code reason} is human-readable. */
     record Invalid(long ticket, String reason) implements Response {}

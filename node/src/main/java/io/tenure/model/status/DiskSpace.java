@@ -33,6 +33,23 @@ public record DiskSpace(String folder, long lookedNanos, long usableBytes, long 
         return !isFull() && usableBytes - reserveBytes < wayOutBytes;
     }
 
+    /** How much more free space the disk needs to have plenty; at most 0 if it has. */
+    public long lackingBytes() {
+        return reserveBytes + TIGHT_TIMES * wayOutBytes - usableBytes;
+    }
+
+    /** The same measurement with more free space. */
+    public DiskSpace plus(long bytes) {
+        return bytes == 0
+                ? this
+                : new DiskSpace(
+                        folder,
+                        lookedNanos,
+                        usableBytes + Math.min(bytes, Long.MAX_VALUE - usableBytes),
+                        reserveBytes,
+                        wayOutBytes);
+    }
+
     /** Of no meaning if it is full. */
     public DiskRoom room() {
         boolean isTight = !isFull() && usableBytes - reserveBytes < TIGHT_TIMES * wayOutBytes;

@@ -16,6 +16,7 @@ import io.tenure.raft.lease.Lease;
 import io.tenure.replica.RaftMeter;
 import io.tenure.replica.Replica;
 import io.tenure.replica.check.CheckFindings;
+import io.tenure.replica.history.HistoryStage;
 import io.tenure.stage.Clock;
 import io.tenure.stage.LatencyHistogram;
 import io.tenure.transport.Network;
@@ -28,6 +29,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -93,6 +95,7 @@ public final class NodeMetrics {
             addReadLeases(text, replica);
             EarlyCommitMetrics.addTo(text, replica.raftMeter().earlyCommits());
             addChecks(text, replica.checkFindings());
+            addHistory(text, replica.history());
             List<Integer> voters = replica.published().members.get().current().voters();
             addPeers(text, replica.raftMeter(), voters);
             addClients(text, replica.gateway().meter());
@@ -104,6 +107,18 @@ public final class NodeMetrics {
             addWrites(text, replica.gateway().recorder(), voters);
         }
         return text.build();
+    }
+
+    private static void addHistory(MetricText text, HistoryStage history) {
+        text.gauge("tenure_history_bytes", "The disk space that the history uses.", history.bytes());
+        text.gauge(
+                "tenure_history_oldest_revision",
+                "This node can read every revision from this one on.",
+                history.oldestRevision());
+        text.gauge(
+                "tenure_history_oldest_timestamp_seconds",
+                "The time to which the history reaches back, or 0 if it has no times yet.",
+                TimeUnit.MILLISECONDS.toSeconds(history.oldestMillis()));
     }
 
     private static void addChecks(MetricText text, CheckFindings findings) {

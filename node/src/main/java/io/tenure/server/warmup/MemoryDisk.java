@@ -109,6 +109,14 @@ public final class MemoryDisk implements Disk {
     }
 
     @Override
+    public void link(String existing, String added) throws FileNotFoundException {
+        if (!exists(existing)) {
+            throw new FileNotFoundException(existing);
+        }
+        entries.put(added, entries.get(existing));
+    }
+
+    @Override
     public void syncDirectory(String path) {
         // As the files.
     }

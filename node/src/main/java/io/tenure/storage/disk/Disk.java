@@ -57,6 +57,16 @@ public interface Disk {
     /** Deletes an existing file or empty directory. */
     void delete(String path) throws IOException;
 
+    /** Like {@link #delete}, but never frees the space in the background. That can take a second for a large file. */
+    default void deleteNow(String path) throws IOException {
+        delete(path);
+    }
+
+    /** Gives an existing file a second name (a hard link), which must not exist yet. Not every file system can do that. */
+    default void link(String existing, String added) throws IOException {
+        throw new IOException("this disk has no hard links");
+    }
+
     /** Fsyncs a directory, which makes the creation, renaming and deletion of its files durable. */
     void syncDirectory(String path) throws IOException;
 

@@ -180,6 +180,20 @@ public final class FileDisk implements Disk {
     }
 
     @Override
+    public void deleteNow(String path) throws IOException {
+        Files.delete(FileNames.path(path));
+    }
+
+    @Override
+    public void link(String existing, String added) throws IOException {
+        try {
+            Files.createLink(FileNames.path(added), FileNames.path(existing));
+        } catch (UnsupportedOperationException e) {
+            throw new IOException("this file system has no hard links", e);
+        }
+    }
+
+    @Override
     public void syncDirectory(String path) throws IOException {
         try (FileChannel directory = FileChannel.open(FileNames.path(path), StandardOpenOption.READ)) {
             directory.force(true);

@@ -54,6 +54,16 @@ public class ForwardingDisk implements Disk {
     }
 
     @Override
+    public void deleteNow(String path) throws IOException {
+        disk.deleteNow(path);
+    }
+
+    @Override
+    public void link(String existing, String added) throws IOException {
+        disk.link(existing, added);
+    }
+
+    @Override
     public void syncDirectory(String path) throws IOException {
         disk.syncDirectory(path);
     }

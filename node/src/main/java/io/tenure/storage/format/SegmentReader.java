@@ -56,12 +56,23 @@ public final class SegmentReader {
      * @throws CorruptionException if an entry is corrupt
      */
     public int verify(long firstIndex, int bytesMax) throws IOException {
+        return visit(firstIndex, segment.lastIndex(), bytesMax, (entryIndex, session, line) -> {});
+    }
+
+    /** Receives verified entries. The parser describes the entry only during the call. */
+    public interface Visitor {
+        void visit(long index, long session, LineParser line);
+    }
+
+    /** Like {@link #verify}, but stops after {@code lastIndex}, and passes each entry to the visitor. */
+    public int visit(long firstIndex, long lastIndex, int bytesMax, Visitor visitor) throws IOException {
         try {
-            int count = load(firstIndex, bytesMax, true);
+            int count = (int) Math.min(load(firstIndex, bytesMax, true), lastIndex - firstIndex + 1);
             int previous = checksumBefore(firstIndex - segment.firstIndex());
             int start = 0;
             for (int i = 0; i < count; i++) {
                 previous = parsedAfter(previous, firstIndex, i, start);
+                visitor.visit(firstIndex + i, record.session(), parser);
                 start += record.length();
             }
             return count;

@@ -1,6 +1,8 @@
 package io.tenure.storage.repair;
 
+import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFullException;
+import io.tenure.storage.history.HistoryDirectory;
 import io.tenure.storage.wal.JournalFailure;
 import java.io.IOException;
 
@@ -12,12 +14,14 @@ final class DiskFullRetry {
         boolean run() throws IOException;
     }
 
+    private final Disk disk;
     private final String directory;
 
     /** The step to retry, or null. */
     private Step waiting;
 
-    DiskFullRetry(String directory) {
+    DiskFullRetry(Disk disk, String directory) {
+        this.disk = disk;
         this.directory = directory;
     }
 
@@ -41,8 +45,9 @@ final class DiskFullRetry {
         }
     }
 
-    /** Retries the saved step. Returns false if the disk is still full. */
+    /** Deletes the history, and retries the saved step. Returns false if the disk is still full. */
     boolean retry() {
+        HistoryDirectory.deleteAll(disk, directory);
         Step step = waiting;
         waiting = null;
         attempt("repair", step);

@@ -66,7 +66,7 @@ public final class Repair implements AutoCloseable {
         this.directory = directory;
         this.identity = identity;
         this.lock = lock;
-        this.diskFull = new DiskFullRetry(directory.path());
+        this.diskFull = new DiskFullRetry(disk, directory.path());
         this.replacements = new Replacements(disk, directory.path());
         rescan();
     }

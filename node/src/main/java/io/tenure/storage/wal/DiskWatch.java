@@ -6,6 +6,7 @@ import io.tenure.stage.Clock;
 import io.tenure.stage.Stage;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.format.StorageException;
+import io.tenure.storage.history.Retention;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -34,6 +35,9 @@ public final class DiskWatch {
     private DiskRoom room = DiskRoom.PLENTY;
     private long checkAtNanos = Stage.NEVER;
     private long refusedNanos;
+    /** Null if no history is kept. */
+    private Retention history;
+
     private Consumer<DiskSpace> observer = space -> {};
 
     /**
@@ -63,6 +67,12 @@ public final class DiskWatch {
         return this;
     }
 
+    /** Gives up old history before it reports a shortage, and counts that space as free. Call it before the first check. */
+    public DiskWatch reclaiming(Retention history) {
+        this.history = history;
+        return this;
+    }
+
     /** Records when a write failed on a full disk. Reports carry this time until the next attempt, so a disk that stalls is noticed. */
     void onRefusal() {
         refusedNanos = clock.nanoTime();
@@ -82,12 +92,17 @@ public final class DiskWatch {
             return;
         }
         hasChecked = true;
+        long freeingBytes = history == null ? 0 : history.freeingBytes();
         DiskSpace space = new DiskSpace(
                 directory,
                 refused ? refusedNanos : now,
                 refused ? 0 : usableBytes(),
                 reserveBytes,
                 compactionReserveBytes.getAsLong());
+        if (history != null) {
+            freeingBytes += history.giveUp(space.plus(freeingBytes).lackingBytes(), reserveBytes);
+            space = refused ? space : space.plus(freeingBytes);
+        }
         observer.accept(space);
         if (isShort() || space.isFull() || (space.room() != room && !isFreeing)) {
             room = space.room();

@@ -22,10 +22,13 @@ import io.tenure.storage.format.MetadataFiles;
 import io.tenure.storage.format.StateFiles;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.format.TimeFile;
+import io.tenure.storage.history.Retention;
+import io.tenure.storage.history.SharedFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -44,6 +47,7 @@ public final class Journal implements AutoCloseable {
     private final Backlog backlog;
     private Metadata metadata;
     private boolean failed;
+    private Optional<Retention> history = Optional.empty();
 
     /** The format upgrades in the snapshot that is being installed. */
     private FormatUpgrades installedUpgrades = FormatUpgrades.NONE;
@@ -93,6 +97,26 @@ public final class Journal implements AutoCloseable {
     /** Returns the state found at startup. The Raft core takes ownership of its log. */
     public RecoveredState recovery() {
         return recovery;
+    }
+
+    /** From now on, keeps the files that compaction deletes. Call it before the log stage starts. */
+    public Retention keepHistory(SharedFiles shared, long snapshotEveryBytes) {
+        Retention retention = new Retention(
+                shared,
+                new Retention.LiveFiles(
+                        log::segments,
+                        () -> log.active().firstIndex(),
+                        () -> snapshot().index()),
+                snapshotEveryBytes);
+        history = Optional.of(retention);
+        return retention;
+    }
+
+    /** Lets readers of the past see the log up to an index that is committed, and that no pending write will replace. */
+    void shareUpTo(long settledIndex) {
+        if (history.isPresent()) {
+            history.get().endTurn(settledIndex);
+        }
     }
 
     /**
@@ -267,6 +291,7 @@ public final class Journal implements AutoCloseable {
             } else if (!log.hasSynced(finished) || !recordSnapshot(finished.index())) {
                 return null;
             } else {
+                history.ifPresent(Retention::keepSnapshot);
                 snapshots.adopt(finished);
             }
             return snapshots.current();
@@ -284,6 +309,8 @@ public final class Journal implements AutoCloseable {
                     Math.min(keepFrom - 1, snapshots.current().index()));
             try {
                 if (logStart != null) {
+                    history.ifPresent(
+                            retention -> retention.keepLogUpTo(logStart.base().index()));
                     metadata = metadataFiles.write(metadata.withLogStart(logStart));
                     log.drop(logStart);
                 }
@@ -466,6 +493,8 @@ public final class Journal implements AutoCloseable {
             installedUpgrades = FormatUpgrades.of(snapshots.verify().header());
             recordUpgrades(installedUpgrades);
             metadata = metadataFiles.write(metadata.withInstall(last));
+            history.ifPresent(Retention::keepSnapshot);
+            history.ifPresent(retention -> retention.keepLogUpTo(metadata.committed()));
             snapshots.install();
         }
         log.reset(LogStart.after(last));

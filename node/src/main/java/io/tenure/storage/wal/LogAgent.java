@@ -185,6 +185,7 @@ public final class LogAgent implements Stage {
         boolean allTaken = !waited && taken < TURN_COUNT_MAX && group.isEmpty();
         settledIndex =
                 Math.max(settledIndex, allTaken ? Math.min(commit, journal.lastIndex()) : journal.storedCommit());
+        journal.shareUpTo(settledIndex);
         readHistory();
         return taken + read + workInBackground(allTaken ? commit : 0);
     }

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The log segments of an open journal, of which the last is written to. It locates entries, and appends, truncates,
@@ -72,6 +73,11 @@ public final class LogFiles implements AutoCloseable {
 
     Segment active() {
         return active;
+    }
+
+    /** Returns the rolled segments, and then the active one. */
+    List<Segment> segments() {
+        return Stream.concat(rolled.stream(), Stream.of(active)).toList();
     }
 
     /** Returns the index of the last written entry, which may not be synced yet. */

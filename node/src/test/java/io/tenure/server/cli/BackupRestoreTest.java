@@ -312,8 +312,8 @@ final class BackupRestoreTest {
 
     private static Map<Path, String> contents(Path folder) throws IOException {
         Map<Path, String> contents = new TreeMap<>();
-        try (Stream<Path> files = Files.list(folder)) {
-            for (Path file : files.toList()) {
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
                 contents.put(
                         file, Files.getLastModifiedTime(file) + Files.readString(file, StandardCharsets.ISO_8859_1));
             }

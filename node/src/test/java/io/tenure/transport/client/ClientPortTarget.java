@@ -73,6 +73,9 @@ public final class ClientPortTarget {
         boolean more = true;
         while (more) {
             boolean hasTaken = !fixture.drainRing().isEmpty();
+            hasTaken |= fixture.pastReads.drain(
+                            call -> fixture.replies.add(new Response.Past(call.ticket(), new byte[0])), 2)
+                    > 0;
             int backups = fixture.backups.drain(
                     read -> fixture.replies.add(new Response.BackupPart(read.ticket(), 1, false, 1, new byte[1])), 2);
             if (!fixture.replies.isEmpty()) {

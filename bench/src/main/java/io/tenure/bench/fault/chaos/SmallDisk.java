@@ -1,5 +1,6 @@
 package io.tenure.bench.fault.chaos;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
@@ -7,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -52,6 +54,7 @@ final class SmallDisk implements NodeDisk, AutoCloseable {
 
     @Override
     public void fill(int blocksLeft) throws IOException {
+        deleteHistory();
         IOException refusal = null;
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             try {
@@ -62,6 +65,15 @@ final class SmallDisk implements NodeDisk, AutoCloseable {
             }
         }
         throw refusal;
+    }
+
+    /** The node would otherwise give up its history, and the disk would not stay full. */
+    private void deleteHistory() throws IOException {
+        for (File node : Objects.requireNonNull(folder.toFile().listFiles())) {
+            for (File file : Objects.requireNonNullElse(new File(node, "history").listFiles(), new File[0])) {
+                Files.deleteIfExists(file.toPath());
+            }
+        }
     }
 
     @Override

@@ -1,0 +1,39 @@
+package io.tenure.replica;
+
+import io.tenure.config.Settings;
+import io.tenure.gateway.HistoryCall;
+import io.tenure.model.request.Response;
+import io.tenure.replica.history.HistoryStage;
+import io.tenure.stage.Inbox;
+import io.tenure.storage.history.HistoryDirectory;
+import io.tenure.storage.history.Retention;
+import io.tenure.storage.history.SharedFiles;
+import io.tenure.storage.wal.Journal;
+
+/** Wires the history of a replica: the log stage's share, the history stage, and the queue of its requests. */
+final class ReplicaHistory {
+    final Retention retention;
+    final Inbox<HistoryCall> requests;
+    final HistoryStage stage;
+
+    ReplicaHistory(
+            Settings settings,
+            Dependencies dependencies,
+            Wakeups wakeups,
+            Journal journal,
+            HistoryStage.Present present,
+            Inbox<Response> responses) {
+        SharedFiles files = new SharedFiles(
+                new HistoryDirectory(
+                        dependencies.disk(),
+                        settings.nodeFolder(),
+                        journal.recovery().incarnation()),
+                settings.history().bytesMax(),
+                wakeups.log,
+                wakeups.history);
+        retention = journal.keepHistory(files, settings.snapshots().everyLogBytes());
+        requests = new Inbox<>(HistoryStage.REQUESTS_MAX, wakeups.history);
+        stage = new HistoryStage(
+                files, present, dependencies.clock(), dependencies.history(), requests, responses::add);
+    }
+}

@@ -1,0 +1,125 @@
+package io.tenure.replica.history;
+
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.proto.ChangesReply;
+import io.tenure.protocol.proto.ChangesRequest;
+import io.tenure.protocol.proto.PastChange;
+import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.LineParser;
+import io.tenure.storage.entry.SessionTag;
+import io.tenure.storage.history.OpenedFile;
+import io.tenure.storage.history.Times;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/** Collects one page of changes. It reads the log backwards in short windows, and can stop after any of them. */
+final class ChangeSearch {
+    private static final int WINDOW_ENTRIES_MAX = 1024;
+
+    final FileCursor cursor;
+    private final ChangesRequest request;
+    private final KeyFilter range;
+    private final Times times;
+    private final ChangesReply.Builder page = ChangesReply.newBuilder();
+    private long pageBytes;
+    private boolean isFull;
+    /** The newest entry whose changes are not all listed, and how many of them are. */
+    private long untilRevision;
+
+    private int listed;
+
+    /** The request's last revision must be settled. */
+    ChangeSearch(ReadableFiles files, Times times, ChangesRequest request) {
+        this.cursor = new FileCursor(files);
+        this.request = request;
+        this.range = new KeyFilter(request.getSpan());
+        this.times = times;
+        this.untilRevision = request.getUntilRevision();
+        this.listed = request.getSkip();
+    }
+
+    boolean hasEnded() {
+        return isFull || cursor.isBroken() || untilRevision == request.getAfterRevision();
+    }
+
+    boolean hasAdvanced() {
+        return isFull || untilRevision < request.getUntilRevision();
+    }
+
+    /** Returns false while it waits for a file. */
+    boolean step() {
+        return cursor.readSegment(untilRevision, this::searchWindow);
+    }
+
+    private void searchWindow(OpenedFile file) throws IOException {
+        long lowest = Math.max(request.getAfterRevision(), untilRevision - WINDOW_ENTRIES_MAX) + 1;
+        long first = file.startOfWindow(lowest, untilRevision, FileCursor.STEP_BYTES);
+        Deque<PastChange.Builder> newestFirst = new ArrayDeque<>();
+        for (long next = first; next <= untilRevision; ) {
+            next += file.entries().visit(next, untilRevision, FileCursor.STEP_BYTES, (index, session, line) -> {
+                for (boolean more = line.hasChange(); more; more = line.nextChange()) {
+                    if (range.contains(line)) {
+                        newestFirst.push(changeOf(index, session, line));
+                    }
+                }
+            });
+        }
+        for (int i = 0;
+                i < listed && !newestFirst.isEmpty() && newestFirst.element().getRevision() == untilRevision;
+                i++) {
+            newestFirst.pop();
+        }
+        while (!newestFirst.isEmpty() && !isFull) {
+            offer(newestFirst.pop());
+        }
+        if (!isFull) {
+            moveTo(first - 1);
+            isFull = page.getChangesCount() == request.getLimit();
+        }
+    }
+
+    private void offer(PastChange.Builder change) {
+        moveTo(change.getRevision());
+        pageBytes += change.getKey().size() + change.getValue().size();
+        isFull = page.getChangesCount() == request.getLimit()
+                || (pageBytes > Limits.PAGE_BYTES_MAX && page.getChangesCount() > 0);
+        if (!isFull) {
+            page.addChanges(change.setTimeMillis(times.timeOfChange(untilRevision)));
+            listed++;
+        }
+    }
+
+    private void moveTo(long revision) {
+        listed = revision == untilRevision ? listed : 0;
+        untilRevision = revision;
+    }
+
+    private PastChange.Builder changeOf(long index, long session, LineParser line) {
+        byte[] keyValue = line.keyValue();
+        int valueBytes = KeyValue.valueLength(keyValue);
+        long bytesMax = request.hasValueBytesMax() ? Integer.toUnsignedLong(request.getValueBytesMax()) : valueBytes;
+        PastChange.Kind kind = switch (line.change()) {
+            case SET -> PastChange.Kind.WRITTEN;
+            case EXPIRE -> PastChange.Kind.TTL_CHANGED;
+            default -> session == SessionTag.LEADER ? PastChange.Kind.EXPIRED : PastChange.Kind.DELETED;
+        };
+        return PastChange.newBuilder()
+                .setKind(kind)
+                .setRevision(index)
+                .setKey(ByteString.copyFrom(keyValue, KeyValue.keyStart(), KeyValue.keyLength(keyValue)))
+                .setValue(ByteString.copyFrom(
+                        keyValue, KeyValue.valueStart(keyValue), (int) Math.min(valueBytes, bytesMax)))
+                .setValueBytes(valueBytes)
+                .setDeadlineMillis(line.deadlineMillis());
+    }
+
+    /** Returns the changes found so far, and where to continue. */
+    ChangesReply page() {
+        if (untilRevision > request.getAfterRevision()) {
+            page.setNext(request.toBuilder().setUntilRevision(untilRevision).setSkip(listed));
+        }
+        return page.build();
+    }
+}

@@ -1,0 +1,97 @@
+package io.tenure.replica.history;
+
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.protocol.proto.PastScanRequest;
+import io.tenure.storage.history.OpenedFile;
+import io.tenure.storage.snapshot.SnapshotReader;
+import java.io.IOException;
+
+/** One replay of a base and the entries after it into a {@link Slice}, in short steps. */
+final class Pass extends SnapshotReader.Ignoring {
+    final Slice slice;
+    final FileCursor cursor;
+    private final long base;
+    private final long revision;
+    private SnapshotReader snapshot;
+    private SnapshotHeader header;
+    private byte[] lastLoaded;
+    private boolean isLoaded;
+    private double loadedShare;
+    private long replayedIndex;
+
+    /** The revision must be settled, and readable from {@code base}. */
+    Pass(ReadableFiles files, long base, PastScanRequest request, long bytesMax) {
+        this.slice = new Slice(request, bytesMax);
+        this.cursor = new FileCursor(files);
+        this.base = base;
+        this.revision = request.getRevision();
+        this.isLoaded = base == 0;
+        this.replayedIndex = base;
+    }
+
+    boolean isComplete() {
+        return isLoaded && replayedIndex == revision && !cursor.isBroken();
+    }
+
+    /** The snapshot and the log count as one half each. */
+    int percent() {
+        return (int)
+                (50 * (isLoaded ? 1 + (replayedIndex - base) / (revision - base + 1.0) : Math.min(1, loadedShare)));
+    }
+
+    long baseClusterMillis() {
+        return header == null ? 0 : header.timeMillis();
+    }
+
+    /** Returns false while it waits for a file. */
+    boolean step() {
+        boolean hasRead =
+                isLoaded ? cursor.readSegment(replayedIndex + 1, this::replay) : cursor.readSnapshot(base, this::load);
+        if (isComplete()) {
+            cursor.close();
+        }
+        return hasRead;
+    }
+
+    private void load(OpenedFile file) throws IOException {
+        if (snapshot == null) {
+            snapshot = file.snapshotReader();
+        }
+        isLoaded = snapshot.step(this, FileCursor.STEP_BYTES) || hasPassedRange();
+        loadedShare += (double) FileCursor.STEP_BYTES / snapshot.bytes();
+        if (snapshot.last().index() != base) {
+            throw new IOException(
+                    "it is the snapshot of entry " + snapshot.last().index());
+        }
+        if (isLoaded) {
+            snapshot = null;
+            lastLoaded = null;
+        }
+    }
+
+    /** Each part of a snapshot has its own checksum, so the rest need not be read. Format 1 sorts keys differently from a scan. */
+    private boolean hasPassedRange() {
+        return lastLoaded != null && header.switchIndex() > 0 && slice.range.endsBefore(lastLoaded);
+    }
+
+    @Override
+    public void begin(SnapshotHeader read) {
+        header = read;
+        slice.onUpgrade(read.switchIndex());
+    }
+
+    @Override
+    public void value(byte[] keyValue) {
+        lastLoaded = keyValue;
+        slice.load(keyValue);
+    }
+
+    private void replay(OpenedFile file) throws IOException {
+        replayedIndex += file.entries()
+                .visit(
+                        replayedIndex + 1,
+                        revision,
+                        FileCursor.STEP_BYTES,
+                        (index, session, line) -> slice.apply(index, line));
+    }
+}

@@ -1,0 +1,226 @@
+package io.tenure.replica.history;
+
+import io.tenure.gateway.HistoryCall;
+import io.tenure.model.request.Response;
+import io.tenure.protocol.proto.ChangesReply;
+import io.tenure.protocol.proto.ChangesRequest;
+import io.tenure.protocol.proto.HistoryGap;
+import io.tenure.protocol.proto.HistoryReply;
+import io.tenure.protocol.proto.HistoryRequest;
+import io.tenure.protocol.proto.PastScanReply;
+import io.tenure.protocol.proto.PastScanRequest;
+import io.tenure.storage.history.Catalog;
+import io.tenure.storage.history.HistoryFile;
+import io.tenure.storage.history.Times;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** The requests that wait for the history stage. Each gets its result, or after a short time a report of progress. */
+final class PastReads {
+    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** If the log stage has opened no file for this long, readers are sent to other nodes. */
+    private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** A time this far ahead is waited for, because the client's clock may be slightly ahead of the node's. */
+    private static final long AHEAD_MILLIS_MAX = 1_000;
+
+    private record Waiting(HistoryCall call, long sinceNanos) {}
+
+    private final ReadableFiles files;
+    private final HistoryStage.Present present;
+    private final InstantSource wallClock;
+    private final Times times;
+    private final Sampler sampler;
+    private final Moments moments;
+    private final Slices slices;
+    private final List<Waiting> waiting = new ArrayList<>();
+    /** One search runs at a time. It is null if there is none. */
+    private ChangeSearch search;
+
+    private long searchTicket;
+
+    PastReads(
+            ReadableFiles files,
+            HistoryStage.Present present,
+            HistoryStage.Resources resources,
+            Times times,
+            Sampler sampler) {
+        this.files = files;
+        this.present = present;
+        this.wallClock = resources.wallClock();
+        this.times = times;
+        this.sampler = sampler;
+        this.moments = new Moments(times);
+        this.slices = new Slices(files, resources);
+    }
+
+    int size() {
+        return waiting.size();
+    }
+
+    void add(HistoryCall call, long now) {
+        waiting.add(new Waiting(call, now));
+    }
+
+    /** Sends the responses that are ready, and reads a little more. Returns whether it has done either. */
+    boolean step(long now, Consumer<Response> responses) {
+        boolean hasWorked = false;
+        for (Iterator<Waiting> each = waiting.iterator(); each.hasNext(); ) {
+            Waiting request = each.next();
+            Response response = serve(request.call(), now - request.sinceNanos() >= PATIENCE_NANOS, now);
+            if (response != null) {
+                if (request.call().ticket() == searchTicket) {
+                    endSearch();
+                }
+                each.remove();
+                responses.accept(response);
+                hasWorked = true;
+            }
+        }
+        hasWorked |= slices.step(now);
+        return (search != null && !search.hasEnded() && search.step()) || hasWorked;
+    }
+
+    /** Returns null if the request must wait. */
+    private Response serve(HistoryCall call, boolean isDue, long now) {
+        HistoryRequest request = call.request();
+        if (request.hasTimeMillis()) {
+            long nowMillis = wallClock.millis();
+            long aheadMillis = request.getTimeMillis() - nowMillis;
+            return aheadMillis > 0 && aheadMillis <= AHEAD_MILLIS_MAX
+                    ? progress(call, isDue, 0)
+                    : done(call, moments.resolve(request.getTimeMillis(), nowMillis, files.catalog()));
+        }
+        long revision = request.hasScan()
+                ? request.getScan().getRevision()
+                : request.getChanges().getUntilRevision();
+        // Rights are checked against the applied users, so a later entry may have been written after a revocation.
+        long appliedIndex = present.appliedIndex().getAsLong();
+        long newest = Math.min(appliedIndex, files.shared.settledIndex());
+        if (revision > newest) {
+            files.shared.askToSettle();
+            return isDue
+                    ? done(
+                            call,
+                            moments.gap(
+                                    HistoryGap.Cause.NOT_REACHED,
+                                    files.catalog().readableAtOrBefore(newest),
+                                    Catalog.NONE))
+                    : null;
+        }
+        return request.hasScan() ? scan(call, isDue, now) : changes(call, isDue, now);
+    }
+
+    private Response scan(HistoryCall call, boolean isDue, long now) {
+        PastScanRequest request = call.request().getScan();
+        long revision = request.getRevision();
+        Pass pass = slices.find(request, now);
+        if (pass == null) {
+            Catalog catalog = files.catalog();
+            if (!catalog.isReadable(revision)) {
+                return done(
+                        call,
+                        moments.gap(
+                                HistoryGap.Cause.NOT_KEPT,
+                                catalog.readableAtOrBefore(revision),
+                                catalog.baseAfter(revision)));
+            }
+            pass = slices.start(catalog.baseOf(revision), request, now);
+        }
+        if (pass == null) {
+            return isDue
+                    ? new Response.Busy(
+                            call.ticket(), Slices.COUNT_MAX + " other reads of the past are in progress on this node")
+                    : null;
+        }
+        if (!pass.isComplete()) {
+            return pass.cursor.waitedNanos(now) > STALLED_NANOS ? stalled(call) : progress(call, isDue, pass.percent());
+        }
+        long nowMillis = present.clusterMillis().getAsLong();
+        boolean isPresent = revision == present.appliedIndex().getAsLong();
+        PastScanReply.Builder page = pass.slice
+                .page(request)
+                .setUpgradeRevision(present.upgradeIndex().getAsLong())
+                .setClusterTimeMillis(
+                        isPresent ? nowMillis : times.clusterMillisAt(revision, pass.baseClusterMillis(), nowMillis));
+        if (!page.hasRest()
+                || !pass.slice.covers(
+                        request.toBuilder().setSpan(page.getRest()).build())) {
+            slices.release(pass);
+        }
+        return done(call, HistoryReply.newBuilder().setScan(page).build());
+    }
+
+    private Response changes(HistoryCall call, boolean isDue, long now) {
+        ChangesRequest request = call.request().getChanges();
+        long until = request.getUntilRevision();
+        if (until == request.getAfterRevision()) {
+            return done(
+                    call,
+                    HistoryReply.newBuilder()
+                            .setChanges(ChangesReply.getDefaultInstance())
+                            .build());
+        }
+        if (search != null && call.ticket() == searchTicket) {
+            if (search.hasAdvanced() && (isDue || search.hasEnded())) {
+                return done(
+                        call,
+                        HistoryReply.newBuilder().setChanges(search.page()).build());
+            }
+            if (!search.hasEnded()) {
+                return search.cursor.waitedNanos(now) > STALLED_NANOS ? stalled(call) : null;
+            }
+            endSearch();
+        }
+        Catalog catalog = files.catalog();
+        if (catalog.segmentWith(until) == null) {
+            return done(
+                    call,
+                    moments.gap(HistoryGap.Cause.NOT_KEPT, catalog.entryBefore(until), catalog.entryAfter(until)));
+        }
+        if (search != null || sampler.willDate(until)) {
+            return progress(call, isDue, 0);
+        }
+        search = new ChangeSearch(files, times, request);
+        searchTicket = call.ticket();
+        return null;
+    }
+
+    private static Response stalled(HistoryCall call) {
+        return new Response.Busy(call.ticket(), "the disk of this node does not respond");
+    }
+
+    private static Response progress(HistoryCall call, boolean isDue, int percent) {
+        return isDue
+                ? done(
+                        call,
+                        HistoryReply.newBuilder().setProgressPercent(percent).build())
+                : null;
+    }
+
+    private static Response done(HistoryCall call, HistoryReply reply) {
+        return new Response.Past(call.ticket(), reply.toByteArray());
+    }
+
+    private void endSearch() {
+        if (search != null) {
+            search.cursor.close();
+            search = null;
+        }
+    }
+
+    void onDiscarded(HistoryFile.Id id) {
+        slices.onDiscarded(id);
+        if (search != null) {
+            search.cursor.onDiscarded(id);
+        }
+    }
+
+    void close() {
+        slices.close();
+        endSearch();
+    }
+}

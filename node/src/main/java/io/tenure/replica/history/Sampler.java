@@ -1,0 +1,66 @@
+package io.tenure.replica.history;
+
+import io.tenure.raft.Freshness;
+import io.tenure.stage.Clock;
+import io.tenure.storage.history.Mark;
+import io.tenure.storage.history.MarkFiles;
+import java.time.InstantSource;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/** Relates the applied index to the wall clock once a second, while the node's data is known to be current. */
+final class Sampler {
+    private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+    /** The shortest time between two samples: after one that did not count, or when a reader waits for one. */
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** If the wall clock and the monotonic clock move apart by more than this between two samples, the wall clock was set. */
+    private static final long JUMP_MILLIS = 1_000;
+
+    private final HistoryStage.Present present;
+    private final Clock clock;
+    private final InstantSource wallClock;
+    private final MarkFiles marks;
+    private long dueNanos = Long.MIN_VALUE;
+    private long lastNanos;
+    private Mark last = new Mark(0, 0, 0);
+    private boolean isCurrent;
+
+    Sampler(HistoryStage.Present present, Clock clock, InstantSource wallClock, MarkFiles marks) {
+        this.present = present;
+        this.clock = clock;
+        this.wallClock = wallClock;
+        this.marks = marks;
+    }
+
+    long dueNanos() {
+        return dueNanos;
+    }
+
+    /** Returns whether the time of this applied entry will be known after the next sample, and if so takes that sample early. */
+    boolean willDate(long index) {
+        boolean isMissing = isCurrent && index > last.index();
+        if (isMissing) {
+            dueNanos = lastNanos + PAUSE_NANOS;
+        }
+        return isMissing;
+    }
+
+    /** The index is read first, so that it has no write after the time. The age is measured last, so that a pause counts toward it. */
+    void sample() {
+        long index = present.appliedIndex().getAsLong();
+        long clusterMillis = present.clusterMillis().getAsLong();
+        long timeMillis = wallClock.millis();
+        Freshness freshness = present.freshness().get();
+        OptionalLong since = freshness == null ? OptionalLong.empty() : freshness.sinceNanos(index);
+        long now = clock.nanoTime();
+        isCurrent = since.isPresent() && now - since.getAsLong() <= AGE_NANOS_MAX;
+        dueNanos = now + (isCurrent ? EVERY_NANOS : PAUSE_NANOS);
+        if (isCurrent) {
+            long jumpMillis = timeMillis - last.timeMillis() - TimeUnit.NANOSECONDS.toMillis(now - lastNanos);
+            last = new Mark(timeMillis, index, clusterMillis);
+            lastNanos = now;
+            marks.add(last, Math.abs(jumpMillis) > JUMP_MILLIS);
+        }
+    }
+}

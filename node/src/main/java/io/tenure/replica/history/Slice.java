@@ -1,0 +1,167 @@
+package io.tenure.replica.history;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.Spans;
+import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.KeyState;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.PastScanReply;
+import io.tenure.protocol.proto.PastScanRequest;
+import io.tenure.storage.entry.Format;
+import io.tenure.storage.entry.KeyOrder;
+import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.LineParser;
+import io.tenure.storage.entry.Operation;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * As many of the first keys of a scan as fit in memory, while snapshot and log are replayed into it. When it is too large, it drops
+ * the key that the scan would reach last, and its range shrinks for good. So it is always complete within its range.
+ */
+final class Slice {
+    /** The map's node, and the header and padding of the array. */
+    private static final int KEY_OVERHEAD_BYTES = 64;
+
+    private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
+
+    final KeyFilter range;
+    private final PastScanRequest first;
+    private final long bytesMax;
+    /** Each {@link KeyValue} maps to itself. */
+    private final NavigableMap<byte[], byte[]> records = new TreeMap<>(KeyOrder.BYTES);
+
+    private long bytes;
+    private boolean hasShrunk;
+    /** The index of the upgrade to format 2, or 0 if it has not been replayed. */
+    private long upgradeIndex;
+
+    Slice(PastScanRequest first, long bytesMax) {
+        this.first = first;
+        this.bytesMax = bytesMax;
+        this.range = new KeyFilter(first.getSpan());
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    void onUpgrade(long index) {
+        upgradeIndex = index;
+    }
+
+    /** Adds a {@link KeyValue} of a snapshot. */
+    void load(byte[] keyValue) {
+        if (range.contains(keyValue)) {
+            put(keyValue);
+        }
+    }
+
+    /** Applies the entry that {@code line} has just parsed. */
+    void apply(long index, LineParser line) {
+        if (line.operation() == Operation.FORMAT && line.format() == Format.SECOND) {
+            onUpgrade(index);
+        }
+        for (boolean more = line.hasChange(); more; more = line.nextChange()) {
+            if (range.contains(line)) {
+                byte[] changed = line.keyValue();
+                byte[] before = remove(changed);
+                if (line.change() == Operation.SET) {
+                    put(KeyValue.stamp(changed, index, line.deadlineMillis()));
+                } else if (line.change() == Operation.EXPIRE && before != null) {
+                    put(KeyValue.stamp(before, KeyValue.revision(before), line.deadlineMillis()));
+                }
+            }
+        }
+    }
+
+    private void put(byte[] keyValue) {
+        records.put(keyValue, keyValue);
+        bytes += keyValue.length + KEY_OVERHEAD_BYTES;
+        while (bytes > bytesMax && records.size() > 1) {
+            hasShrunk = true;
+            if (first.getReverse()) {
+                range.startAfter(KeyValue.keyBytes(remove(records.firstKey())));
+            } else {
+                range.endBefore(KeyValue.keyBytes(remove(records.lastKey())));
+            }
+        }
+    }
+
+    private byte[] remove(byte[] keyValue) {
+        byte[] removed = records.remove(keyValue);
+        bytes -= removed == null ? 0 : removed.length + KEY_OVERHEAD_BYTES;
+        return removed;
+    }
+
+    /** Whether the request belongs to the same scan, and its page begins within this slice. */
+    boolean covers(PastScanRequest request) {
+        if (request.getRevision() != first.getRevision() || request.getReverse() != first.getReverse()) {
+            return false;
+        }
+        KeySpan span = request.getSpan();
+        KeySpan whole = first.getSpan();
+        if (span.equals(whole)) {
+            return true;
+        }
+        if (request.getReverse()) {
+            return span.getStart().equals(whole.getStart())
+                    && span.hasEnd()
+                    && (!whole.hasEnd() || ORDER.compare(span.getEnd(), whole.getEnd()) <= 0)
+                    && ORDER.compare(span.getEnd(), range.span().getStart()) > 0;
+        }
+        return span.hasEnd() == whole.hasEnd()
+                && span.getEnd().equals(whole.getEnd())
+                && range.contains(withoutValue(span.getStart()));
+    }
+
+    /** Returns the page for a request that this slice {@link #covers}, once the replay is complete. */
+    PastScanReply.Builder page(PastScanRequest request) {
+        KeySpan.Builder rest = request.getSpan().toBuilder();
+        PastScanReply.Builder page = PastScanReply.newBuilder();
+        long pageBytes = 0;
+        for (byte[] record : recordsOf(request)) {
+            KeyState key = stateOf(record, request.getKeysOnly());
+            pageBytes += key.getSerializedSize();
+            if (page.getKeysCount() == request.getLimit()
+                    || (pageBytes > Limits.PAGE_BYTES_MAX && page.getKeysCount() > 0)) {
+                return page.setRest(
+                        request.getReverse() ? rest.setEnd(Spans.behind(key.getKey())) : rest.setStart(key.getKey()));
+            }
+            page.addKeys(key);
+        }
+        KeySpan served = range.span();
+        return hasShrunk
+                ? page.setRest(request.getReverse() ? rest.setEnd(served.getStart()) : rest.setStart(served.getEnd()))
+                : page;
+    }
+
+    private Collection<byte[]> recordsOf(PastScanRequest request) {
+        KeySpan span = request.getSpan();
+        if (!request.getReverse()) {
+            return records.tailMap(withoutValue(span.getStart()), true).values();
+        }
+        return (span.hasEnd() ? records.headMap(withoutValue(span.getEnd()), false) : records)
+                .descendingMap()
+                .values();
+    }
+
+    private KeyState stateOf(byte[] record, boolean isKeyOnly) {
+        return KeyState.newBuilder()
+                .setKey(UnsafeByteOperations.unsafeWrap(record, KeyValue.keyStart(), KeyValue.keyLength(record)))
+                .setVersion(KeyVersion.newBuilder()
+                        .setValue(UnsafeByteOperations.unsafeWrap(
+                                record, KeyValue.valueStart(record), isKeyOnly ? 0 : KeyValue.valueLength(record)))
+                        .setRevision(upgradeIndex == 0 ? 0 : Math.max(upgradeIndex, KeyValue.revision(record)))
+                        .setDeadlineMillis(KeyValue.deadlineMillis(record)))
+                .build();
+    }
+
+    private static byte[] withoutValue(ByteString key) {
+        return KeyValue.copyOf(key.toByteArray(), 0, key.size(), 0);
+    }
+}
