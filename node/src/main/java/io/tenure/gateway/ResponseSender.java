@@ -94,7 +94,10 @@ final class ResponseSender {
         if (response instanceof WritesDone done) {
             List<Output.Ready> writes = done.writes();
             for (int i = 0; i < writes.size(); i++) {
-                onWritten(done, writes.get(i).ticket(), writes.get(i).index());
+                Output.Ready ready = writes.get(i);
+                for (int position = 0; position < ready.count(); position++) {
+                    onWritten(done, ready.ticket() + position, ready.index() + position);
+                }
             }
             run.send(responses.nodeId(), done);
         } else if (response instanceof Response.Provisional appended) {

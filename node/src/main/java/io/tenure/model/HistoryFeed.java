@@ -1,6 +1,7 @@
 package io.tenure.model;
 
 import io.tenure.raft.Entry;
+import io.tenure.raft.EntryList;
 import io.tenure.stage.Wakeable;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -21,11 +22,7 @@ public final class HistoryFeed {
     /** Consecutive committed entries, possibly none. */
     public record Entries(long firstIndex, List<Entry> entries) {
         private long bytes() {
-            long bytes = 0;
-            for (Entry entry : entries) {
-                bytes += entry.memoryBytes();
-            }
-            return bytes;
+            return EntryList.from(entries).memoryBytes();
         }
     }
 

@@ -1,8 +1,6 @@
 package io.tenure.raft;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Tracks which changes are durable. Changes accumulate in one {@link Persist} until the journal takes it, and messages wait here until the
@@ -35,7 +33,7 @@ final class Durability {
     private long pendingSinceNanos;
     private HardState pendingHardState;
     private long pendingTruncateFrom;
-    private final List<Entry> pendingEntries = new ArrayList<>();
+    private EntryList pendingEntries = new EntryList();
     private EntryId pendingInstall;
     private long lastIndex;
 
@@ -49,10 +47,10 @@ final class Durability {
         this.lastIndex = durableIndex;
     }
 
-    void append(long now, Entry entry) {
+    void append(long now, EntryRange entries) {
         open(now);
-        pendingEntries.add(entry);
-        lastIndex++;
+        pendingEntries.append(entries);
+        lastIndex += entries.size();
     }
 
     /** Schedules a truncation from {@code index} on. Those entries no longer count as durable, even if a write in flight completes. */
@@ -60,9 +58,7 @@ final class Durability {
         open(now);
         long firstPending = lastIndex - pendingEntries.size() + 1;
         if (index >= firstPending) {
-            pendingEntries
-                    .subList((int) (index - firstPending), pendingEntries.size())
-                    .clear();
+            pendingEntries.keepFirst((int) (index - firstPending));
         } else {
             pendingEntries.clear();
             pendingTruncateFrom = pendingTruncateFrom == 0 ? index : Math.min(pendingTruncateFrom, index);
@@ -110,8 +106,8 @@ final class Durability {
             return null;
         }
         long firstIndex = lastIndex - pendingEntries.size() + 1;
-        List<Entry> entries = new ArrayList<>(pendingEntries);
-        pendingEntries.clear();
+        EntryList entries = pendingEntries;
+        pendingEntries = new EntryList();
         Persist persist =
                 new Persist(pendingSeq, pendingHardState, pendingTruncateFrom, firstIndex, entries, pendingInstall);
         outstanding.add(new Outstanding(pendingSeq, pendingSinceNanos, lastIndex));

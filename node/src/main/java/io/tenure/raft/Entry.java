@@ -2,10 +2,10 @@ package io.tenure.raft;
 
 /**
  * One log entry. The core carries {@link #bytes}, the entry's line in {@code logs.txt}, without parsing it: it is encoded once, on the
- * leader, and the same bytes travel and are stored everywhere. Entries that arrived together share an {@link EntryBatch}. Immutable: nobody
- * writes to its arrays once an entry refers to them.
+ * leader, and the same bytes travel and are stored everywhere. It is an immutable view of one slot of an {@link EntryBatch}, and is
+ * created on demand, so compare entries with {@code equals}. Stages keep and exchange {@link EntryRange}s.
  */
-public final class Entry {
+public record Entry(EntryBatch batch, int slot) {
     public enum Kind {
         /** Opens a leader's term; changes nothing. */
         NO_OP,
@@ -44,19 +44,8 @@ public final class Entry {
     /** The memory that a key uses in the store, beyond its bytes in the entry. */
     private static final long CHANGE_OVERHEAD_BYTES = 40;
 
-    /** The memory that an entry uses besides its text: this object, references to it, and its request ID. */
+    /** The memory that an entry uses besides its text if it is alone in its batch: its tag, the batch and its range. */
     static final long OVERHEAD_BYTES = 128;
-
-    private final EntryBatch batch;
-    private final int slot;
-
-    /** Caches the number of keys that the entry changes; 0 until they are counted. Racing threads compute the same value. */
-    private int countedChanges;
-
-    public Entry(EntryBatch batch, int slot) {
-        this.batch = batch;
-        this.slot = slot;
-    }
 
     public Kind kind() {
         return keyHash() == NO_KEY && session() == NO_SESSION ? Kind.NO_OP : Kind.WRITE;
@@ -116,20 +105,15 @@ public final class Entry {
 
     /** Estimates the entry's memory. Memory limits use this instead of the length, because the overhead often exceeds the text. */
     public long memoryBytes() {
-        return OVERHEAD_BYTES + length() + (keyHash() == MANY_KEYS ? changesMax() * CHANGE_OVERHEAD_BYTES : 0);
+        return EntryRange.of(this).memoryBytes();
     }
 
-    private int changesMax() {
+    /** Estimates the memory that the keys of a {@link #MANY_KEYS} entry use in the store, beyond their text. */
+    long changesBytes() {
         int length = length();
-        if (length <= COUNTED_BYTES_MIN || length > COUNTED_BYTES_MAX) {
-            return Math.min(KEYS_MAX, length / CHANGE_BYTES_MIN);
-        }
-        int counted = countedChanges;
-        if (counted == 0) {
-            counted = batch.changeCount(slot);
-            countedChanges = counted;
-        }
-        return counted;
+        boolean isCounted = length > COUNTED_BYTES_MIN && length <= COUNTED_BYTES_MAX;
+        return CHANGE_OVERHEAD_BYTES
+                * (isCounted ? batch.changeCount(slot) : Math.min(KEYS_MAX, length / CHANGE_BYTES_MIN));
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.tenure.raft;
 
 /**
  * Storage shared by entries of one term that arrived together, so that an entry uses little memory beyond the received bytes. An entry is
- * identified by a slot that only the batch interprets. See {@link Entry} for the accessors. Immutable.
+ * identified by its slot, and consecutive slots have adjacent lines. See {@link Entry} for the accessors. Immutable.
  */
 public interface EntryBatch {
     long term();
@@ -24,7 +24,7 @@ public interface EntryBatch {
 
     long[] keyHashes(int slot);
 
-    /** Counts the keys changed by an entry whose key hash is {@link Entry#MANY_KEYS}. Scans the whole line without validating it. */
+    /** Counts the keys changed by an entry whose key hash is {@link Entry#MANY_KEYS}. The first call scans the whole line. */
     int changeCount(int slot);
 
     /** Returns the new configuration if the entry is a membership change, or null. Its key hash must be {@link Entry#MANY_KEYS}. */
@@ -32,4 +32,7 @@ public interface EntryBatch {
 
     /** Whether the entry changes the format, the members or the users, rather than keys. Its key hash must be {@link Entry#MANY_KEYS}. */
     boolean isAdministrative(int slot);
+
+    /** Copies {@code count} entries into a batch that holds nothing else, and whose slots begin at 0. */
+    EntryBatch copy(int firstSlot, int count);
 }

@@ -116,7 +116,7 @@ final class Follower implements RoleState {
             return false;
         }
         List<Entry> entries = isFull() ? withoutNewWrites(message) : message.entries();
-        if (appendNew(prev.index(), entries)) {
+        if (!entries.isEmpty() && appendNew(prev.index(), EntryList.from(entries))) {
             node.event(Event.Kind.APPEND_ACCEPTED, from, node.term());
         }
         long receivedIndex = prev.index() + entries.size();
@@ -262,8 +262,7 @@ final class Follower implements RoleState {
         while (count < entries.size()) {
             Entry entry = entries.get(count);
             long index = message.prev().index() + count + 1;
-            boolean held = index <= node.log.base().index()
-                    || (index <= node.log.lastIndex() && node.log.term(index) == entry.term());
+            boolean held = isHeld(index, entry.term());
             if (!held && !entry.usesDiskReserve() && !(message.usesDiskReserve() && takeFromReserve(entry))) {
                 break;
             }
@@ -282,24 +281,30 @@ final class Follower implements RoleState {
     }
 
     /** Appends what is new; truncates only on a real conflict, as messages may be late or repeated. */
-    private boolean appendNew(long prevIndex, List<Entry> entries) {
+    private boolean appendNew(long prevIndex, EntryList entries) {
         boolean appended = false;
-        long index = prevIndex;
-        for (Entry entry : entries) {
-            index++;
-            if (index <= node.log.base().index()) {
-                continue;
+        long firstIndex = prevIndex + 1;
+        for (int number = 0; number < entries.rangeCount(); number++) {
+            EntryRange range = entries.range(number);
+            int held = 0;
+            while (held < range.size() && isHeld(firstIndex + held, range.term())) {
+                held++;
             }
-            if (index <= node.log.lastIndex()) {
-                if (node.log.term(index) == entry.term()) {
-                    continue;
+            if (held < range.size()) {
+                if (firstIndex + held <= node.log.lastIndex()) {
+                    node.truncateFrom(firstIndex + held);
                 }
-                node.truncateFrom(index);
+                node.append(range.keepOnly(held, range.size()));
+                appended = true;
             }
-            node.append(entry);
-            appended = true;
+            firstIndex += range.size();
         }
         return appended;
+    }
+
+    /** Whether this node has the leader's entry at {@code index}, in its log or in its snapshot. */
+    private boolean isHeld(long index, long term) {
+        return index <= node.log.base().index() || (index <= node.log.lastIndex() && node.log.term(index) == term);
     }
 
     private Message.AppendEntryReply reply(long seq, boolean granted, boolean success, EntryId hint) {

@@ -10,10 +10,21 @@ public sealed interface Input {
     record Receive(int from, Message message) implements Input {}
 
     /**
-     * A client's write, already encoded for the current term. Answered by {@link Output.Ready} once committed, or by
-     * {@link Output.Refused}.
+     * Writes of clients, already encoded for the current term, with one ticket each. The leader appends them in order until a limit is
+     * reached. Those get an {@link Output.Ready} once they are committed, and each of the others gets an {@link Output.Refused}.
      */
-    record Propose(long ticket, Entry entry) implements Input {}
+    @SuppressWarnings("ArrayRecordComponent") // A list would box every ticket.
+    record Propose(long[] tickets, EntryRange entries) implements Input {
+        public Propose {
+            if (tickets.length != entries.size()) {
+                throw new IllegalArgumentException(tickets.length + " tickets for " + entries.size() + " entries");
+            }
+        }
+
+        public Propose(long ticket, Entry entry) {
+            this(new long[] {ticket}, EntryRange.of(entry));
+        }
+    }
 
     /** Asks the leader to append this configuration, if {@code Raft.obstacleTo} allows it. There is no response. */
     record Reconfigure(Configuration next) implements Input {}

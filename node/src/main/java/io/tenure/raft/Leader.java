@@ -96,27 +96,29 @@ final class Leader implements RoleState {
         return wakeAt;
     }
 
-    /** Appends a client's write, which must be encoded for this term. */
-    void propose(long ticket, Entry entry) {
+    /** Appends as many of these writes as the limits allow, and refuses the rest. They must be encoded for this term. */
+    void propose(long[] tickets, EntryRange entries) {
         Outcome refusal = refusal();
         if (refusal == null && disks.refuseWrites()) {
             refusal = Outcome.DISK_FULL;
         }
-        // A single uncommitted entry is always accepted, because a transaction may be larger than the limit.
-        if (refusal == null
-                && node.uncommittedBytes() > 0
-                && node.uncommittedBytes() + entry.length() > parameters.uncommittedBytesMax()) {
-            refusal = Outcome.BUSY;
-        }
-        if (refusal != null) {
-            node.output.refused.add(new Output.Refused(ticket, refusal));
+        int count = refusal == null ? countWithinLimits(entries) : 0;
+        node.refuseFrom(count, tickets, refusal == null ? Outcome.BUSY : refusal);
+        if (count == 0) {
             return;
         }
-        if (entry.term() != node.term()) {
-            throw new IllegalStateException("entry of term " + entry.term() + " in term " + node.term());
+        if (entries.term() != node.term()) {
+            throw new IllegalStateException("entry of term " + entries.term() + " in term " + node.term());
         }
-        node.append(entry);
-        writes.propose(ticket, node.log.lastIndex());
+        writes.propose(tickets, count, node.log.lastIndex() + 1);
+        node.append(entries.keepOnly(0, count));
+    }
+
+    private int countWithinLimits(EntryRange entries) {
+        int fitting = entries.countWithin(parameters.uncommittedBytesMax() - node.uncommittedBytes());
+        // A single uncommitted entry is always accepted, because a transaction may be larger than the limit.
+        int least = node.uncommittedBytes() == 0 ? 1 : 0;
+        return Math.min(Math.max(fitting, least), PENDING_MAX - writes.size() - reads.size());
     }
 
     int awaitedHolder() {

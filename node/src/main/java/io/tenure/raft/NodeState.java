@@ -115,7 +115,7 @@ final class NodeState {
         this.now = bootNanos;
         this.promised = new LongestPromise(parameters.clockDrift(), bootNanos, hardState.leasePromisedMillisMax());
         for (long index = commitIndex + 1; index <= log.lastIndex(); index++) {
-            countUncommitted(log.entry(index), 1);
+            countUncommitted(EntryRange.of(log.entry(index)));
             members.onAppend(index, log.entry(index));
         }
         if (recovered.cached() != null) {
@@ -175,6 +175,13 @@ final class NodeState {
         output.refused.add(new Output.Refused(ticket, reason));
     }
 
+    /** Refuses the tickets from position {@code first} on. */
+    void refuseFrom(int first, long[] tickets, Outcome reason) {
+        for (int i = first; i < tickets.length; i++) {
+            refuse(tickets[i], reason);
+        }
+    }
+
     /** Returns a random start for request numbers, so that they do not repeat those of another boot. */
     long drawNumber() {
         return random.nextLong(1, Long.MAX_VALUE / 2);
@@ -185,9 +192,17 @@ final class NodeState {
         return unapplied.bytes() + uncommittedMemoryBytes;
     }
 
-    private void countUncommitted(Entry entry, long sign) {
-        uncommittedBytes += sign * entry.length();
-        uncommittedMemoryBytes += sign * entry.memoryBytes();
+    private void countUncommitted(EntryRange entries) {
+        uncommittedBytes += entries.textBytes();
+        uncommittedMemoryBytes += entries.memoryBytes();
+    }
+
+    /** Stops counting these entries as uncommitted, and returns their memory. */
+    private long releaseUncommitted(EntryList entries) {
+        long memoryBytes = entries.memoryBytes();
+        uncommittedBytes -= entries.textBytes();
+        uncommittedMemoryBytes -= memoryBytes;
+        return memoryBytes;
     }
 
     /** Bytes of entries that are appended here and not known committed. */
@@ -263,12 +278,19 @@ final class NodeState {
     }
 
     void append(Entry entry) {
-        log.append(entry);
-        if (members.onAppend(log.lastIndex(), entry)) {
-            readLease.onConfigurationChanged();
+        append(EntryRange.of(entry));
+    }
+
+    void append(EntryRange entries) {
+        long firstIndex = log.lastIndex() + 1;
+        log.append(entries);
+        for (int i = 0; i < entries.size(); i++) {
+            if (entries.keyHash(i) == Entry.MANY_KEYS && members.onAppend(firstIndex + i, entries.entry(i))) {
+                readLease.onConfigurationChanged();
+            }
         }
-        countUncommitted(entry, 1);
-        durability.append(now, entry);
+        countUncommitted(entries);
+        durability.append(now, entries);
     }
 
     void appendNoOp() {
@@ -284,9 +306,7 @@ final class NodeState {
         if (index <= commitIndex) {
             throw new IllegalStateException("truncation at " + index + " of committed " + commitIndex);
         }
-        for (long at = index; at <= log.lastIndex(); at++) {
-            countUncommitted(log.entry(at), -1);
-        }
+        releaseUncommitted(log.entries(index, log.lastIndex()));
         log.truncateFrom(index);
         members.onTruncate(index);
         readLease.onConfigurationChanged();
@@ -359,11 +379,11 @@ final class NodeState {
     /** Advances the commit index; the entries go to the state machine. */
     void commitTo(long index) {
         long bytes = 0;
-        while (commitIndex < index) {
-            Entry entry = log.entry(++commitIndex);
-            countUncommitted(entry, -1);
-            bytes += entry.memoryBytes();
-            output.committed.add(entry);
+        if (commitIndex < index) {
+            EntryList committed = log.entries(commitIndex + 1, index);
+            commitIndex = index;
+            bytes = releaseUncommitted(committed);
+            output.committed.append(committed);
         }
         members.onCommit(commitIndex);
         if (bytes > 0 && appliedIndex != NOT_REPORTED) {

@@ -10,8 +10,22 @@ import java.util.List;
 public final class Output {
     public record Send(int to, Message message) {}
 
-    /** The request may be completed once the state machine has applied {@code index}. */
-    public record Ready(long ticket, long index) {}
+    /**
+     * The request may be completed once the state machine has applied {@code index}.
+     *
+     * @param count the number of requests. Writes that were proposed together share one record if their tickets are consecutive: the
+     *     write with {@code ticket + i} has the entry at {@code index + i}.
+     */
+    public record Ready(long ticket, long index, int count) {
+        public Ready(long ticket, long index) {
+            this(ticket, index, 1);
+        }
+
+        /** Returns the requests from position {@code from} up to, but not including, {@code to}. */
+        public Ready part(int from, int to) {
+            return to - from == count ? this : new Ready(ticket + from, index + from, to - from);
+        }
+    }
 
     /** The request has failed, or its outcome is unknown. */
     public record Refused(long ticket, Outcome outcome) {}
@@ -35,7 +49,7 @@ public final class Output {
     public record StoreChunk(SnapshotChunk chunk) implements DiskTask {}
 
     final List<Send> messages = new ArrayList<>();
-    final List<Entry> committed = new ArrayList<>();
+    final EntryList committed = new EntryList();
     final List<Ready> ready = new ArrayList<>();
     final List<Refused> refused = new ArrayList<>();
     final List<DiskTask> diskTasks = new ArrayList<>();
@@ -48,7 +62,7 @@ public final class Output {
     }
 
     /** Entries newly committed, in order; the last one is at the commit index. */
-    public List<Entry> committed() {
+    public EntryList committed() {
         return committed;
     }
 
@@ -83,7 +97,7 @@ public final class Output {
         if (later.installed != null) {
             install(later.installed);
         }
-        committed.addAll(later.committed);
+        committed.append(later.committed);
         ready.addAll(later.ready);
     }
 

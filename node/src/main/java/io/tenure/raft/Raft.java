@@ -689,11 +689,11 @@ public final class Raft {
 
     private void onPropose(Input.Propose propose) {
         if (!(role instanceof Leader leader)) {
-            node.refuse(propose.ticket(), Outcome.NOT_LEADER);
+            node.refuseFrom(0, propose.tickets(), Outcome.NOT_LEADER);
         } else if (leadershipTransfer.isInProgress()) {
-            node.refuse(propose.ticket(), Outcome.BUSY);
+            node.refuseFrom(0, propose.tickets(), Outcome.BUSY);
         } else {
-            leader.propose(propose.ticket(), propose.entry());
+            leader.propose(propose.tickets(), propose.entries());
         }
     }
 

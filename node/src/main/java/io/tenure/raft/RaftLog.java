@@ -1,8 +1,6 @@
 package io.tenure.raft;
 
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * The log in memory: the term of every index, run-length encoded, and a window of the most recent entries. Entries before the window must
@@ -18,9 +16,7 @@ public final class RaftLog {
     private int runs;
     private EntryId base;
 
-    private Entry[] window = new Entry[1024];
-    private int head;
-    private int size;
+    private final EntryList window = new EntryList();
     private long firstInWindow;
     private long windowBytes;
 
@@ -41,7 +37,7 @@ public final class RaftLog {
 
     /** Index of the last entry, or of the base if the log is empty. */
     public long lastIndex() {
-        return firstInWindow + size - 1;
+        return firstInWindow + window.size() - 1;
     }
 
     public EntryId last() {
@@ -98,60 +94,58 @@ public final class RaftLog {
         if (index < firstInWindow || index > lastIndex()) {
             throw new IndexOutOfBoundsException("index " + index + " of window " + firstInWindow + ".." + lastIndex());
         }
-        return window[slot(index)];
+        return window.get(positionOf(index));
+    }
+
+    /** The entries from {@code firstIndex} up to and including {@code lastIndex}, which must be in the window. */
+    public EntryList entries(long firstIndex, long lastIndex) {
+        return window.slice(positionOf(firstIndex), positionOf(lastIndex + 1));
     }
 
     /**
      * Entries from {@code firstIndex} on, at least one, then as many as stay within {@code bytesMax} and
      * {@code countMax}; empty if {@code firstIndex} is beyond the last.
      */
-    public List<Entry> entries(long firstIndex, int bytesMax, int countMax) {
-        List<Entry> entries = new ArrayList<>((int) Math.min(countMax, Math.max(0, lastIndex() - firstIndex + 1)));
-        long bytes = 0;
-        for (long index = firstIndex; index <= lastIndex() && entries.size() < countMax; index++) {
-            Entry entry = entry(index);
-            bytes += entry.length();
-            if (bytes > bytesMax && !entries.isEmpty()) {
-                break;
-            }
-            entries.add(entry);
-        }
-        return entries;
+    public EntryList entries(long firstIndex, int bytesMax, int countMax) {
+        int from = Math.min(positionOf(firstIndex), window.size());
+        return window.slice(from, from + Math.min(countMax, window.size() - from), bytesMax);
     }
 
-    /** Appends an entry whose term is at least the last one's. */
     public void append(Entry entry) {
-        long index = lastIndex() + 1;
-        if (runs == 0 || runTerm[runs - 1] != entry.term()) {
-            startRun(index, entry.term());
+        append(EntryRange.of(entry));
+    }
+
+    /** Appends entries whose term is at least the last one's. */
+    void append(EntryRange entries) {
+        if (runs == 0 || runTerm[runs - 1] != entries.term()) {
+            startRun(lastIndex() + 1, entries.term());
         }
-        if (size == window.length) {
-            growWindow();
-        }
-        window[(head + size++) & (window.length - 1)] = entry;
-        windowBytes += entry.memoryBytes();
+        window.append(entries);
+        windowBytes += entries.memoryBytes();
     }
 
     /** Removes the entries from {@code index} on; they must be in the window. */
     public void truncateFrom(long index) {
-        for (long at = lastIndex(); at >= index; at--) {
-            windowBytes -= entry(at).memoryBytes();
-            window[slot(at)] = null;
-            size--;
-        }
+        windowBytes -= entries(index, lastIndex()).memoryBytes();
+        window.keepFirst(positionOf(index));
         while (runs > 0 && runFirstIndex[runs - 1] > lastIndex()) {
             runs--;
         }
     }
 
-    /** Drops entries up to {@code index} from memory, oldest first, while more than {@code bytesMax} are held. */
+    /**
+     * Drops entries up to {@code index} from memory, oldest first, while more than {@code bytesMax} are held. A batch is freed with its
+     * last entry, so the dropped part of the oldest batch stays in memory until then.
+     */
     public void evict(long index, long bytesMax) {
-        while (size > 0 && firstInWindow <= index && windowBytes > bytesMax) {
-            windowBytes -= window[head].memoryBytes();
-            window[head] = null;
-            head = (head + 1) & (window.length - 1);
-            firstInWindow++;
-            size--;
+        while (!window.isEmpty() && firstInWindow <= index && windowBytes > bytesMax) {
+            EntryRange oldest = window.range(0);
+            int count = 0;
+            while (count < oldest.size() && firstInWindow + count <= index && windowBytes > bytesMax) {
+                windowBytes -= oldest.memoryBytes(count++);
+            }
+            window.dropFirst(count);
+            firstInWindow += count;
         }
     }
 
@@ -172,17 +166,15 @@ public final class RaftLog {
 
     /** Empties the log, which then starts after {@code newBase}. */
     public void reset(EntryId newBase) {
-        Arrays.fill(window, null);
-        head = 0;
-        size = 0;
+        window.clear();
         windowBytes = 0;
         runs = 0;
         base = newBase;
         firstInWindow = newBase.index() + 1;
     }
 
-    private int slot(long index) {
-        return (head + (int) (index - firstInWindow)) & (window.length - 1);
+    private int positionOf(long index) {
+        return Math.toIntExact(index - firstInWindow);
     }
 
     private int runOf(long index) {
@@ -201,14 +193,5 @@ public final class RaftLog {
         }
         runFirstIndex[runs] = index;
         runTerm[runs++] = term;
-    }
-
-    private void growWindow() {
-        Entry[] grown = new Entry[window.length * 2];
-        for (int i = 0; i < size; i++) {
-            grown[i] = window[(head + i) & (window.length - 1)];
-        }
-        window = grown;
-        head = 0;
     }
 }

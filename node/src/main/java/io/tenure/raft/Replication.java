@@ -132,11 +132,7 @@ final class Replication {
     private void send(Progress follower, List<Entry> entries) {
         long prevIndex = prevIndexOf(follower);
         sendAppendEntry(follower, prevIndex, entries);
-        long bytes = 0;
-        for (Entry entry : entries) {
-            bytes += entry.length();
-        }
-        follower.onSent(prevIndex + entries.size(), bytes);
+        follower.onSent(prevIndex + entries.size(), EntryList.from(entries).textBytes());
     }
 
     private void sendAppendEntry(Progress follower, long prevIndex, List<Entry> entries) {

@@ -15,8 +15,9 @@ import io.tenure.model.status.DiskSpace;
 import io.tenure.model.status.LedTerm;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.model.status.Published;
-import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
+import io.tenure.raft.EntryList;
+import io.tenure.raft.EntryRange;
 import io.tenure.raft.Event;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
@@ -313,11 +314,14 @@ final class RaftAgent implements Stage {
             userLines.onTruncate(truncatedFrom);
             trackedIndex = Math.min(trackedIndex, truncatedFrom - 1);
         }
-        while (trackedIndex < raft.log().lastIndex()) {
-            trackedIndex++;
-            Entry entry = raft.log().entry(trackedIndex);
-            sessions.onAppend(trackedIndex, entry);
-            userLines.onAppend(trackedIndex, entry);
+        if (trackedIndex < raft.log().lastIndex()) {
+            EntryList appended = raft.log().entries(trackedIndex + 1, raft.log().lastIndex());
+            for (int number = 0; number < appended.rangeCount(); number++) {
+                EntryRange range = appended.range(number);
+                sessions.onAppend(trackedIndex + 1, range);
+                userLines.onAppend(trackedIndex + 1, range);
+                trackedIndex += range.size();
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package io.tenure.replica;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
+import io.tenure.raft.EntryList;
 import java.util.List;
 
 /**
@@ -100,9 +101,7 @@ final class SnapshotSchedule {
      * @param isCostly whether a snapshot would need much memory now; that delays it by at most one interval
      */
     boolean isDue(List<Entry> committed, long commitIndex, boolean isCostly) {
-        for (Entry entry : committed) {
-            committedBytes += entry.length();
-        }
+        committedBytes += EntryList.from(committed).textBytes();
         boolean enough = !committed.isEmpty() && committedBytes >= (isCostly ? 2 : 1) * dueBytes();
         return inProgress == null && (enough || isWanted(commitIndex));
     }

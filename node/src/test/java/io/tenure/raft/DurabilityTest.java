@@ -115,11 +115,11 @@ final class DurabilityTest {
     @Test
     void diskLatencyCountsFromTheOldestWrite() {
         assertThat(durability.oldestSinceNanos(7)).isEqualTo(7);
-        durability.append(10, Lines.noOp(1));
-        durability.append(20, Lines.noOp(1));
+        durability.append(10, EntryRange.of(Lines.noOp(1)));
+        durability.append(20, EntryRange.of(Lines.noOp(1)));
         assertThat(durability.oldestSinceNanos(30)).as("waits since the first").isEqualTo(10);
         Persist first = durability.take();
-        durability.append(40, Lines.noOp(1));
+        durability.append(40, EntryRange.of(Lines.noOp(1)));
         assertThat(durability.oldestSinceNanos(50)).isEqualTo(10);
         durability.persisted(first.seq(), output);
         assertThat(durability.oldestSinceNanos(60)).isEqualTo(40);
@@ -137,7 +137,7 @@ final class DurabilityTest {
             if (step < 40) {
                 Entry entry = Lines.set("k", "" + log.size(), term);
                 log.add(entry);
-                tested.append(0, entry);
+                tested.append(0, EntryRange.of(entry));
             } else if (step < 60 && !log.isEmpty()) {
                 int index = 1 + step % log.size();
                 log.subList(index - 1, log.size()).clear();
@@ -179,7 +179,7 @@ final class DurabilityTest {
 
     private void append(int count, long term) {
         for (int i = 0; i < count; i++) {
-            durability.append(0, Lines.set("k", "v", term));
+            durability.append(0, EntryRange.of(Lines.set("k", "v", term)));
         }
     }
 }

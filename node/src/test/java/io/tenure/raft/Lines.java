@@ -1,7 +1,10 @@
 package io.tenure.raft;
 
+import io.tenure.storage.entry.LineEncoder;
+import io.tenure.storage.entry.Operation;
 import io.tenure.storage.entry.TaggedLines;
 import java.nio.charset.StandardCharsets;
+import org.agrona.concurrent.UnsafeBuffer;
 
 final class Lines {
     private Lines() {}
@@ -24,5 +27,20 @@ final class Lines {
     /** The line without its line feed. */
     static String text(Entry entry) {
         return new String(entry.bytes(), entry.offset(), entry.length() - 1, StandardCharsets.UTF_8);
+    }
+
+    /** One batch that sets each key to "1". A line has 10 bytes if its key and its term have one each. */
+    static EntryRange sets(long term, String... keys) {
+        LineEncoder encoder = new LineEncoder();
+        for (String key : keys) {
+            encoder.append(
+                    Operation.SET,
+                    new UnsafeBuffer(key.getBytes(StandardCharsets.UTF_8)),
+                    new UnsafeBuffer(new byte[] {'1'}),
+                    7,
+                    encoder.count() + 1L,
+                    term);
+        }
+        return encoder.finish().range(0);
     }
 }

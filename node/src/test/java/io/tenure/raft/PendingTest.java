@@ -23,8 +23,8 @@ final class PendingTest {
     @Test
     void writesAreAnsweredInOrderUpToTheCommitIndex() {
         PendingWrites writes = new PendingWrites();
-        writes.propose(1, 10);
-        writes.propose(2, 11);
+        writes.propose(new long[] {1}, 1, 10);
+        writes.propose(new long[] {2}, 1, 11);
         writes.await(3, 10);
         writes.await(4, 12);
         assertThat(writes.size()).isEqualTo(4);
@@ -39,7 +39,7 @@ final class PendingTest {
     @Test
     void pendingWritesAreUnknownWhenLeadershipIsLost() {
         PendingWrites writes = new PendingWrites();
-        writes.propose(1, 10);
+        writes.propose(new long[] {1}, 1, 10);
         writes.await(2, 9);
         writes.onLeadershipLost(output);
         writes.onLeadershipLost(output);

@@ -118,7 +118,7 @@ final class RaftLogTest {
                 assertThat(log.term(index)).isEqualTo(idAt(index).term());
             }
             if (index > evicted && index <= model.size()) {
-                assertThat(log.entry(index)).isSameAs(model.get((int) index - 1));
+                assertThat(log.entry(index)).isEqualTo(model.get((int) index - 1));
                 int last = (int) Math.min(model.size(), index + 4);
                 assertThat(log.entries(index, Integer.MAX_VALUE, 5)).isEqualTo(model.subList((int) index - 1, last));
             }

@@ -184,7 +184,7 @@ final class RaftAgentTest {
         List<String> lines = new ArrayList<>();
         Consumer<Input> step = input -> {
             if (input instanceof Input.Propose propose) {
-                Entry line = propose.entry();
+                Entry line = propose.entries().entry(0);
                 lines.add(new String(line.bytes(), line.offset(), "TXN DEL k1000".length(), StandardCharsets.UTF_8));
             } else {
                 agent.raft().step(clock.get(), input);

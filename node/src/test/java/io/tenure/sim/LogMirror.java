@@ -80,7 +80,7 @@ final class LogMirror {
     /** First index at which the log differs from what was seen; does not take it in. */
     long firstChanged(RaftLog log) {
         long same = Math.min(lastIndex(), log.lastIndex());
-        while (same > 0 && same >= log.firstInWindow() && entry(same) != log.entry(same)) {
+        while (same > 0 && same >= log.firstInWindow() && !log.entry(same).equals(entry(same))) {
             same--;
         }
         return same + 1;

@@ -6,6 +6,8 @@ import io.tenure.model.request.WritesDone;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotTask;
 import io.tenure.raft.Entry;
+import io.tenure.raft.EntryList;
+import io.tenure.raft.EntryRange;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
@@ -44,6 +46,11 @@ public final class Applier implements Stage {
     /** The batch in progress, which may be waiting for a snapshot to be loaded; null between batches. */
     private ApplyBatch current;
 
+    /** The entries that are being applied, or null. The next one is at {@link #position} in the range {@link #rangesDone}. */
+    private EntryList entries;
+
+    private int rangesDone;
+    private int position;
     private int entriesDone;
 
     /** How many reads of the current batch are done; -1 until its entries are applied and its writes acknowledged. */
@@ -148,7 +155,7 @@ public final class Applier implements Stage {
     private void begin(ApplyBatch batch) {
         takeHashOrder();
         current = batch;
-        entriesDone = 0;
+        beginEntries(batch.entries());
         readsDone = -1;
         if (batch.install() != null && batch.install().index() > store.appliedIndex()) {
             store.beginCatchingUp();
@@ -163,7 +170,7 @@ public final class Applier implements Stage {
     private boolean continueBatch() {
         ApplyBatch batch = current;
         if (readsDone < 0) {
-            if (!continueEntries(batch.firstIndex(), batch.entries())) {
+            if (!continueEntries(batch.firstIndex())) {
                 return false;
             }
             orderSnapshot(batch);
@@ -186,41 +193,52 @@ public final class Applier implements Stage {
     }
 
     /** Applies committed entries without pausing. Recovery calls it before the stage runs. */
-    public void apply(long firstIndex, List<Entry> entries) {
-        entriesDone = 0;
+    public void apply(long firstIndex, List<Entry> committed) {
+        beginEntries(committed);
         do {
             budget.beginTurn();
-        } while (!continueEntries(firstIndex, entries));
+        } while (!continueEntries(firstIndex));
+    }
+
+    private void beginEntries(List<Entry> committed) {
+        entries = EntryList.from(committed);
+        rangesDone = 0;
+        position = 0;
+        entriesDone = 0;
     }
 
     /** Applies the remaining entries. Returns false if the budget ran out first. */
-    private boolean continueEntries(long firstIndex, List<Entry> entries) {
+    private boolean continueEntries(long firstIndex) {
         long lastIndex = firstIndex + entries.size() - 1;
         store.beginUpTo(lastIndex);
         for (; entriesDone < entries.size(); entriesDone++) {
             if (entriesDone % ENTRIES_AHEAD == 0) {
-                prefetch(entries, entriesDone);
+                prefetch();
             }
+            EntryRange range = entries.range(rangesDone);
             long index = firstIndex + entriesDone;
             // The loaded snapshot may be newer than the requested one, and already include this entry.
-            if (index > store.appliedIndex() && !continueEntry(index, entries.get(entriesDone))) {
+            if (index > store.appliedIndex() && !continueEntry(index, range)) {
                 return false;
             }
+            if (++position == range.size()) {
+                rangesDone++;
+                position = 0;
+            }
         }
+        entries = null;
         if (lastIndex > store.appliedIndex()) {
             store.advanceTo(lastIndex);
         }
         return true;
     }
 
-    private boolean continueEntry(long index, Entry entry) {
+    private boolean continueEntry(long index, EntryRange range) {
         if (!store.isInTransaction()) {
-            boolean isLong = entry.length() > LineParser.STEP_BYTES;
-            if (budget.isSpent() || (isLong && !budget.finish(() -> parser.decodeSome(entry)))) {
+            if (budget.isSpent() || !continueParsing(range)) {
                 return false;
             }
-            parser.parse(entry);
-            budget.spend(TurnBudget.ITEM_BYTES + store.apply(index, entry.keyHash(), parser));
+            budget.spend(TurnBudget.ITEM_BYTES + store.apply(index, range.keyHash(position), parser));
         }
         while (store.isInTransaction() && !budget.isSpent()) {
             budget.spend(TurnBudget.ITEM_BYTES + store.applyNextChange(parser));
@@ -229,6 +247,21 @@ public final class Applier implements Stage {
             return false;
         }
         beginHashIfDue(index);
+        return true;
+    }
+
+    /** Parses the next entry. Returns false if it is long, and the budget ran out first. */
+    private boolean continueParsing(EntryRange range) {
+        int length = range.length(position);
+        if (length <= LineParser.STEP_BYTES) {
+            parser.parse(range.bytes(), range.offset(position), length);
+            return true;
+        }
+        Entry entry = range.entry(position);
+        if (!budget.finish(() -> parser.decodeSome(entry))) {
+            return false;
+        }
+        parser.parse(entry);
         return true;
     }
 
@@ -244,12 +277,15 @@ public final class Applier implements Stage {
         }
     }
 
-    private void prefetch(List<Entry> entries, int from) {
-        int to = Math.min(from + ENTRIES_AHEAD, entries.size());
-        for (int i = from; i < to; i++) {
-            hashesAhead[i - from] = entries.get(i).keyHash();
+    private void prefetch() {
+        int count = 0;
+        for (int number = rangesDone; number < entries.rangeCount() && count < ENTRIES_AHEAD; number++) {
+            EntryRange range = entries.range(number);
+            for (int i = number == rangesDone ? position : 0; i < range.size() && count < ENTRIES_AHEAD; i++) {
+                hashesAhead[count++] = range.keyHash(i);
+            }
         }
-        store.prefetch(hashesAhead, to - from);
+        store.prefetch(hashesAhead, count);
     }
 
     private void order(SnapshotTask task) {

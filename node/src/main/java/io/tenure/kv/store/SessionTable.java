@@ -5,13 +5,14 @@ import io.tenure.model.snapshot.SessionRecord;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
+import io.tenure.raft.EntryList;
+import io.tenure.raft.EntryRange;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineParser;
 import io.tenure.storage.entry.Operation;
 import io.tenure.storage.entry.SessionTag;
 import io.tenure.storage.entry.UnescapedLength;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +42,7 @@ public final class SessionTable {
     private final long slotsMax;
     private final LinkedHashMap<Long, SessionWindow> sessions = new LinkedHashMap<>(64, 0.75f, true);
     /** Entries that may yet be truncated, the first at {@link #firstUndoable}. */
-    private final ArrayDeque<Entry> undoable = new ArrayDeque<>();
+    private final EntryList undoable = new EntryList();
 
     private long firstUndoable = 1;
     private long evictedUpTo;
@@ -121,39 +122,59 @@ public final class SessionTable {
         return foundReceipt;
     }
 
-    /** Records the request ID of an appended entry. */
     public void onAppend(long index, Entry entry) {
+        onAppend(index, EntryRange.of(entry));
+    }
+
+    /** Records the request IDs of appended entries. */
+    public void onAppend(long firstIndex, EntryRange entries) {
         if (undoable.isEmpty()) {
-            firstUndoable = index;
+            firstUndoable = firstIndex;
         }
-        Entry before = undoable.peekLast();
-        undoable.add(entry);
-        switchIndex = Format.isUpgradeToSecond(entry) ? index : switchIndex;
-        if (entry.session() == SessionTag.LEADER) {
-            return;
-        }
-        if (entry.session() != Entry.NO_SESSION) {
-            long session = SessionTag.session(entry.session());
-            SessionWindow known = find(session);
-            if (known == null) {
-                known = new SessionWindow(window, evictedUpTo);
-                sessions.put(session, known);
-                slots += known.slots();
+        undoable.append(entries);
+        for (int i = 0; i < entries.size(); i++) {
+            long index = firstIndex + i;
+            long tag = entries.session(i);
+            if (entries.keyHash(i) == Entry.MANY_KEYS && Format.isUpgradeToSecond(entries.entry(i))) {
+                switchIndex = index;
             }
-            int slotsBefore = known.slots();
-            known.put(entry.number(), index, receiptOf(entry));
-            slots += known.slots() - slotsBefore;
-            evict();
-        } else if (!entry.opensTerm(before == null ? committedTerm : before.term())) {
-            // The entry's request ID was lost, here or in the log that it was replicated from.
-            onTagsLost(index);
+            if (tag == Entry.NO_SESSION) {
+                if (!entries.entry(i).opensTerm(termBefore(index))) {
+                    // The entry's request ID was lost, here or in the log that it was replicated from.
+                    onTagsLost(index);
+                }
+            } else if (tag != SessionTag.LEADER) {
+                boolean isPlain = switchIndex == 0 || !SessionTag.isTransactional(tag);
+                put(
+                        SessionTag.session(tag),
+                        entries.number(i),
+                        index,
+                        isPlain ? Receipt.CHANGED : receiptOf(entries.entry(i)));
+            }
         }
     }
 
-    private Receipt receiptOf(Entry entry) {
-        if (switchIndex == 0 || !SessionTag.isTransactional(entry.session())) {
-            return Receipt.CHANGED;
+    private long termBefore(long index) {
+        return index == firstUndoable
+                ? committedTerm
+                : undoable.get((int) (index - 1 - firstUndoable)).term();
+    }
+
+    private void put(long session, long number, long index, Receipt receipt) {
+        SessionWindow known = find(session);
+        if (known == null) {
+            known = new SessionWindow(window, evictedUpTo);
+            sessions.put(session, known);
+            slots += known.slots();
         }
+        int slotsBefore = known.slots();
+        known.put(number, index, receipt);
+        slots += known.slots() - slotsBefore;
+        evict();
+    }
+
+    /** Returns the result of the transaction that wrote this entry. */
+    private Receipt receiptOf(Entry entry) {
         if (entry.keyHash() == Entry.NO_KEY) {
             return new Receipt(
                     SessionTag.hasSucceeded(entry.session()) ? Receipt.Kind.UNCHANGED : Receipt.Kind.FAILED, 0);
@@ -180,7 +201,8 @@ public final class SessionTable {
         tagsLostUpTo = Math.min(tagsLostUpTo, index - 1);
         while (!undoable.isEmpty() && firstUndoable + undoable.size() > index) {
             long last = firstUndoable + undoable.size() - 1;
-            Entry entry = undoable.pollLast();
+            Entry entry = undoable.get(undoable.size() - 1);
+            undoable.keepFirst(undoable.size() - 1);
             SessionWindow known =
                     entry.session() == Entry.NO_SESSION ? null : find(SessionTag.session(entry.session()));
             if (known != null) {
@@ -191,9 +213,11 @@ public final class SessionTable {
 
     /** Entries up to {@code index} are committed: they will never be truncated. */
     public void onCommit(long index) {
-        while (!undoable.isEmpty() && firstUndoable <= index) {
-            committedTerm = undoable.poll().term();
-            firstUndoable++;
+        if (!undoable.isEmpty() && firstUndoable <= index) {
+            int count = (int) Math.min(undoable.size(), index - firstUndoable + 1);
+            committedTerm = termBefore(firstUndoable + count);
+            undoable.dropFirst(count);
+            firstUndoable += count;
         }
     }
 

@@ -3,6 +3,7 @@ package io.tenure.replica.users;
 import io.tenure.model.StoreReader;
 import io.tenure.model.status.Published;
 import io.tenure.raft.Entry;
+import io.tenure.raft.EntryRange;
 import io.tenure.security.Users;
 import io.tenure.storage.entry.Operation;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,9 +28,11 @@ public final class UserLines {
         lastIndex.set(recoveredIndex);
     }
 
-    public void onAppend(long index, Entry entry) {
-        if (entry.keyHash() == Entry.MANY_KEYS && Operation.USER.begins(entry)) {
-            lastIndex.set(index);
+    public void onAppend(long firstIndex, EntryRange entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            if (entries.keyHash(i) == Entry.MANY_KEYS && Operation.USER.begins(entries.entry(i))) {
+                lastIndex.set(firstIndex + i);
+            }
         }
     }
 

@@ -76,10 +76,28 @@ public final class PendingRequests {
         return true;
     }
 
-    /** Moves a ready request into the applier's next batch. The applier responds once it has applied that batch. */
+    /** Moves ready requests into the applier's next batch. The applier responds once it has applied that batch. */
     public void moveTo(ApplyBatch batch, Output.Ready ready) {
+        int firstPlain = 0;
+        for (int i = 0; i < ready.count() && !byTicket.isEmpty(); i++) {
+            PendingRequest request = remove(ready.ticket() + i);
+            if (request != null) {
+                moveWrites(batch, ready, firstPlain, i);
+                moveListed(batch, ready.part(i, i + 1), request);
+                firstPlain = i + 1;
+            }
+        }
+        moveWrites(batch, ready, firstPlain, ready.count());
+    }
+
+    private static void moveWrites(ApplyBatch batch, Output.Ready ready, int from, int to) {
+        if (from < to) {
+            batch.writes().add(ready.part(from, to));
+        }
+    }
+
+    private void moveListed(ApplyBatch batch, Output.Ready ready, PendingRequest request) {
         long ticket = ready.ticket();
-        PendingRequest request = remove(ticket);
         if (request instanceof Query query) {
             batch.reads().add(new ApplyBatch.Read(ticket, query, ready.index()));
         } else if (request instanceof TxnResult result) {

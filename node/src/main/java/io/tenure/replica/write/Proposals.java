@@ -98,10 +98,7 @@ final class Proposals {
         if (encoder.count() == 0) {
             return;
         }
-        List<Entry> entries = encoder.finish();
-        for (int i = 0; i < entries.size(); i++) {
-            step.accept(new Input.Propose(tickets.getLong(i), entries.get(i)));
-        }
+        step.accept(new Input.Propose(tickets.toLongArray(), encoder.finish().range(0)));
         tickets.clear();
         requestIdHashes.clear();
         keyHashes.clear();

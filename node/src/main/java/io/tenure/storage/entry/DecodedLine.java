@@ -31,9 +31,8 @@ final class DecodedLine {
         beginField();
     }
 
-    @SuppressWarnings("ReferenceEquality") // Entries are compared by reference.
     boolean isOf(Entry other) {
-        return entry == other;
+        return entry.equals(other);
     }
 
     /** Whether the whole line has been decoded, and every field is well-formed. */

@@ -3,8 +3,9 @@ package io.tenure.storage.entry;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryFactory;
+import io.tenure.raft.EntryList;
+import io.tenure.raft.EntryRange;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -228,17 +229,16 @@ public final class LineEncoder {
         text.write((byte) ' ');
     }
 
-    /** Returns the batch's entries in order, backed by new arrays, and resets the encoder. */
-    public List<Entry> finish() {
+    /** Returns the batch's entries, as one range for each term, backed by new arrays, and resets the encoder. */
+    public EntryList finish() {
         byte[] lines = text.toByteArray();
         byte[] ownTags = Arrays.copyOf(tags, count * TaggedLines.TAG_BYTES);
-        List<Entry> entries = new ArrayList<>(count);
-        TaggedLines ofTerm = null;
-        for (int i = 0; i < count; i++) {
-            if (i == 0 || terms[i] != terms[i - 1]) {
-                ofTerm = new TaggedLines(terms[i], lines, 0, ownTags, 0);
+        EntryList entries = new EntryList();
+        for (int end = 1; end <= count; end++) {
+            if (end == count || terms[end] != terms[end - 1]) {
+                TaggedLines ofTerm = new TaggedLines(terms[end - 1], lines, 0, ownTags, 0);
+                entries.append(new EntryRange(ofTerm, entries.size(), end - entries.size()));
             }
-            entries.add(new Entry(ofTerm, i));
         }
         begin();
         return entries;

@@ -3,9 +3,13 @@ package io.tenure.storage.entry;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryBatch;
+import io.tenure.raft.EntryList;
+import io.tenure.raft.EntryRange;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.stream.LongStream;
 
 /**
@@ -29,6 +33,9 @@ public final class TaggedLines implements EntryBatch {
     private final int textOffset;
     private final byte[] tags;
     private final int tagsOffset;
+
+    /** Caches {@link #changeCount} by position, with 0 for unknown; null until it is needed. Racing threads compute the same values. */
+    private int[] changeCounts;
 
     public TaggedLines(long term, byte[] text, int textOffset, byte[] tags, int tagsOffset) {
         this.term = term;
@@ -58,6 +65,41 @@ public final class TaggedLines implements EntryBatch {
         LONGS.set(tags, at + KEY_HASH, keyHash);
         LONGS.set(tags, at + SESSION, session);
         LONGS.set(tags, at + NUMBER, number);
+    }
+
+    /** Returns the tags that these entries have as one batch. They are not copied if the entries already begin a batch. */
+    public static ByteBuffer tagsOf(EntryList entries) {
+        EntryRange first = entries.range(0);
+        if (entries.rangeCount() == 1 && first.firstSlot() == 0 && first.batch() instanceof TaggedLines lines) {
+            return ByteBuffer.wrap(lines.tags, lines.tagsOffset, first.size() * TAG_BYTES);
+        }
+        byte[] tags = new byte[entries.size() * TAG_BYTES];
+        int position = 0;
+        int lineStart = 0;
+        for (int number = 0; number < entries.rangeCount(); number++) {
+            EntryRange range = entries.range(number);
+            putTags(tags, position, lineStart, range);
+            position += range.size();
+            lineStart += range.textBytes();
+        }
+        return ByteBuffer.wrap(tags);
+    }
+
+    private static void putTags(byte[] tags, int position, int lineStart, EntryRange range) {
+        int lineEnd = lineStart;
+        for (int i = 0; i < range.size(); i++) {
+            lineEnd += range.length(i);
+            putTag(tags, position + i, lineEnd, range.keyHash(i), range.session(i), range.number(i));
+        }
+    }
+
+    @Override
+    public EntryBatch copy(int firstSlot, int count) {
+        EntryRange range = new EntryRange(this, firstSlot, count);
+        byte[] ownTags = new byte[count * TAG_BYTES];
+        putTags(ownTags, 0, 0, range);
+        byte[] ownText = Arrays.copyOfRange(text, range.offset(0), range.offset(0) + range.textBytes());
+        return new TaggedLines(term, ownText, 0, ownTags, 0);
     }
 
     /** Where the line at {@code position} ends, exclusive, counted from the first line's start. */
@@ -104,6 +146,20 @@ public final class TaggedLines implements EntryBatch {
 
     @Override
     public int changeCount(int position) {
+        int[] counts = changeCounts;
+        if (counts == null || counts.length <= position) {
+            counts = counts == null ? new int[position + 1] : Arrays.copyOf(counts, 2 * position);
+            changeCounts = counts;
+        }
+        int count = counts[position];
+        if (count == 0) {
+            count = countChanges(position);
+            counts[position] = count;
+        }
+        return count;
+    }
+
+    private int countChanges(int position) {
         if (isAdministrative(position)) {
             return 0;
         }

@@ -2,6 +2,8 @@ package io.tenure.storage.wal;
 
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
+import io.tenure.raft.EntryList;
+import io.tenure.raft.EntryRange;
 import io.tenure.raft.HardState;
 import io.tenure.raft.Persist;
 import io.tenure.storage.disk.DiskFullException;
@@ -14,7 +16,7 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Tracks the journal's progress through its pending writes, so that it can resume at any entry after the disk was full.
+ * Tracks the journal's progress through its pending writes, so that it can resume at any range of entries after the disk was full.
  * Every step either changes nothing until it completes, or can be repeated.
  */
 final class Backlog {
@@ -36,6 +38,9 @@ final class Backlog {
     private final Deque<Persist> waiting = new ArrayDeque<>();
     /** How many entries of the first waiting write are already in the batch or in the files. */
     private int entriesTaken;
+
+    /** The number of ranges that those entries form. */
+    private int rangesTaken;
 
     private HardState hardState;
 
@@ -73,6 +78,7 @@ final class Backlog {
             append(persist, recordUpgrade);
             hardState = persist.hardState() != null ? persist.hardState() : hardState;
             entriesTaken = 0;
+            rangesTaken = 0;
             waiting.remove();
         }
         flush();
@@ -99,7 +105,7 @@ final class Backlog {
     }
 
     private void append(Persist persist, Step<FormatUpgrades> recordUpgrade) throws IOException {
-        List<Entry> entries = persist.entries();
+        EntryList entries = EntryList.from(persist.entries());
         if (entries.isEmpty()) {
             return;
         }
@@ -113,13 +119,17 @@ final class Backlog {
         if (allSynced && log.active().textBytes() >= segmentBytes && directory.usableBytes() >= ROLL_BYTES_MIN) {
             log.roll();
         }
-        for (; entriesTaken < entries.size(); entriesTaken++) {
-            if (Format.upgradeOf(entries.get(entriesTaken)) != 0) {
-                recordUpgrade.take(FormatUpgrades.of(persist.firstIndex() + entriesTaken, entries.get(entriesTaken)));
+        for (; rangesTaken < entries.rangeCount(); rangesTaken++) {
+            EntryRange range = entries.range(rangesTaken);
+            for (int i = 0; i < range.size(); i++) {
+                if (range.keyHash(i) == Entry.MANY_KEYS && Format.upgradeOf(range.entry(i)) != 0) {
+                    recordUpgrade.take(FormatUpgrades.of(persist.firstIndex() + entriesTaken + i, range.entry(i)));
+                }
             }
-            while (!batch.add(entries.get(entriesTaken), log.active(), log.syncedIndex())) {
+            while (!batch.add(range, log.active(), log.syncedIndex())) {
                 log.write(batch);
             }
+            entriesTaken += range.size();
         }
     }
 

@@ -1,6 +1,6 @@
 package io.tenure.storage.wal;
 
-import io.tenure.raft.Entry;
+import io.tenure.raft.EntryRange;
 import io.tenure.storage.disk.DiskFile;
 import io.tenure.storage.entry.IndexRecord;
 import io.tenure.storage.entry.LineFormat;
@@ -24,22 +24,26 @@ final class WriteBatch {
     }
 
     /**
-     * Adds an entry; false if the batch is full and must be written first.
+     * Adds the entries, or returns false if the batch is too full for them and must be written first.
      *
      * @param end the extent of the active segment before this batch
      * @param syncedUpTo index up to which the text is synced
      */
-    boolean add(Entry entry, Segment end, long syncedUpTo) {
-        if (!tryReserve(entry.length())) {
+    boolean add(EntryRange entries, Segment end, long syncedUpTo) {
+        if (!tryReserve(entries)) {
             return false;
         }
-        int previous = count == 0 ? end.checksum() : checksum;
+        checksum = count == 0 ? end.checksum() : checksum;
         long offset = end.endOffset() + text.position();
-        record.set(offset, entry.length(), entry.session(), entry.number(), entry.keyHash(), syncedUpTo);
-        checksum = record.seal(previous, entry.bytes(), entry.offset());
-        record.writeTo(records);
-        text.put(entry.bytes(), entry.offset(), entry.length());
-        count++;
+        for (int i = 0; i < entries.size(); i++) {
+            int length = entries.length(i);
+            record.set(offset, length, entries.session(i), entries.number(i), entries.keyHash(i), syncedUpTo);
+            checksum = record.seal(checksum, entries.bytes(), entries.offset(i));
+            record.writeTo(records);
+            offset += length;
+        }
+        text.put(entries.bytes(), entries.offset(0), entries.textBytes());
+        count += entries.size();
         return true;
     }
 
@@ -60,20 +64,23 @@ final class WriteBatch {
         return grown;
     }
 
-    private boolean tryReserve(int length) {
-        if (length > LineFormat.LINE_BYTES_MAX) {
-            throw new IllegalArgumentException(
-                    "a line of " + length + " bytes, " + LineFormat.LINE_BYTES_MAX + " allowed");
+    private boolean tryReserve(EntryRange entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            if (entries.length(i) > LineFormat.LINE_BYTES_MAX) {
+                throw new IllegalArgumentException(
+                        "a line of " + entries.length(i) + " bytes, " + LineFormat.LINE_BYTES_MAX + " allowed");
+            }
         }
-        int needed = text.position() + length;
+        int needed = text.position() + entries.textBytes();
         if (needed > text.capacity()) {
             if (count > 0 && needed > TEXT_BYTES_MAX) {
                 return false;
             }
             text = grow(text, needed);
         }
-        if (records.remaining() < IndexRecord.LENGTH) {
-            records = grow(records, records.capacity() + IndexRecord.LENGTH);
+        int recordBytes = entries.size() * IndexRecord.LENGTH;
+        if (records.remaining() < recordBytes) {
+            records = grow(records, records.position() + recordBytes);
         }
         return true;
     }

@@ -6,8 +6,11 @@ import io.tenure.model.ByteStrings;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.Batch;
 import io.tenure.raft.Entry;
+import io.tenure.raft.EntryList;
+import io.tenure.raft.EntryRange;
 import io.tenure.storage.entry.SessionTag;
 import io.tenure.storage.entry.TaggedLines;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,49 +26,38 @@ final class BatchCodec {
     private BatchCodec() {}
 
     /** The batch of {@code entries}, at least one. */
-    static Batch encode(List<Entry> entries) {
+    static Batch encode(List<Entry> list) {
+        EntryList entries = EntryList.from(list);
         Batch.Builder batch = Batch.newBuilder();
-        boolean oneTerm =
-                entries.get(0).term() == entries.get(entries.size() - 1).term();
-        if (oneTerm) {
-            batch.addTerms(entries.get(0).term());
+        long firstTerm = entries.range(0).term();
+        if (firstTerm == entries.range(entries.rangeCount() - 1).term()) {
+            batch.addTerms(firstTerm);
         } else {
             entries.forEach(entry -> batch.addTerms(entry.term()));
         }
-        byte[] tags = new byte[entries.size() * TaggedLines.TAG_BYTES];
-        int end = 0;
-        for (int i = 0; i < entries.size(); i++) {
-            Entry entry = entries.get(i);
-            end += entry.length();
-            TaggedLines.putTag(tags, i, end, entry.keyHash(), entry.session(), entry.number());
-        }
-        return batch.setText(text(entries))
-                .setTags(UnsafeByteOperations.unsafeWrap(tags))
-                .setChecksum(checksum(entries, tags))
-                .build();
+        CRC32C crc = new CRC32C();
+        batch.setText(text(entries, crc));
+        ByteBuffer tags = TaggedLines.tagsOf(entries);
+        batch.setTags(UnsafeByteOperations.unsafeWrap(tags));
+        crc.update(tags);
+        return batch.setChecksum((int) crc.getValue()).build();
     }
 
-    private static ByteString text(List<Entry> entries) {
-        List<ByteString> slices = new ArrayList<>();
-        byte[] bytes = null;
-        int from = 0;
-        int to = 0;
-        for (int i = 0; i < entries.size(); i++) {
-            Entry entry = entries.get(i);
-            if (entry.bytes() != bytes || entry.offset() != to) {
-                if (bytes != null) {
-                    slices.add(UnsafeByteOperations.unsafeWrap(bytes, from, to - from));
-                }
-                bytes = entry.bytes();
-                from = entry.offset();
+    /** Returns the lines as slices of their arrays, and adds them to {@code crc}. */
+    private static ByteString text(EntryList entries, CRC32C crc) {
+        List<ByteString> slices = new ArrayList<>(1);
+        for (int next = 0; next < entries.rangeCount(); ) {
+            byte[] bytes = entries.range(next).bytes();
+            int from = entries.range(next).offset(0);
+            int to = from;
+            while (next < entries.rangeCount()
+                    && entries.range(next).bytes() == bytes
+                    && entries.range(next).offset(0) == to) {
+                to += entries.range(next++).textBytes();
             }
-            to = entry.offset() + entry.length();
+            crc.update(bytes, from, to - from);
+            slices.add(UnsafeByteOperations.unsafeWrap(bytes, from, to - from));
         }
-        ByteString last = UnsafeByteOperations.unsafeWrap(bytes, from, to - from);
-        if (slices.isEmpty()) {
-            return last;
-        }
-        slices.add(last);
         return ByteString.copyFrom(slices);
     }
 
@@ -81,12 +73,12 @@ final class BatchCodec {
         int count = checkedCount(batch);
         ByteStrings text = ByteStrings.in(batch.getText());
         int length = text.end() - text.offset();
-        List<Entry> entries = new ArrayList<>(count);
+        EntryList entries = new EntryList();
         TaggedLines lines = null;
         long term = Math.max(termMin, 0);
         int start = 0;
         for (int i = 0; i < count; i++) {
-            long termOfEntry = batch.getTerms(batch.getTermsCount() == 1 ? 0 : i);
+            long termOfEntry = termOf(batch, i);
             if (termOfEntry < term || termOfEntry > termMax) {
                 throw malformed(i, "term " + termOfEntry + " is not in " + term + ".." + termMax);
             }
@@ -99,9 +91,10 @@ final class BatchCodec {
                 throw malformed(
                         i, "line end " + Integer.toUnsignedString(end) + " is not in " + (start + 1) + ".." + length);
             }
-            Entry entry = new Entry(lines, i);
-            check(i, entry);
-            entries.add(entry);
+            check(lines, i);
+            if (i == count - 1 || termOf(batch, i + 1) != term) {
+                entries.append(new EntryRange(lines, entries.size(), i + 1 - entries.size()));
+            }
             start = end;
         }
         if (start != length) {
@@ -111,22 +104,8 @@ final class BatchCodec {
         return entries;
     }
 
-    private static int checksum(List<Entry> entries, byte[] tags) {
-        CRC32C crc = new CRC32C();
-        byte[] bytes = entries.get(0).bytes();
-        int from = entries.get(0).offset();
-        int to = from;
-        for (Entry entry : entries) {
-            if (entry.bytes() != bytes || entry.offset() != to) {
-                crc.update(bytes, from, to - from);
-                bytes = entry.bytes();
-                from = entry.offset();
-            }
-            to = entry.offset() + entry.length();
-        }
-        crc.update(bytes, from, to - from);
-        crc.update(tags);
-        return (int) crc.getValue();
+    private static long termOf(Batch batch, int i) {
+        return batch.getTerms(batch.getTermsCount() == 1 ? 0 : i);
     }
 
     /** Of all that is carried without being looked at. */
@@ -154,11 +133,12 @@ final class BatchCodec {
         return count;
     }
 
-    private static void check(int i, Entry entry) throws MalformedFrameException {
-        long session = entry.session();
-        long number = entry.number();
-        boolean noOp = entry.keyHash() == Entry.NO_KEY;
-        checkLine(i, entry.bytes(), entry.offset(), entry.offset() + entry.length(), entry.term(), noOp);
+    private static void check(TaggedLines lines, int i) throws MalformedFrameException {
+        long session = lines.session(i);
+        long number = lines.number(i);
+        boolean noOp = lines.keyHash(i) == Entry.NO_KEY;
+        int start = lines.lineOffset(i);
+        checkLine(i, lines.text(), start, start + lines.lineLength(i), lines.term(), noOp);
         if (noOp && session != Entry.NO_SESSION && !SessionTag.isTransactional(session)) {
             throw malformed(i, "a NO-OP with a session");
         }
