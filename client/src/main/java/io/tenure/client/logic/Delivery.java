@@ -37,9 +37,9 @@ final class Delivery {
     private final Backoff reconnect;
     private final Timers timers = new Timers();
     /** Operations that wait for a leader, oldest first. */
-    private final Set<Operation> ready = new LinkedHashSet<>();
+    private final OperationQueue ready = new OperationQueue();
     /** Reads that any node may answer. */
-    private final Set<Operation> readyForAnyNode = new LinkedHashSet<>();
+    private final OperationQueue readyForAnyNode = new OperationQueue();
 
     private final Silence silence;
     private final ConnectionDenials denials;
@@ -102,7 +102,7 @@ final class Delivery {
         }
     }
 
-    /** Sends the operation to this node only, connecting first if necessary. */
+    /** Sends a status request to this node only, connecting first if necessary. */
     void submitTo(long now, Node node, Operation operation) {
         timers.set(operation, operation.deadlineNanos);
         if (node.state == Node.State.CONNECTED) {
@@ -191,15 +191,14 @@ final class Delivery {
     void end(Operation operation, Result result) {
         operation.state = State.ENDED;
         timers.remove(operation);
-        ready.remove(operation);
-        readyForAnyNode.remove(operation);
+        OperationQueue.remove(operation);
         numbers.ended(operation);
         for (Attempt attempt : operation.attempts) {
             attempt.node().forget(attempt);
         }
-        for (Node node : search.nodes()) {
+        if (operation.kind == OperationCase.STATUS) { for (Node node : search.nodes()) {
             node.waiting.remove(operation);
-        }
+        } }
         if (operation == opening) {
             opening = null;
         }
@@ -484,7 +483,7 @@ final class Delivery {
         if (nearest.isMeasureDue(now)) {
             measure(now);
         }
-        for (Operation operation : List.copyOf(readyForAnyNode)) {
+        for (Operation operation : readyForAnyNode.copy()) {
             Node node = operation.holder == null ? nearest.choose(now, operation) : operation.holder;
             operation.holder = null;
             if (node == null || node.state != Node.State.CONNECTED) {
@@ -492,12 +491,12 @@ final class Delivery {
                 nearest.available(now).forEach(each -> connect(now, each));
             }
             if (node == null) {
-                readyForAnyNode.remove(operation);
+                OperationQueue.remove(operation);
                 operation.forgetTried();
                 refresh.soon(now);
                 retryLater(now, operation);
             } else if (node.state == Node.State.CONNECTED) {
-                readyForAnyNode.remove(operation);
+                OperationQueue.remove(operation);
                 send(now, node, operation);
             }
         }
@@ -520,7 +519,7 @@ final class Delivery {
                 if (!ready.isEmpty()) {
                     refresh.soon(now);
                 }
-                search.standBys(now).forEach(each -> connect(now, each));
+                for (Node each : search.nodes()) { if (search.isStandBy(now, each)) { connect(now, each); } }
                 return;
             }
             if (node.state != Node.State.CONNECTED) {
@@ -530,9 +529,7 @@ final class Delivery {
             if (nearest.isReportDue(now)) {
                 measure(now);
             }
-            List<Operation> all = List.copyOf(ready);
-            ready.clear();
-            for (Operation operation : all) {
+            while (!ready.isEmpty()) { Operation operation = ready.take();
                 if (numbers.needsNewRequestId(operation)) {
                     submitUnnumbered(operation);
                 } else {
@@ -543,7 +540,7 @@ final class Delivery {
     }
 
     private void prepareWrites(long now) {
-        for (Operation operation : numbers.number()) {
+        for (Operation operation = numbers.numberNext(); operation != null; operation = numbers.numberNext()) {
             if (operation.state == State.ABANDONED) {
                 giveUp(now, operation);
             } else {

@@ -70,14 +70,10 @@ final class LeaderSearch {
         return null;
     }
 
-    /** Returns the nodes to keep connected while a leader is known, so that a failover needs no new connection. */
-    List<Node> standBys(long now) {
-        return proven
-                ? nodes.stream().filter(node -> node.availableAtNanos() <= now).toList()
-                : List.of();
-    }
+    /** Whether to keep this node connected while a leader is known, so that a failover needs no new connection. */
+boolean isStandBy(long now, Node node) { return proven && node.availableAtNanos() <= now; }
 
-    /** Returns the node to try now, or null if the search pauses until {@link #resumeAtNanos}. */
+/** Returns the node to try now, or null if the search pauses until {@link #resumeAtNanos}. */
     Node target(long now) {
         if (now < resumeAtNanos && pausedAtVersion == known.version()) {
             return null;

@@ -132,7 +132,10 @@ final class Operation {
     String lastCause;
     Outcome lastRefusal = Outcome.OUTCOME_UNSPECIFIED;
 
-    // Only Timers changes these.
+    // Only OperationQueue changes these.
+OperationQueue queue; Operation previousQueued; Operation nextQueued;
+
+// Only Timers changes these.
     boolean hasTimer;
     long timerNanos;
     Timers.SortedList timerList;
@@ -244,12 +247,6 @@ final class Operation {
     /** Whether an attempt may take as long as the operation. */
     boolean hasNoAttemptTimeout() {
         return kind == OperationCase.STATUS || kind == OperationCase.TRANSFER || isUnrepeatable;
-    }
-
-    /** Hashes the ID, because every operation is put into sets, and the JVM is slow to assign an identity hash. */
-    @Override
-    public int hashCode() {
-        return Long.hashCode(id);
     }
 
     void recordCause(int node, long term, String cause) {

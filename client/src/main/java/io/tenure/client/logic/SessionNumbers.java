@@ -12,7 +12,7 @@ import java.util.Set;
  */
 final class SessionNumbers {
     /** Writes without a request ID, oldest first. */
-    private final Set<Operation> unnumbered = new LinkedHashSet<>();
+    private final OperationQueue unnumbered = new OperationQueue();
 
     private SessionOpened session;
     private NumberWindow window;
@@ -37,7 +37,7 @@ final class SessionNumbers {
 
     /** The writes that wait for a session, or for a free number in its window. */
     List<Operation> waiting() {
-        return List.copyOf(unnumbered);
+        return unnumbered.copy();
     }
 
     /**
@@ -61,25 +61,16 @@ final class SessionNumbers {
         window = new NumberWindow(newSession.getWindow());
     }
 
-    /** Assigns IDs to as many waiting writes as the window allows, and returns those writes. */
-    List<Operation> number() {
-        if (session == null || unnumbered.isEmpty() || !window.hasRoom()) {
-            return List.of();
-        }
-        List<Operation> numbered = new ArrayList<>();
-        for (var each = unnumbered.iterator(); each.hasNext() && window.hasRoom(); ) {
-            Operation operation = each.next();
-            each.remove();
-            operation.writeId = new WriteId(session.getSession(), session.getBirthIndex(), window.open());
-            if (operation.caller != null && !operation.caller.named(operation.writeId)) {
-                operation.state = Operation.State.ABANDONED;
-            }
-            numbered.add(operation);
-        }
-        return numbered;
-    }
+    /** Assigns an ID to the oldest waiting write and returns that write, or null if there is none or the window is full. */
+Operation numberNext() {
+    if (session == null || unnumbered.isEmpty() || !window.hasRoom()) { return null; }
+    Operation operation = unnumbered.take();
+    operation.writeId = new WriteId(session.getSession(), session.getBirthIndex(), window.open());
+    if (operation.caller != null && !operation.caller.named(operation.writeId)) { operation.state = Operation.State.ABANDONED; }
+    return operation;
+}
 
-    /** Reopens the number of a write that the user retries. */
+/** Reopens the number of a write that the user retries. */
     void onUserRetry(Operation operation) {
         if (isCurrent(operation)) {
             window.reopen(operation.writeId.number());
@@ -93,7 +84,6 @@ final class SessionNumbers {
 
     /** Frees the request number of an operation that will not be sent again. */
     void ended(Operation operation) {
-        unnumbered.remove(operation);
         if (isCurrent(operation)) {
             window.close(operation.writeId.number());
         }
