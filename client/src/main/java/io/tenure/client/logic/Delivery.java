@@ -11,10 +11,8 @@ import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.StatusRequest;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** Sends operations to nodes and retries them, with connections, timeouts and backoff. {@link RequestLogic} interprets the replies. */
@@ -196,9 +194,11 @@ final class Delivery {
         for (Attempt attempt : operation.attempts) {
             attempt.node().forget(attempt);
         }
-        if (operation.kind == OperationCase.STATUS) { for (Node node : search.nodes()) {
-            node.waiting.remove(operation);
-        } }
+        if (operation.kind == OperationCase.STATUS) {
+            for (Node node : search.nodes()) {
+                node.waiting.remove(operation);
+            }
+        }
         if (operation == opening) {
             opening = null;
         }
@@ -519,7 +519,11 @@ final class Delivery {
                 if (!ready.isEmpty()) {
                     refresh.soon(now);
                 }
-                for (Node each : search.nodes()) { if (search.isStandBy(now, each)) { connect(now, each); } }
+                for (Node each : search.nodes()) {
+                    if (search.isStandBy(now, each)) {
+                        connect(now, each);
+                    }
+                }
                 return;
             }
             if (node.state != Node.State.CONNECTED) {
@@ -529,7 +533,8 @@ final class Delivery {
             if (nearest.isReportDue(now)) {
                 measure(now);
             }
-            while (!ready.isEmpty()) { Operation operation = ready.take();
+            while (!ready.isEmpty()) {
+                Operation operation = ready.take();
                 if (numbers.needsNewRequestId(operation)) {
                     submitUnnumbered(operation);
                 } else {

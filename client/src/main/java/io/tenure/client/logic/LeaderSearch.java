@@ -71,9 +71,11 @@ final class LeaderSearch {
     }
 
     /** Whether to keep this node connected while a leader is known, so that a failover needs no new connection. */
-boolean isStandBy(long now, Node node) { return proven && node.availableAtNanos() <= now; }
+    boolean isStandBy(long now, Node node) {
+        return proven && node.availableAtNanos() <= now;
+    }
 
-/** Returns the node to try now, or null if the search pauses until {@link #resumeAtNanos}. */
+    /** Returns the node to try now, or null if the search pauses until {@link #resumeAtNanos}. */
     Node target(long now) {
         if (now < resumeAtNanos && pausedAtVersion == known.version()) {
             return null;

@@ -133,9 +133,11 @@ final class Operation {
     Outcome lastRefusal = Outcome.OUTCOME_UNSPECIFIED;
 
     // Only OperationQueue changes these.
-OperationQueue queue; Operation previousQueued; Operation nextQueued;
+    OperationQueue queue;
+    Operation previousQueued;
+    Operation nextQueued;
 
-// Only Timers changes these.
+    // Only Timers changes these.
     boolean hasTimer;
     long timerNanos;
     Timers.SortedList timerList;

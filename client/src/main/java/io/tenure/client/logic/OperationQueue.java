@@ -1,7 +1,8 @@
 package io.tenure.client.logic;
 
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
+
 /**
  * Waiting operations, oldest first. Every write passes through two of these queues, so they link the operations themselves, which needs
  * no hashing and no allocation. An operation is in at most one queue.
@@ -10,13 +11,21 @@ final class OperationQueue {
     private Operation first;
     private Operation last;
 
-    boolean isEmpty() { return first == null; }
+    boolean isEmpty() {
+        return first == null;
+    }
 
     /** Moves the operation to the end of this queue. If it is in this queue already, it keeps its position. */
     void add(Operation operation) {
-        if (operation.queue == this) { return; }
+        if (operation.queue == this) {
+            return;
+        }
         remove(operation);
-        if (last == null) { first = operation; } else { last.nextQueued = operation; }
+        if (last == null) {
+            first = operation;
+        } else {
+            last.nextQueued = operation;
+        }
         operation.previousQueued = last;
         operation.queue = this;
         last = operation;
@@ -32,9 +41,19 @@ final class OperationQueue {
     /** Removes the operation from its queue, if it is in one. */
     static void remove(Operation operation) {
         OperationQueue queue = operation.queue;
-        if (queue == null) { return; }
-        if (operation == queue.first) { queue.first = operation.nextQueued; } else { operation.previousQueued.nextQueued = operation.nextQueued; }
-        if (operation == queue.last) { queue.last = operation.previousQueued; } else { operation.nextQueued.previousQueued = operation.previousQueued; }
+        if (queue == null) {
+            return;
+        }
+        if (operation == queue.first) {
+            queue.first = operation.nextQueued;
+        } else {
+            operation.previousQueued.nextQueued = operation.nextQueued;
+        }
+        if (operation == queue.last) {
+            queue.last = operation.previousQueued;
+        } else {
+            operation.nextQueued.previousQueued = operation.previousQueued;
+        }
         operation.queue = null;
         operation.previousQueued = null;
         operation.nextQueued = null;
@@ -42,7 +61,9 @@ final class OperationQueue {
 
     List<Operation> copy() {
         List<Operation> all = new ArrayList<>();
-        for (Operation each = first; each != null; each = each.nextQueued) { all.add(each); }
+        for (Operation each = first; each != null; each = each.nextQueued) {
+            all.add(each);
+        }
         return all;
     }
 }

@@ -404,7 +404,8 @@ public final class RequestLogic {
         boolean isProvisional = reply.getOutcome() == Outcome.PROVISIONAL;
         // A leader without a majority still sends provisional responses, so they must not postpone any timeout.
         Attempt attempt = isProvisional ? node.attempt(requestId) : delivery.take(now, node, requestId);
-        if (attempt == null) {
+        if (attempt == null
+                || (attempt.operation().kind == OperationCase.HISTORY && history.handles(now, attempt, reply))) {
             return;
         }
         if (isProvisional) {
@@ -544,9 +545,6 @@ public final class RequestLogic {
 
     private void onFailure(long now, Attempt attempt, ClientReply reply) {
         Operation operation = attempt.operation();
-        if (operation.kind == OperationCase.HISTORY && history.handles(now, attempt, reply)) {
-            return;
-        }
         Outcome outcome = reply.getOutcome();
         if (saysNotAppended(outcome)) {
             operation.uncertain--;

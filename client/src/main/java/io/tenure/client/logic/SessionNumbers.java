@@ -1,10 +1,7 @@
 package io.tenure.client.logic;
 
 import io.tenure.protocol.proto.SessionOpened;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Assigns request IDs to writes. The first write opens a session, and each write gets its next number, or waits while the window is full. A
@@ -62,15 +59,19 @@ final class SessionNumbers {
     }
 
     /** Assigns an ID to the oldest waiting write and returns that write, or null if there is none or the window is full. */
-Operation numberNext() {
-    if (session == null || unnumbered.isEmpty() || !window.hasRoom()) { return null; }
-    Operation operation = unnumbered.take();
-    operation.writeId = new WriteId(session.getSession(), session.getBirthIndex(), window.open());
-    if (operation.caller != null && !operation.caller.named(operation.writeId)) { operation.state = Operation.State.ABANDONED; }
-    return operation;
-}
+    Operation numberNext() {
+        if (session == null || unnumbered.isEmpty() || !window.hasRoom()) {
+            return null;
+        }
+        Operation operation = unnumbered.take();
+        operation.writeId = new WriteId(session.getSession(), session.getBirthIndex(), window.open());
+        if (operation.caller != null && !operation.caller.named(operation.writeId)) {
+            operation.state = Operation.State.ABANDONED;
+        }
+        return operation;
+    }
 
-/** Reopens the number of a write that the user retries. */
+    /** Reopens the number of a write that the user retries. */
     void onUserRetry(Operation operation) {
         if (isCurrent(operation)) {
             window.reopen(operation.writeId.number());
