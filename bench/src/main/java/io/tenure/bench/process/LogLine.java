@@ -1,8 +1,13 @@
 package io.tenure.bench.process;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A line of a log, taken apart by its published grammar and not by the node's parser, which is under test. Words keep their escapes.
@@ -12,6 +17,9 @@ import java.util.Optional;
  * @param needsSwitch whether it may stand only behind that
  */
 public record LogLine(List<Effect> effects, boolean isSwitch, boolean needsSwitch) {
+    private static final String BASE64 = "\\b";
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(x[0-9a-f]{2}|u[0-9a-f]{4}|[estnr\\\\])");
+
     /**
      * What a key becomes.
      *
@@ -45,7 +53,7 @@ public record LogLine(List<Effect> effects, boolean isSwitch, boolean needsSwitc
             }
             at += length;
         } while (isTransaction && at < termAt);
-        boolean isPlainSet = termAt == 3 && words[0].equals("SET");
+        boolean isPlainSet = termAt == 3 && words[0].equals("SET") && !words[2].startsWith(BASE64);
         return at == termAt ? Optional.of(new LogLine(effects, false, !isPlainSet)) : Optional.empty();
     }
 
@@ -61,5 +69,34 @@ public record LogLine(List<Effect> effects, boolean isSwitch, boolean needsSwitc
     /** Those of a line; none if the grammar has no such line. */
     public static List<Effect> effectsOf(String line) {
         return parse(line).map(LogLine::effects).orElse(List.of());
+    }
+
+    /** Whether two words are the same value. A snapshot of format 4 may have Base64 for a value that was logged with escapes. */
+    static boolean isSameValue(String first, String second) {
+        return first.equals(second)
+                || (first.startsWith(BASE64) != second.startsWith(BASE64)
+                        && Arrays.equals(bytesOf(first), bytesOf(second)));
+    }
+
+    private static byte[] bytesOf(String word) {
+        if (word.startsWith(BASE64)) {
+            return Base64.getDecoder().decode(word.substring(BASE64.length()));
+        }
+        return ESCAPE.matcher(oneCharPerByte(word))
+                .replaceAll(escape -> Matcher.quoteReplacement(meaningOf(escape.group(1))))
+                .getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    private static String meaningOf(String escape) {
+        return switch (escape.charAt(0)) {
+            case 'x' -> Character.toString(Integer.parseInt(escape.substring(1), 16));
+            case 'u' -> oneCharPerByte(Character.toString(Integer.parseInt(escape.substring(1), 16)));
+            case 'e' -> "";
+            default -> ("\\" + escape).translateEscapes();
+        };
+    }
+
+    private static String oneCharPerByte(String text) {
+        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 }

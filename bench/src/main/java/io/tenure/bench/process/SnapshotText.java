@@ -72,14 +72,14 @@ public record SnapshotText(long lastIndex, Map<String, String> values, long swit
                 changedAt.put(effect.key(), index);
             }
         }
-        if (expected.equals(values)) {
-            return differenceOfRevisions(switchedAt, changedAt);
-        }
         for (Map.Entry<String, String> entry : expected.entrySet()) {
             String value = values.get(entry.getKey());
-            if (!entry.getValue().equals(value)) {
+            if (value == null || !LogLine.isSameValue(entry.getValue(), value)) {
                 return entry.getKey() + " is " + value + " instead of " + entry.getValue() + " at entry " + lastIndex;
             }
+        }
+        if (expected.size() == values.size()) {
+            return differenceOfRevisions(switchedAt, changedAt);
         }
         values.keySet().removeAll(expected.keySet());
         return "it holds " + values.keySet() + ", which nobody had written by entry " + lastIndex;

@@ -1,5 +1,6 @@
 package io.tenure.bench.load;
 
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +16,7 @@ final class FakeTarget implements Target {
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final Map<String, String> map = new ConcurrentHashMap<>();
     private final long delayMicros;
+    final AtomicInteger binaryWrites = new AtomicInteger();
     final AtomicInteger underWay = new AtomicInteger();
     final AtomicInteger underWayMost = new AtomicInteger();
     /** So many are answered before the call returns. */
@@ -40,6 +42,17 @@ final class FakeTarget implements Target {
     @Override
     public CompletableFuture<?> set(String key, String value) {
         return answer(() -> map.put(key, value));
+    }
+
+    @Override
+    public CompletableFuture<?> setBytes(String key, byte[] value) {
+        binaryWrites.incrementAndGet();
+        return set(key, HexFormat.of().formatHex(value));
+    }
+
+    @Override
+    public CompletableFuture<byte[]> getBytes(String key) {
+        return get(key).thenApply(hex -> hex == null ? null : HexFormat.of().parseHex(hex));
     }
 
     @Override

@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -235,6 +237,19 @@ final class LoadTest {
         Path file = folder.resolve("chart.png");
         LoadChart.write(file, report, run.intervals());
         assertThat(Files.readAllBytes(file)).startsWith(0x89, 'P', 'N', 'G').hasSizeGreaterThan(1000);
+    }
+
+    @Test
+    void binaryValuesAreWrittenAndReadAsBytes() throws InterruptedException {
+        FakeTarget target = target(10);
+        CountDownLatch operations = new CountDownLatch(100);
+        LoadPlan plan = new LoadPlan(Workload.MIXED, 1, 0, 1, "k", 10, false).withValueKind(ValueKind.BINARY);
+        Load load = new Load(plan, List.of(target), new Latencies(), operation -> operations.countDown());
+        load.start();
+        assertThat(operations.await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(load.stop(Duration.ofSeconds(20))).isTrue();
+        assertThat(load.firstError()).isNull();
+        assertThat(target.binaryWrites).hasPositiveValue();
     }
 
     @Test

@@ -6,11 +6,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class WholeLogTest {
     private final WholeLog whole = new WholeLog();
+
+    @Test
+    void aSnapshotMayHaveBase64ForAValueThatWasLoggedWithEscapes() {
+        List<String> log = List.of("FORMAT 2 1", "SET k \\xff\\s\\\\é\\u0000 1");
+        assertThat(new SnapshotText(2, Map.of("k", "\\b/yBcw6kA"), 1, Map.of("k", 2L)).difference(log))
+                .isNull();
+        assertThat(new SnapshotText(2, Map.of("k", "\\b/yBcw6kB"), 1, Map.of("k", 2L)).difference(log))
+                .contains("instead of");
+    }
 
     @Test
     void piecesThatOverlapAgree() {

@@ -52,11 +52,6 @@ final class Escapes {
         return FORMS[unit & 0xff];
     }
 
-    /** Returns a table entry that writes the byte as it is. */
-    static long unchanged(int unit) {
-        return 1L << LENGTH_SHIFT | unit;
-    }
-
     /** A lower bound of the bytes that escaping adds to this range. */
     static int addedBytesMin(byte[] bytes, int from, int to) {
         int added = 0;

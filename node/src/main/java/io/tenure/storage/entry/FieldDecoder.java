@@ -25,7 +25,6 @@ final class FieldDecoder {
 
     private final byte[] sequence = new byte[4];
     private byte[] bytes = new byte[256];
-    private final TextRuns runs = new TextRuns();
 
     /** Null until the first value in Base64, because many parsers read only one line. */
     private Base64Field base64;
@@ -80,7 +79,7 @@ final class FieldDecoder {
         int chunkEnd = at;
         while (at >= chunkEnd && at < pauseAt) {
             chunkEnd = at + Math.min(pauseAt - at, CHUNK_BYTES);
-            reserve(chunkEnd - at + sequence.length);
+            reserve(chunkEnd - at + LetterEscapes.SPARE_BYTES);
             at = decodeChunk(line, at, chunkEnd, end);
         }
         return at;
@@ -106,11 +105,10 @@ final class FieldDecoder {
         int at = from;
         int stop = at;
         while (at >= stop && at < chunkEnd) {
-            at = runs.unescape(line, at, chunkEnd, bytes, size);
-            size = runs.targetEnd();
-            // Binary data has no runs of text that are worth starting.
-            stop = isBinary ? chunkEnd : Math.min(chunkEnd, at + 1);
-            at = decodeEach(line, at, stop, end);
+            int runEnd = TextRuns.endOfEscaped(line, at, chunkEnd);
+            size = LetterEscapes.remove(line, at, runEnd, bytes, size);
+            stop = TextRuns.nextStart(at, runEnd, chunkEnd);
+            at = decodeEach(line, runEnd, stop, end);
         }
         return at;
     }

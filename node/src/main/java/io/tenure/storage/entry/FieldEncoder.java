@@ -13,7 +13,6 @@ final class FieldEncoder {
 
     private final GrowingBytes target;
     private final byte[] chunk = new byte[CHUNK_BYTES * Escapes.TEXT_BYTES_MAX + Long.BYTES];
-    private final TextRuns runs = new TextRuns();
     private int chunkSize;
     private int escapedFlags;
 
@@ -57,10 +56,9 @@ final class FieldEncoder {
         chunkSize = 0;
         int at = from;
         while (at < chunkEnd) {
-            at = runs.escape(source, at, chunkEnd, chunk, chunkSize);
-            chunkSize = runs.targetEnd();
-            // Binary data has no runs of text that are worth starting.
-            at = escapeEach(source, at, isBinary() ? chunkEnd : Math.min(chunkEnd, at + 1), end);
+            int runEnd = TextRuns.endOfRaw(source, at, chunkEnd);
+            chunkSize = LetterEscapes.add(source, at, runEnd, chunk, chunkSize);
+            at = escapeEach(source, runEnd, TextRuns.nextStart(at, runEnd, chunkEnd), end);
         }
         target.write(chunk, 0, chunkSize);
         return at;

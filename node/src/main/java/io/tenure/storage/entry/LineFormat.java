@@ -131,7 +131,7 @@ public final class LineFormat {
         int at = from;
         while (at < to) {
             int chunkEnd = at + Math.min(to - at, CHUNK_BYTES);
-            at = TextRuns.skip(bytes, endOfAsciiWords(bytes, at, chunkEnd), chunkEnd);
+            at = TextRuns.endOfRaw(bytes, endOfAsciiWords(bytes, at, chunkEnd), chunkEnd);
             int codePoint = at < to ? codePointAt(bytes, at, to) : 0;
             if (codePoint == INVALID) {
                 return false;

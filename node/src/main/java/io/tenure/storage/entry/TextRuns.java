@@ -1,46 +1,33 @@
 package io.tenure.storage.entry;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
-
 /**
- * The fast path for ordinary text in any script: it validates and escapes, or validates and unescapes, in one pass. Spaces and character
- * lengths follow no pattern that a processor could predict, so these loops never branch on them.
+ * Finds runs of ordinary text in any script: well-formed UTF-8 that needs only {@link LetterEscapes}. Character lengths follow no pattern
+ * that a processor could predict, so a state machine does that without branching on them.
  *
- * <p>Each loop is a state machine. A state is a bit position, and the table row of a byte holds the next state at that position. So one
- * step is one shift. A row has space for only ten states, so a run stops before anything unusual: malformed input, a hex escape, or a
- * character whose first two bytes resemble those of white space. The caller handles that, and then starts another run.
- *
- * <p>An instance is confined to one thread.
+ * <p>A state is a bit position, and the table row of a byte holds the next state in the six bits at that position. So one step is one
+ * shift. A row has space for few states, so a run stops before anything unusual: malformed input, a hex escape, or a character whose first
+ * two bytes resemble those of white space. The caller handles that, and then starts another run.
  */
 final class TextRuns {
+    private static final int SKIPPED_BYTES = 256;
     private static final int STATE_MASK = 63;
+
+    /** No byte leaves this state. It shares two bits with the next one, which are 0 because {@link #BETWEEN_CHARACTERS} is 16. */
     private static final int STOP = 0;
 
-    /** The only even state, so the lowest bit of a state is the number of bytes that the decoder has just produced. */
-    private static final int AFTER_BACKSLASH = 2;
-
-    private static final int BETWEEN_CHARACTERS = 9;
-    private static final int ONE_BYTE_LEFT = 15;
-    private static final int TWO_BYTES_LEFT = 21;
-    private static final int AFTER_C2 = 27;
-    private static final int AFTER_E0 = 33;
-    private static final int AFTER_E1_OR_E2 = 39;
-    private static final int AFTER_E3_OR_EF = 45;
-    private static final int AFTER_ED = 51;
-    private static final int AFTER_F0 = 57;
-
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final int ONE_BYTE_LEFT = 4;
+    private static final int TWO_BYTES_LEFT = 10;
+    private static final int BETWEEN_CHARACTERS = 16;
+    private static final int AFTER_BACKSLASH = 22;
+    private static final int AFTER_C2 = 28;
+    private static final int AFTER_E0 = 34;
+    private static final int AFTER_E1_OR_E2 = 40;
+    private static final int AFTER_E3_OR_EF = 46;
+    private static final int AFTER_ED = 52;
+    private static final int AFTER_F0 = 58;
 
     private static final long[] RAW_ROWS = new long[256];
     private static final long[] ESCAPED_ROWS = new long[256];
-
-    /** As {@link Escapes#form}, but the bytes of multi-byte characters stay as they are. */
-    private static final long[] FORMS = new long[256];
-
-    /** Two entries for each byte: what it means after a backslash, and the byte itself. */
-    private static final byte[] MEANINGS = new byte[2 * 256];
 
     static {
         // The gaps are overlong forms, surrogates, and the neighbors of the characters in LineFormat.needsHex.
@@ -65,23 +52,18 @@ final class TextRuns {
         allow(TWO_BYTES_LEFT, 0x80, 0xbf, ONE_BYTE_LEFT);
         allow(ONE_BYTE_LEFT, 0x80, 0xbf, BETWEEN_CHARACTERS);
         for (int unit = 0; unit < 0x80; unit++) {
-            RAW_ROWS[unit] = transition(BETWEEN_CHARACTERS, BETWEEN_CHARACTERS);
+            RAW_ROWS[unit] = LineFormat.needsHex(unit) ? STOP : transition(BETWEEN_CHARACTERS, BETWEEN_CHARACTERS);
             int letter = LineFormat.escapeLetter(unit);
             if (letter != 0) {
                 ESCAPED_ROWS[letter] |= transition(AFTER_BACKSLASH, BETWEEN_CHARACTERS);
-                MEANINGS[2 * letter] = (byte) unit;
             } else if (LineFormat.isPlain((byte) unit)) {
                 ESCAPED_ROWS[unit] |= RAW_ROWS[unit];
             }
         }
         ESCAPED_ROWS['\\'] |= transition(BETWEEN_CHARACTERS, AFTER_BACKSLASH);
-        for (int unit = 0; unit < 256; unit++) {
-            FORMS[unit] = unit < 0x80 ? Escapes.form(unit) : Escapes.unchanged(unit);
-            MEANINGS[2 * unit + 1] = (byte) unit;
-        }
     }
 
-    private int targetEnd;
+    private TextRuns() {}
 
     private static void allow(int state, int firstUnit, int lastUnit, int next) {
         for (int unit = firstUnit; unit <= lastUnit; unit++) {
@@ -94,63 +76,42 @@ final class TextRuns {
         return (long) next << state;
     }
 
-    /** Where the output of the last run ends. The bytes after it may have been overwritten. */
-    int targetEnd() {
-        return targetEnd;
+    /** Returns the end of the run that begins at {@code from} in a key or value. */
+    static int endOfRaw(byte[] source, int from, int to) {
+        return end(RAW_ROWS, source, from, to);
     }
 
-    /** Escapes a run, and returns where it ends in {@code source}. The target needs eight spare bytes. */
-    int escape(byte[] source, int from, int to, byte[] target, int targetStart) {
-        int state = BETWEEN_CHARACTERS;
-        int written = targetStart;
-        int at = from;
-        for (; at < to; at++) {
-            int unit = source[at] & 0xff;
-            int next = (int) (RAW_ROWS[unit] >>> state) & STATE_MASK;
-            if (next == STOP) {
-                break;
-            }
-            LONGS.set(target, written, FORMS[unit]);
-            written += Escapes.length(FORMS[unit]);
-            state = next;
-        }
-        int end = lastBoundary(source, at, state);
-        targetEnd = written - (at - end);
-        return end;
+    /** Returns the end of the run that begins at {@code from} in a field of a line. */
+    static int endOfEscaped(byte[] line, int from, int to) {
+        return end(ESCAPED_ROWS, line, from, to);
     }
 
-    /** Unescapes a run, and returns where it ends in {@code line}. */
-    int unescape(byte[] line, int from, int to, byte[] target, int targetStart) {
-        int state = BETWEEN_CHARACTERS;
-        int written = targetStart;
-        int at = from;
-        for (; at < to; at++) {
-            int unit = line[at] & 0xff;
-            int next = (int) (ESCAPED_ROWS[unit] >>> state) & STATE_MASK;
-            if (next == STOP) {
-                break;
-            }
-            target[written] = MEANINGS[2 * unit + (state & 1)];
-            written += next & 1;
-            state = next;
-        }
-        int end = lastBoundary(line, at, state);
-        targetEnd = state == AFTER_BACKSLASH ? written : written - (at - end);
-        return end;
+    /** Returns from where on the next run is worth trying. A short run suggests binary data, in which the next ones would be short too. */
+    static int nextStart(int runStart, int runEnd, int to) {
+        return Math.min(to, runEnd + (runEnd - runStart < Long.BYTES ? SKIPPED_BYTES : 1));
     }
 
-    /** Returns the end of a run of text that is not escaped. */
-    static int skip(byte[] source, int from, int to) {
-        int state = BETWEEN_CHARACTERS;
+    /** A shift uses only the lowest six bits of its distance, so the bits above a state need not be cleared. */
+    private static int end(long[] rows, byte[] bytes, int from, int to) {
+        long state = BETWEEN_CHARACTERS;
         int at = from;
-        for (; at < to; at++) {
-            int next = (int) (RAW_ROWS[source[at] & 0xff] >>> state) & STATE_MASK;
-            if (next == STOP) {
+        for (; at < to - 7; at += 8) {
+            long next = step(rows, bytes, at + 2, step(rows, bytes, at, state));
+            next = step(rows, bytes, at + 6, step(rows, bytes, at + 4, next));
+            if ((next & STATE_MASK) == STOP) {
                 break;
             }
             state = next;
         }
-        return lastBoundary(source, at, state);
+        while (at < to && ((rows[bytes[at] & 0xff] >>> state) & STATE_MASK) != STOP) {
+            state = rows[bytes[at++] & 0xff] >>> state;
+        }
+        return lastBoundary(bytes, at, (int) state & STATE_MASK);
+    }
+
+    /** Returns the state after two more bytes. */
+    private static long step(long[] rows, byte[] bytes, int at, long state) {
+        return rows[bytes[at + 1] & (rows.length - 1)] >>> (rows[bytes[at] & (rows.length - 1)] >>> state);
     }
 
     /** Goes back to the start of an unfinished character or escape. */

@@ -6,7 +6,9 @@ import io.tenure.protocol.proto.Batch;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.protocol.proto.RepairReply;
 import io.tenure.raft.Entry;
+import io.tenure.storage.entry.Base64Field;
 import io.tenure.storage.entry.Format;
+import io.tenure.storage.entry.SessionTag;
 import java.util.function.ToIntFunction;
 
 /** Finds the {@link Format} that a frame requires. An older peer would acknowledge entries that it cannot apply. */
@@ -15,7 +17,12 @@ final class FrameFormat {
 
     /** Whether a frame that this node has made is too new for a peer. From format 2 on, that is decided without parsing any line. */
     static boolean exceeds(PeerFrame frame, int formatRead) {
-        return of(frame, formatRead < Format.SECOND ? Format::of : Format::ofOperation) > formatRead;
+        return of(frame, formatRead < Format.SECOND ? Format::of : FrameFormat::withoutParsing) > formatRead;
+    }
+
+    private static int withoutParsing(Entry entry) {
+        boolean isPlainSet = entry.session() != Entry.NO_SESSION && !SessionTag.isTransactional(entry.session());
+        return !isPlainSet && Base64Field.occursIn(entry) ? Format.FOURTH : Format.ofOperation(entry);
     }
 
     private static int of(PeerFrame frame, ToIntFunction<Entry> formatOf) {

@@ -6,17 +6,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
+import io.tenure.protocol.BackupHeader;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.CrashDisk;
+import io.tenure.storage.entry.Format;
+import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.LineEncoder;
+import io.tenure.storage.entry.SampleValues;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.wal.Journal;
 import io.tenure.storage.wal.JournalCheck;
 import io.tenure.storage.wal.JournalFixture;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class RestoreTest {
     private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
@@ -82,6 +93,44 @@ final class RestoreTest {
         Settings held = Settings.parse("new.yaml", SETTINGS + "formatMax: 1\n");
         assertThatThrownBy(() -> new Restore(new CrashDisk(), held, Clock.systemUTC(), false))
                 .hasMessageContaining("formatMax");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Format.THIRD, Format.FOURTH})
+    void anyValueSurvivesASnapshotItsBackupAndTheRestore(int format) {
+        Random random = new Random(format);
+        List<byte[]> values = Stream.generate(() -> SampleValues.next(random, 3000))
+                .limit(300)
+                .toList();
+        StateLoader loader = new StateLoader(MemoryBounds.NONE);
+        for (int i = 0; i < values.size(); i++) {
+            int formatNow = Math.min(format, Format.SECOND + i / 100);
+            if (formatNow > loader.store.format()) {
+                loader.apply(loader.last().index() + 1, LineEncoder.formatUpgrade(formatNow, 1));
+            }
+            loader.apply(loader.last().index() + 1, SampleValues.set("k" + i, values.get(i), formatNow));
+        }
+        byte[] snapshot = restored(new SavedState(
+                        loader.store, loader.last(), loader.last().index(), 0, false))
+                .content(DIRECTORY + "/snapshot.txt");
+        assertThat(new String(snapshot, StandardCharsets.UTF_8).contains(" \\b"))
+                .isEqualTo(format == Format.FOURTH);
+
+        byte[] backup = JournalFixture.concat(new BackupHeader("old", NOW).toBytes(), snapshot);
+        CrashDisk disk = restored(
+                new BackupFile(new CrashDisk(), "backup", new ByteArrayInputStream(backup)).load(MemoryBounds.NONE));
+        SavedState state = new Survivor(disk, DIRECTORY).load(MemoryBounds.NONE);
+        assertThat(state.store().format()).isEqualTo(format);
+        for (int i = 0; i < values.size(); i++) {
+            byte[] found = state.store().find(("k" + i).getBytes(StandardCharsets.UTF_8));
+            assertThat(KeyValue.stamp(found, 0, 0)).isEqualTo(SampleValues.keyValue("k" + i, values.get(i)));
+        }
+    }
+
+    private static CrashDisk restored(SavedState state) {
+        CrashDisk disk = new CrashDisk();
+        new Restore(disk, PARSED, Clock.fixed(NOW, ZoneOffset.UTC), true).run(() -> state, JournalFixture.random());
+        return disk;
     }
 
     private CrashDisk interrupt(CrashDisk disk, int call) {

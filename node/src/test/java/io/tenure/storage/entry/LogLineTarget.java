@@ -4,16 +4,22 @@ import io.tenure.raft.Entry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Fuzzes log lines: a line that parses must encode to the same bytes, and any key and value must encode to a valid line. */
 public final class LogLineTarget {
+    private static final Pattern BASE64 = Pattern.compile("(?<= )\\\\b([^ ]+)");
+
     private LogLineTarget() {}
 
     public static void run(byte[] input) {
         parse(input);
         write(input);
-        writeBytes(input);
+        writeBytes(input, Format.THIRD);
+        writeBytes(input, Format.FOURTH);
     }
 
     private static void parse(byte[] input) {
@@ -30,9 +36,23 @@ public final class LogLineTarget {
         }
         Entry entry = parser.entry(5, 6);
         Entry again = encodeAgain(parser);
-        require(Arrays.equals(input, again.bytes()), "formatted otherwise");
+        require(Arrays.equals(withoutBase64(input), again.bytes()), "formatted otherwise");
         require(entry.offset() == 3 && entry.length() == input.length, "not all of the line");
         require(entry.keyHash() == again.keyHash(), "another hash");
+    }
+
+    /** Rewrites the Base64 values of accepted lines with escapes, after checking that they are canonical. */
+    public static byte[] withoutBase64(byte[] lines) {
+        return BASE64.matcher(new String(lines, StandardCharsets.ISO_8859_1))
+                .replaceAll(match -> {
+                    byte[] value = Base64.getDecoder().decode(match.group(1));
+                    require(Base64.getEncoder().encodeToString(value).equals(match.group(1)), "not canonical Base64");
+                    EncodedField field = new EncodedField();
+                    byte[] escaped = new byte[field.encodeValue(value, 0, value.length, Format.THIRD)];
+                    field.copyTo(escaped, 0);
+                    return Matcher.quoteReplacement(new String(escaped, StandardCharsets.ISO_8859_1));
+                })
+                .getBytes(StandardCharsets.ISO_8859_1);
     }
 
     private static Entry encodeAgain(LineParser parser) {
@@ -54,19 +74,20 @@ public final class LogLineTarget {
         do {
             changes.add(new Change(parser.change(), parser.keyValue()));
         } while (parser.nextChange());
-        return encode(changes, parser.term());
+        return encode(changes, parser.term(), Format.THIRD);
     }
 
-    private static Entry encode(List<Change> changes, long term) {
-        LineEncoder encoder = new LineEncoder();
+    private static Entry encode(List<Change> changes, long term, int format) {
+        LineEncoder encoder = new LineEncoder(() -> format);
         encoder.append(changes, 5, 6, term);
         return encoder.finish().get(0);
     }
 
-    private static void writeBytes(byte[] input) {
+    private static void writeBytes(byte[] input, int format) {
         byte[] keyValue = KeyValue.stamp(
                 KeyValue.copyOf(input, 0, input.length / 2, input.length - input.length / 2), 0, input.length % 3);
-        byte[] line = encode(List.of(new Change(Operation.SET, keyValue)), 7).bytes();
+        byte[] line =
+                encode(List.of(new Change(Operation.SET, keyValue)), 7, format).bytes();
         LineParser parser = new LineParser();
         parser.parse(line, 0, line.length);
         require(Arrays.equals(parser.keyValue(), keyValue), "bytes read otherwise");

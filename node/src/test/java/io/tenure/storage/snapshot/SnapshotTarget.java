@@ -4,6 +4,7 @@ import io.tenure.model.snapshot.SessionRecord;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotVisitor;
 import io.tenure.storage.disk.CrashDisk;
+import io.tenure.storage.entry.LogLineTarget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +51,19 @@ public final class SnapshotTarget {
             }
             writer.finish();
         }
-        require(Arrays.equals(disk.content(DIRECTORY + "/snapshot.tmp"), bytes), "written otherwise");
+        byte[] written = disk.content(DIRECTORY + "/snapshot.tmp");
+        require(Arrays.equals(written, bytes) || differOnlyInBase64(written, bytes), "written otherwise");
+    }
+
+    /** The reader accepts a value in either form, and the checksums depend on the form. */
+    private static boolean differOnlyInBase64(byte[] first, byte[] second) {
+        return !withoutChecksums(first).equals(withoutChecksums(second))
+                && withoutChecksums(LogLineTarget.withoutBase64(first))
+                        .equals(withoutChecksums(LogLineTarget.withoutBase64(second)));
+    }
+
+    private static String withoutChecksums(byte[] snapshot) {
+        return new String(snapshot, StandardCharsets.ISO_8859_1).replaceAll("\n(part|end) [^\n]*", "");
     }
 
     private static byte[] closed(byte[] input) {

@@ -1,0 +1,37 @@
+package io.tenure.kv.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.storage.entry.Format;
+import java.nio.charset.StandardCharsets;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+final class EscapeSampleTest {
+    private final EscapeSample sample = new EscapeSample();
+    private final byte[] binary = new byte[4096];
+
+    EscapeSampleTest() {
+        new Random(1).nextBytes(binary);
+    }
+
+    @Test
+    void binaryValuesShrinkWithTheUpgradeToFormat4() {
+        sample.onValue(binary, 0, binary.length);
+        assertThat(sample.growth(Format.THIRD)).isBetween(2.5, 3.3);
+        assertThat(sample.growth(Format.FOURTH)).isBetween(1.33, 1.34);
+    }
+
+    @Test
+    void binaryKeysDoNotShrink() {
+        sample.onKey(binary, 0, binary.length);
+        assertThat(sample.growth(Format.FOURTH)).isBetween(2.5, 3.3);
+    }
+
+    @Test
+    void textDoesNotShrinkEvenIfTheSampleEndsWithinACharacter() {
+        byte[] text = (" ".repeat(255) + "日").getBytes(StandardCharsets.UTF_8);
+        sample.onValue(text, 0, text.length);
+        assertThat(sample.growth(Format.FOURTH)).isBetween(1.9, 2.0);
+    }
+}
