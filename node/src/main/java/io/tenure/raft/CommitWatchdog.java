@@ -35,7 +35,8 @@ final class CommitWatchdog {
         for (Progress follower : followers.voters()) {
             // The bytes are summed, so that progress in any snapshot transfer counts.
             stored += follower.sending() == null ? 0 : follower.sending().storedBytes();
-            loads |= follower.isLoading() || follower.isDiskFull();
+            // The last report of a follower that is gone explains no delay.
+loads |= follower.isReachable() && (follower.isLoading() || follower.isDiskFull());
         }
         boolean nothingWaits = majorityIndex == node.log.lastIndex() || followers.voters().length == 0;
         isWaiting = !(nothingWaits || waiting || loads || node.diskFull);

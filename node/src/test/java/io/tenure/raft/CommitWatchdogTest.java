@@ -3,6 +3,8 @@ package io.tenure.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A leader that keeps its lease but cannot commit steps down (docs/internals/lease.md, 9). */
 final class CommitWatchdogTest {
@@ -84,6 +86,20 @@ final class CommitWatchdogTest {
         }
         assertThat(leader.isLeader()).isTrue();
     }
+
+    @ParameterizedTest
+@CsvSource({"true, false", "false, true"})
+void aVoterThatDiedWhileFullOrLaggingIsNoExcuse(boolean full, boolean lagging) {
+leader.propose("x", "1");
+long seq = Peers.lastAppend(leader, 2).seq();
+leader.receive(2, new Message.AppendEntryReply(0, seq, true, true, 1, 1, EntryId.NONE, 0, new Message.Capacity(full, lagging)));
+leader.turn(new Input.LinkLost(2));
+for (long millis = 0; leader.isLeader() && millis <= PATIENCE_MILLIS + 100; millis += 50) {
+hears(1);
+leader.advanceMillis(50);
+}
+assertThat(leader.eventKinds()).contains(Event.Kind.COMMITS_NOTHING);
+}
 
     /** Node 1 answers the last heartbeat, and holds the log up to {@code match}. */
     private void hears(long match) {
