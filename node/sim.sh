@@ -6,6 +6,7 @@
 #   node/sim.sh --seed S [--nodes N] [--lines N] [--messages 1]   one seed again, with its story
 #   node/sim.sh --seeds N --beyond-bound 1              clocks that break the bound which nodes are told: a lease must be seen to fail
 #   node/sim.sh --seeds N --copies 1                    also with clones of members, and with old copies of data directories
+#   node/sim.sh --seeds N --geo-writes 1                with early commit and read leases for prefixes in every seed
 #   node/sim.sh --script NAME                           a schedule written by hand (figure-8)
 #
 # Exit code 0: nothing found; 1: an invariant is broken or a node failed; 2: bad arguments.

@@ -36,7 +36,7 @@ final class CommitWatchdog {
             // The bytes are summed, so that progress in any snapshot transfer counts.
             stored += follower.sending() == null ? 0 : follower.sending().storedBytes();
             // The last report of a follower that is gone explains no delay.
-loads |= follower.isReachable() && (follower.isLoading() || follower.isDiskFull());
+            loads |= follower.isReachable() && (follower.isLoading() || follower.isDiskFull());
         }
         boolean nothingWaits = majorityIndex == node.log.lastIndex() || followers.voters().length == 0;
         isWaiting = !(nothingWaits || waiting || loads || node.diskFull);

@@ -64,6 +64,27 @@ class ExplorerTest {
                 .isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--terms 1 --slow-disk 1 --quorum-reads 1",
+                "--terms 1 --stepped-reads 1",
+                "--terms 2 --elections 1"
+            })
+    void earlyCommitsAreDurableAndReadsRespectThem(String arguments) {
+        Explorer explorer = new Explorer(scope("--offers 1 --settled 1 --crashes 0 --ticks 0 " + arguments));
+        ExplorerResult result = explorer.run(Integer.MAX_VALUE, NANOS_MAX, progress -> {});
+        assertThat(result.violation()).as("%s", result.story()).isNull();
+        assertThat(result.isExhausted()).isTrue();
+        assertThat(explorer.hasFound(node -> node.term == 0 && node.watched > 0))
+                .as("a follower commits the write")
+                .isTrue();
+        assertThat(explorer.hasFound(node ->
+                        node.leaseTerm == 0 && node.commit == 1 && Entries.length(node.log) == 2 && node.readable < 0))
+                .as("the offer keeps the leader from reading")
+                .isTrue();
+    }
+
     /** Were the core to care for names, some configuration would have no counterpart under another name. */
     @ParameterizedTest
     @ValueSource(

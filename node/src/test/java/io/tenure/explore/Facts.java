@@ -26,6 +26,10 @@ final class Facts {
     final long log;
     final long platter;
     final int commit;
+
+    /** In a scope with offers, the last write that a watcher of this follower may have seen; otherwise 0. */
+    final int watched;
+
     final int writes;
     final long timeMillis;
     /** Which of the disk writes under way have both entries and a hard state, as bits. */
@@ -63,6 +67,7 @@ final class Facts {
         log = Entries.pack(raft.log());
         platter = Entries.pack(run.platter);
         commit = (int) raft.commitIndex();
+        watched = run.scope.offers && role != Role.LEADER ? lastCommittedWrite(raft) : 0;
         writes = run.writes.size();
         timeMillis = raft.timeMillis();
         tearable = tearable(run);
@@ -88,7 +93,16 @@ final class Facts {
     }
 
     private static boolean covers(Lease lease, NodeRun run) {
-        return run.applied >= lease.readIndexFloor() && !lease.limbo().contains(NodeRun.KEY_HASH);
+        return run.applied >= Math.max(lease.readIndexFloor(), lease.offered().indexOf(NodeRun.KEY_HASH))
+                && !lease.limbo().contains(NodeRun.KEY_HASH);
+    }
+
+    private static int lastCommittedWrite(Raft raft) {
+        int index = (int) raft.commitIndex();
+        while (index > 0 && !Entries.isWrite(raft.log().entry(index))) {
+            index--;
+        }
+        return index;
     }
 
     private static int tearable(NodeRun run) {

@@ -252,7 +252,7 @@ record History(
         if (log != committed) {
             checkCommit(before, after, all);
         }
-        int newSeen = seen;
+        int newSeen = Math.max(seen, after.watched);
         int newQuorumFloor = quorumFloor;
         int newSteppedFloor = steppedFloor;
         if (outcome.effects != null) {
@@ -318,7 +318,7 @@ record History(
 
     /** Something was committed that nobody had called committed before. */
     private static void checkCommit(Facts before, Facts node, Facts[] all) {
-        if (node.leads < 0) {
+        if (node.leads < 0 && node.watched == 0) {
             return;
         }
         int stored = 0;

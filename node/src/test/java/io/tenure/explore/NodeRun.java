@@ -119,7 +119,7 @@ final class NodeRun {
         } else if (event instanceof Event.Change) {
             turn(new Input.Reconfigure(scope.change.joint(scope.holder)));
         } else if (event instanceof Event.AskQuorum) {
-            turn(scope.conditions ? judge() : new Input.Read(QUORUM_READ_TICKET, Entry.NO_KEY));
+            turn(scope.conditions ? judge() : quorumRead());
         } else if (event instanceof Event.DiskDone) {
             completeWrite();
         } else if (event instanceof Event.Pass pass) {
@@ -129,6 +129,13 @@ final class NodeRun {
         } else {
             step((Event.Step) event);
         }
+    }
+
+    private Input quorumRead() {
+        long offeredIndex = raft.offeredKeys().indexOf(KEY_HASH);
+        return offeredIndex > raft.commitIndex()
+                ? new Input.ReadOffered(QUORUM_READ_TICKET, offeredIndex, true)
+                : new Input.Read(QUORUM_READ_TICKET, Entry.NO_KEY);
     }
 
     private Input judge() {
@@ -172,6 +179,9 @@ final class NodeRun {
     /** The turn of RaftAgent, with one input: a tick if due, then everything is handed on. */
     private void turn(Input input) {
         raft.step(now, input);
+        if (scope.offers && input instanceof Input.Propose) {
+            raft.step(now, new Input.Offer(raft.log().lastIndex()));
+        }
         if (raft.role() == Role.LEADER && now - raft.wakeAtNanos() >= 0) {
             raft.step(now, new Input.Tick());
         }
@@ -343,7 +353,8 @@ final class NodeRun {
 
     /** A core sends stamps only if it is told what is applied. Those of other nodes than the holder would only add states. */
     private void tellApplied() {
-        if (scope.holder && id == Scope.HOLDER) {
+        // With offers, reads at followers count, so a leader must know when its applier lags.
+        if ((scope.holder && id == Scope.HOLDER) || (scope.offers && scope.steppedReads > 0)) {
             raft.step(now, new Input.Applied(applied));
         }
     }

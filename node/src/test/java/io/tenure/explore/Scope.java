@@ -54,6 +54,9 @@ final class Scope {
     /** Whether the first configuration names {@link #HOLDER} as the holder of a read lease. */
     boolean holder;
 
+    /** Whether the leader is asked to offer each write, so that followers may commit it first. */
+    boolean offers;
+
     /** Whether the scope begins at a {@link SettledStart} instead of the first boot. */
     boolean settled;
 
@@ -136,6 +139,7 @@ final class Scope {
             case "--stepped-reads" -> steppedReads = value;
             case "--strict" -> strict = value != 0;
             case "--holder" -> holder = value != 0;
+            case "--offers" -> offers = value != 0;
             case "--settled" -> settled = value != 0;
             case "--change" -> {
                 if (value >= CHANGES.size()) {
@@ -164,6 +168,7 @@ final class Scope {
                 + quorumReads + (conditions ? " conditions, " : " reads by quorum, ") + steppedReads + " reads in steps"
                 + (deadlines ? ", deadlines" : "") + (strict ? ", strict lease" : "")
                 + (holder ? ", one holder of a read lease" : "")
+                + (offers ? ", offers" : "")
                 + (settled ? ", from a settled cluster" : "")
                 + (change == MemberChange.NONE ? "" : ", one change of members: " + change);
     }

@@ -88,18 +88,21 @@ final class CommitWatchdogTest {
     }
 
     @ParameterizedTest
-@CsvSource({"true, false", "false, true"})
-void aVoterThatDiedWhileFullOrLaggingIsNoExcuse(boolean full, boolean lagging) {
-leader.propose("x", "1");
-long seq = Peers.lastAppend(leader, 2).seq();
-leader.receive(2, new Message.AppendEntryReply(0, seq, true, true, 1, 1, EntryId.NONE, 0, new Message.Capacity(full, lagging)));
-leader.turn(new Input.LinkLost(2));
-for (long millis = 0; leader.isLeader() && millis <= PATIENCE_MILLIS + 100; millis += 50) {
-hears(1);
-leader.advanceMillis(50);
-}
-assertThat(leader.eventKinds()).contains(Event.Kind.COMMITS_NOTHING);
-}
+    @CsvSource({"true, false", "false, true"})
+    void aVoterThatDiedWhileFullOrLaggingIsNoExcuse(boolean full, boolean lagging) {
+        leader.propose("x", "1");
+        long seq = Peers.lastAppend(leader, 2).seq();
+        leader.receive(
+                2,
+                new Message.AppendEntryReply(
+                        0, seq, true, true, 1, 1, EntryId.NONE, 0, new Message.Capacity(full, lagging)));
+        leader.turn(new Input.LinkLost(2));
+        for (long millis = 0; leader.isLeader() && millis <= PATIENCE_MILLIS + 100; millis += 50) {
+            hears(1);
+            leader.advanceMillis(50);
+        }
+        assertThat(leader.eventKinds()).contains(Event.Kind.COMMITS_NOTHING);
+    }
 
     /** Node 1 answers the last heartbeat, and holds the log up to {@code match}. */
     private void hears(long match) {

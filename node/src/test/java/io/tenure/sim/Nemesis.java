@@ -65,6 +65,21 @@ final class Nemesis {
         after(MILLI * random.nextInt(4 * scenario.electionMillisMax), this::mend);
     }
 
+    /** Only this follower knows of a commit. The leader does not hear of it, or one of the two fails. */
+    void onEarlyCommit(int follower, int leader) {
+        if (ended || leader < 0) {
+            return;
+        }
+        int target = random.nextBoolean() ? follower : leader;
+        switch (random.nextInt(4)) {
+            case 0 -> after(0, () -> isolateOneWay(leader));
+            case 1 -> after(0, () -> isolate(target));
+            case 2 -> after(0, () -> crash(target));
+            default -> after(0, () -> damage(target));
+        }
+        after(MILLI * random.nextInt(2 * scenario.electionMillisMax), this::mend);
+    }
+
     private void withholdPromises() {
         int nodes = random.nextBoolean() ? (1 << scenario.machines) - 1 : random.nextInt(1 << scenario.machines);
         long nanos = MILLI * (1 + random.nextInt(3 * scenario.electionMillisMax));

@@ -80,7 +80,7 @@ final class Operators {
     void begin() {
         if (scenario.changesMembers()) {
             world.timeline().in(scenario.changesFromNanos, this::act);
-            if (forHolders.nextBoolean()) {
+            if (forHolders.nextBoolean() || scenario.geoWrites) {
                 world.timeline().in(scenario.changesFromNanos / 4, this::switchReadLease);
             }
         }

@@ -41,6 +41,7 @@ record Report(
         int foundRunning,
         Forgetting.Tally forgotten,
         Copies.Tally copies,
+        EarlyCommits.Tally earlyCommits,
         PastIsExact.Tally past,
         Map<Operators.Deed, Long> changes,
         long bytesLost,
@@ -54,7 +55,7 @@ record Report(
                 Locale.ROOT,
                 "seed %d: %d nodes, %d writes acknowledged, %d reads answered (%d by lease, %d of"
                         + " those before the leader's first commit; %d by read lease), %d leaders elected, %d crashes,"
-                        + " %d compactions, %d snapshots installed, %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, %s, %s, member changes %s, %d bytes lost, led again after %.0f ms, recovered in %.0f ms, %d events, story %016x",
+                        + " %d compactions, %d snapshots installed, %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, %s, %s, %s, member changes %s, %d bytes lost, led again after %.0f ms, recovered in %.0f ms, %d events, story %016x",
                 seed,
                 nodes,
                 writes,
@@ -72,6 +73,7 @@ record Report(
                 foundRunning,
                 forgotten,
                 copies,
+                earlyCommits,
                 past,
                 changes,
                 bytesLost,

@@ -88,6 +88,9 @@ final class Scenario {
     /** Whether the nodes have the setting {@code earlyCommit}, as far as their version and {@code strictLease} allow it. */
     boolean earlyCommit;
 
+    /** Whether early commit and read leases for prefixes are used for certain, rather than by chance. */
+    boolean geoWrites;
+
     /** The nodes that know no offers, like version 0.2.0, as a bit mask. */
     private int withoutOffers;
 
@@ -196,6 +199,19 @@ final class Scenario {
             drawHabits(random);
         }
         placement = drawPlacement(new SplittableRandom(seed ^ 0x504c_4143));
+    }
+
+    /** Draws a scenario in which nothing prevents early commit or read leases for prefixes. */
+    static Scenario withGeoWrites(long seed, int nodes, RandomGenerator random) {
+        Scenario geo = new Scenario(
+                seed, nodes > 0 ? nodes : Math.max(3, NODES[random.nextInt(NODES.length)]), SPARES, random);
+        geo.lateUpgrade = -1;
+        geo.drawChanges(random);
+        geo.drawEarlyCommit(random);
+        geo.earlyCommit = true;
+        geo.strictLease = false;
+        geo.geoWrites = true;
+        return geo;
     }
 
     private void drawChanges(RandomGenerator random) {
@@ -495,8 +511,9 @@ final class Scenario {
                 + "}");
         text.append("\nadaptiveTiming: ").append(adaptive[node]);
         text.append("\nformatMax: ").append(isOld ? oldFormat : Format.LATEST);
-        text.append("\nstrictLease: ").append(own.strictLease());
-        text.append("\nearlyCommit: ").append(earlyCommit && knowsOffers(node) && !own.strictLease());
+        boolean isStrict = own.strictLease() && !geoWrites;
+        text.append("\nstrictLease: ").append(isStrict);
+        text.append("\nearlyCommit: ").append(earlyCommit && knowsOffers(node) && !isStrict);
         text.append("\nclockDriftMax: ").append(own.clockDriftMax());
         text.append("\nlimits: {").append(own.limits()).append("}");
         text.append("\nsnapshots: {").append(snapshots).append("}");

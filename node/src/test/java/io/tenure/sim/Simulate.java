@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class Simulate {
     private static final String USAGE =
-            "usage: sim.sh [--seeds N] [--from SEED] [--nodes N] [--threads N] [--keep-going 1] [--copies 1] | --seed SEED [--nodes N] [--lines N] [--messages 1] [--beyond-bound 1 | --copies 1]"
+            "usage: sim.sh [--seeds N] [--from SEED] [--nodes N] [--threads N] [--keep-going 1] [--copies 1 | --geo-writes 1] | --seed SEED [--nodes N] [--lines N] [--messages 1] [--beyond-bound 1 | --copies 1 | --geo-writes 1]"
                     + " | --script NAME [--lines N] [--messages 1]";
     private static final int STORY_LINES = 120;
     /** A run that is cut short has told how far it came. */
@@ -35,6 +35,7 @@ public final class Simulate {
     private boolean beyondBound;
     private boolean keepsGoing;
     private boolean withCopies;
+    private boolean withGeoWrites;
 
     private Simulate() {}
 
@@ -75,13 +76,14 @@ public final class Simulate {
                 case "--lines" -> lines = (int) value;
                 case "--messages" -> messages = value != 0;
                 case "--copies" -> withCopies = value != 0;
+                case "--geo-writes" -> withGeoWrites = value != 0;
                 case "--keep-going" -> keepsGoing = value != 0;
                 case "--beyond-bound" -> beyondBound = value != 0;
                 default -> throw new IllegalArgumentException("unknown option " + args[i]);
             }
         }
-        if (withCopies && beyondBound) {
-            throw new IllegalArgumentException("--copies and --beyond-bound cannot be combined");
+        if ((withCopies && beyondBound) || (withGeoWrites && (withCopies || beyondBound))) {
+            throw new IllegalArgumentException("--copies, --geo-writes and --beyond-bound cannot be combined");
         }
     }
 
@@ -99,6 +101,9 @@ public final class Simulate {
     }
 
     private Simulation.Result run(long seed, Story story) {
+        if (withGeoWrites) {
+            return Simulation.runWithGeoWrites(seed, nodes, story);
+        }
         if (withCopies) {
             return Simulation.runWithCopies(seed, nodes, story);
         }
@@ -134,6 +139,7 @@ public final class Simulate {
         }
         String option = (nodes > 0 ? " --nodes " + nodes : "")
                 + (beyondBound ? " --beyond-bound 1" : "")
+                + (withGeoWrites ? " --geo-writes 1" : "")
                 + (withCopies ? " --copies 1" : "");
         if (lines > 0) {
             out.println(run(bad.seed(), story()).story());
@@ -192,6 +198,7 @@ public final class Simulate {
         private final Map<Operators.Deed, Long> changes = new EnumMap<>(Operators.Deed.class);
         private Copies.Tally copies = new Copies.Tally(0, 0, 0);
         private PastIsExact.Tally past = new PastIsExact.Tally(0, 0);
+        private EarlyCommits.Tally earlyCommits = EarlyCommits.Tally.NONE;
         private long runsWithChanges;
         private long bytesLost;
         private long events;
@@ -222,6 +229,7 @@ public final class Simulate {
             foundRunning += report.foundRunning();
             forgotten = forgotten.plus(report.forgotten());
             copies = copies.plus(report.copies());
+            earlyCommits = earlyCommits.plus(report.earlyCommits());
             past = past.plus(report.past());
             report.changes().forEach((deed, count) -> changes.merge(deed, count, Long::sum));
             runsWithChanges += report.changes().containsKey(Operators.Deed.FROM_FORMAT_1)
@@ -241,7 +249,7 @@ public final class Simulate {
                     "%d seeds: %d writes acknowledged, %d transactions judged, %d keys expired, %d changes watched, %d nodes compared by checks, %d reads answered (%d by lease, %d of"
                             + " those before the leader's first commit; %d by read lease), %d leaders elected, %d crashes, %d compactions, %d snapshots installed,"
                             + " in each seed %d writes and %d reads by lease at least,"
-                            + " %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, %s, %s, %d bytes lost,"
+                            + " %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, %s, %s, %s, %d bytes lost,"
                             + " members changed in %d seeds %s,"
                             + " led again after %d ms at the latest, slowest recovery %d ms, %d events, %.1f s, stories %016x",
                     runs,
@@ -266,6 +274,7 @@ public final class Simulate {
                     foundRunning,
                     forgotten,
                     copies,
+                    earlyCommits,
                     past,
                     bytesLost,
                     runsWithChanges,

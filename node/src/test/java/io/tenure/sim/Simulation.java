@@ -41,6 +41,15 @@ final class Simulation {
         });
     }
 
+    /** Runs one seed with early commit and with read leases for prefixes, whatever the seed would have drawn. */
+    static Result runWithGeoWrites(long seed, int nodes, Story story) {
+        SplittableRandom random = new SplittableRandom(seed);
+        return judge(
+                seed,
+                story,
+                () -> new World(Scenario.withGeoWrites(seed, nodes, random.split()), random, story).run(TROUBLE_NANOS));
+    }
+
     /** Runs one seed with clocks that break the bound which nodes are told: leases then prove nothing. */
     static Result runBeyondClockBound(long seed, int nodes, Story story) {
         SplittableRandom random = new SplittableRandom(seed);

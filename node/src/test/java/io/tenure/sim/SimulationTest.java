@@ -68,6 +68,18 @@ class SimulationTest {
         assertThat(tally.duplicates()).isPositive();
     }
 
+    @Test
+    @Tag("full")
+    void followersCommitEarlyUnderAllFaults() {
+        EarlyCommits.Tally tally = EarlyCommits.Tally.NONE;
+        for (int voters : List.of(3, 5)) {
+            Simulation.Result result = Simulation.runWithGeoWrites(voters, voters, new Story(0, false));
+            assertThat(result.failure()).as("%d voters", voters).isEmpty();
+            tally = tally.plus(result.report().earlyCommits());
+        }
+        assertThat(tally.entries()).isGreaterThan(20);
+    }
+
     private static void check(LongStream seeds) {
         LongSummaryStatistics early =
                 seeds.parallel().map(SimulationTest::earlyLeaseReads).summaryStatistics();

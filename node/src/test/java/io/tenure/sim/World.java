@@ -44,6 +44,7 @@ final class World {
     private final Copies copies;
     private final SimPost post;
     private final Operators operators;
+    private final EarlyCommits earlyCommits;
     private final PastIsExact past;
 
     /** Null while a script makes the trouble. */
@@ -85,6 +86,7 @@ final class World {
             clients.add(new SimClient(this, id, random.split()));
         }
         past = new PastIsExact(this, new SplittableRandom(scenario.seed ^ 0x5041_5354));
+        earlyCommits = new EarlyCommits(this, new SplittableRandom(scenario.seed ^ 0x4f46_4652));
         operators = new Operators(this, new SplittableRandom(scenario.seed ^ 0x4f50_4552));
     }
 
@@ -188,6 +190,7 @@ final class World {
                 rot.foundRunning(),
                 forgetting.tally(),
                 copies.tally(),
+                earlyCommits.tally(),
                 past.tally(),
                 operators.tally(),
                 lost,
@@ -456,6 +459,9 @@ final class World {
     }
 
     void onRaftTurn(SimNode node) {
+        if (nemesis != null) {
+            earlyCommits.onTurn(node, nemesis);
+        }
         Role role = node.raft.role();
         forgetting.onTurn(node);
         story.mix(timeline.now(), node.id, node.raft.commitIndex());

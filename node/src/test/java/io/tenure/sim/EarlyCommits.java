@@ -1,0 +1,65 @@
+package io.tenure.sim;
+
+import io.tenure.raft.Input;
+import io.tenure.raft.Role;
+import java.util.random.RandomGenerator;
+
+/**
+ * Asks leaders for offers at random, as distant clients would, whatever the distances are. It also aims faults at the moments at which only
+ * a follower knows of a commit.
+ */
+final class EarlyCommits {
+    /**
+     * What came of early commit.
+     *
+     * @param entries the entries that a follower committed before any other node
+     */
+    record Tally(long offers, long entries) {
+        static final Tally NONE = new Tally(0, 0);
+
+        Tally plus(Tally other) {
+            return new Tally(offers + other.offers, entries + other.entries);
+        }
+
+        @Override
+        public String toString() {
+            return offers + " offers, " + entries + " early commits";
+        }
+    }
+
+    private static final int COMMITS_PER_FAULT = 200;
+
+    private final World world;
+    private final RandomGenerator random;
+
+    /** The share of a leader's batches for which it is asked. */
+    private final double share;
+
+    private final long[] lastIndexByNode;
+    private long earlyCommits;
+
+    EarlyCommits(World world, RandomGenerator random) {
+        this.world = world;
+        this.random = random;
+        share = random.nextBoolean() ? 0.2 : 0.9;
+        lastIndexByNode = new long[world.scenario().machines];
+    }
+
+    void onTurn(SimNode node, Nemesis nemesis) {
+        boolean hasAppended = node.raft.role() == Role.LEADER && node.log.lastIndex() > lastIndexByNode[node.id];
+        lastIndexByNode[node.id] = node.log.lastIndex();
+        if (hasAppended && node.settings.earlyCommit() && random.nextDouble() < share) {
+            world.process(node.id).tell(new Input.Offer(node.log.lastIndex()));
+        }
+        long counted = world.witness().offers().earlyCommits();
+        if (counted > earlyCommits && random.nextInt(COMMITS_PER_FAULT) == 0) {
+            nemesis.onEarlyCommit(node.id, node.raft.leader());
+        }
+        earlyCommits = counted;
+    }
+
+    Tally tally() {
+        return new Tally(
+                world.witness().offers().offers(), world.witness().offers().earlyCommits());
+    }
+}
