@@ -15,6 +15,7 @@ import io.tenure.bench.measure.DeadFollowerCommand;
 import io.tenure.bench.measure.IdleCommand;
 import io.tenure.bench.measure.RangesCommand;
 import io.tenure.bench.measure.backup.BackupCommand;
+import io.tenure.bench.measure.history.HistoryCommand;
 import io.tenure.bench.measure.bigdata.BigDataCommand;
 import io.tenure.bench.measure.builds.CompareBuildsCommand;
 import io.tenure.bench.measure.compare.CompareCommand;
@@ -52,7 +53,7 @@ import picocli.CommandLine.Spec;
             SecurityCommand.class,
             FlipsCommand.class,
             BigDataCommand.class,
-            BackupCommand.class,
+            BackupCommand.class, HistoryCommand.class,
             RangesCommand.class,
             DeadFollowerCommand.class,
             ScenariosCommand.class,

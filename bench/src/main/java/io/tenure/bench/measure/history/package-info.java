@@ -1,0 +1,2 @@
+/** Measures reads of the past, and a revert through a leader crash, on node processes. */
+package io.tenure.bench.measure.history;
