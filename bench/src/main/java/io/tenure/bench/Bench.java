@@ -15,7 +15,6 @@ import io.tenure.bench.measure.DeadFollowerCommand;
 import io.tenure.bench.measure.IdleCommand;
 import io.tenure.bench.measure.RangesCommand;
 import io.tenure.bench.measure.backup.BackupCommand;
-import io.tenure.bench.measure.history.HistoryCommand;
 import io.tenure.bench.measure.bigdata.BigDataCommand;
 import io.tenure.bench.measure.builds.CompareBuildsCommand;
 import io.tenure.bench.measure.compare.CompareCommand;
@@ -25,6 +24,7 @@ import io.tenure.bench.measure.floor.EchoCommand;
 import io.tenure.bench.measure.geo.GeoClientCommand;
 import io.tenure.bench.measure.geo.GeoCommand;
 import io.tenure.bench.measure.geo.GeoReportCommand;
+import io.tenure.bench.measure.history.HistoryCommand;
 import io.tenure.bench.measure.redis.CompareRedisCommand;
 import io.tenure.bench.measure.stalls.StallsCommand;
 import io.tenure.command.CommandProcess;
@@ -53,7 +53,8 @@ import picocli.CommandLine.Spec;
             SecurityCommand.class,
             FlipsCommand.class,
             BigDataCommand.class,
-            BackupCommand.class, HistoryCommand.class,
+            BackupCommand.class,
+            HistoryCommand.class,
             RangesCommand.class,
             DeadFollowerCommand.class,
             ScenariosCommand.class,

@@ -9,6 +9,7 @@ import io.tenure.replica.backup.BackupHeaderTarget;
 import io.tenure.storage.entry.IndexRecordTarget;
 import io.tenure.storage.entry.LogLineTarget;
 import io.tenure.storage.format.MetadataTarget;
+import io.tenure.storage.history.MarksTarget;
 import io.tenure.storage.snapshot.SnapshotTarget;
 import io.tenure.storage.wal.LogDirectoryTarget;
 import io.tenure.transport.client.ClientPortTarget;
@@ -52,6 +53,8 @@ public enum FuzzTarget {
     IMPORT_FILE,
     /** A Redis URL, and the replies of that server to {@code kv import}. */
     IMPORT_REDIS,
+    /** A file of time marks in a node's history. */
+    TIME_MARKS,
     /** The first line of a backup. */
     BACKUP_HEADER,
     /** The Redis publications of a peer, through its queue or in arbitrary frames. */
@@ -72,6 +75,7 @@ public enum FuzzTarget {
             case HANDSHAKE_REPLY -> HandshakeReplyTarget.run(input);
             case LOG_LINE -> LogLineTarget.run(input);
             case INDEX_RECORD -> IndexRecordTarget.run(input);
+            case TIME_MARKS -> MarksTarget.run(input);
             case METADATA -> MetadataTarget.run(input);
             case LOG_FOLDER -> LogDirectoryTarget.run(input);
             case SNAPSHOT -> SnapshotTarget.run(input);

@@ -10,6 +10,7 @@ import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerSender;
 import io.tenure.config.Settings;
+import io.tenure.kv.store.MemoryBounds;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.proto.ClientReply;
@@ -22,14 +23,17 @@ import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.raft.Input;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Role;
+import io.tenure.replica.history.HistoryStage;
 import io.tenure.server.warmup.MemoryDisk;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Stage;
+import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.ForwardingDisk;
 import io.tenure.storage.entry.Format;
 import io.tenure.transport.client.MemoryClient;
 import io.tenure.transport.peer.MalformedFrameException;
 import io.tenure.transport.peer.PeerCodec;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -40,6 +44,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** Complete replicas with real settings, on one thread, with a simulated disk, network and clock. */
 final class ClusterInMemory {
@@ -55,6 +60,11 @@ final class ClusterInMemory {
     private int turns;
     private long usableBytes = 1L << 40;
     private Filter filter = (from, to, message) -> true;
+
+    private UnaryOperator<Disk> wrapper = disk -> disk;
+    private HistoryStage.Resources history =
+            new HistoryStage.Resources(() -> Instant.EPOCH.plusNanos(now), 1 << 20, bytes -> {});
+    private String heldRole = "";
 
     /** Decides which messages arrive. */
     interface Filter {
@@ -79,15 +89,19 @@ final class ClusterInMemory {
             node = new Replica(
                     settings,
                     new Dependencies(
-                            new ForwardingDisk(disks.computeIfAbsent(id, each -> new MemoryDisk())) {
+                            wrapper.apply(new ForwardingDisk(disk(id)) {
                                 @Override
                                 public long usableBytes(String directory) {
                                     return usableBytes;
                                 }
-                            },
+                            }),
                             () -> now,
                             random.split(),
-                            this::connect));
+                            new Dependencies.Bounds(MemoryBounds.NONE),
+                            this::connect,
+                            Runnable::run,
+                            Runnable::run,
+                            history));
         }
 
         private PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox peers, Consumer<Input> linkEvents) {
@@ -184,6 +198,21 @@ final class ClusterInMemory {
         return running.get(id).node;
     }
 
+    MemoryDisk disk(int id) {
+        return disks.computeIfAbsent(id, each -> new MemoryDisk());
+    }
+
+    /** Changes the disk and the resources for the history of the nodes that start from now on. */
+    void equip(UnaryOperator<Disk> diskWrapper, HistoryStage.Resources resources) {
+        wrapper = diskWrapper;
+        history = resources;
+    }
+
+    /** Gives the stages of this role no more turns, and lets all others run. */
+    void hold(String role) {
+        heldRole = role;
+    }
+
     void filter(Filter next) {
         filter = next;
     }
@@ -225,6 +254,9 @@ final class ClusterInMemory {
         long next = Stage.NEVER;
         for (Running each : running.values()) {
             for (Replica.Part part : each.node.stages()) {
+                if (part.stage().roleName().equals(heldRole)) {
+                    continue;
+                }
                 work += part.stage().doWork();
                 next = Math.min(next, part.stage().wakeAtNanos());
             }

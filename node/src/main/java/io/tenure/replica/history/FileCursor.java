@@ -1,9 +1,7 @@
 package io.tenure.replica.history;
 
-import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.history.HistoryFile;
 import io.tenure.storage.history.OpenedFile;
-import io.tenure.storage.snapshot.CorruptSnapshotException;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -39,17 +37,21 @@ final class FileCursor {
 
     /** Runs a step on the segment with this entry. Returns false while it waits for the log stage. */
     boolean readSegment(long index, Step step) {
-        return read(files.catalog().segmentWith(index), step);
+        HistoryFile listed = files.catalog().segmentWith(index);
+        isBroken |= listed == null;
+        return isBroken
+                || read(listed.id(), file -> {
+                    // A snapshot from the leader may have replaced the end of the log since it was listed.
+                    isBroken = index > file.lastIndex();
+                    if (!isBroken) {
+                        step.read(file);
+                    }
+                });
     }
 
     /** Like {@link #readSegment}. A snapshot that is open already is read to its end, even if a newer one has replaced it. */
     boolean readSnapshot(long index, Step step) {
         return read(new HistoryFile.Id(true, index), step);
-    }
-
-    private boolean read(HistoryFile file, Step step) {
-        isBroken |= file == null;
-        return isBroken || read(file.id(), step);
     }
 
     private boolean read(HistoryFile.Id wanted, Step step) {
@@ -68,7 +70,8 @@ final class FileCursor {
             if (!isBroken) {
                 step.read(file);
             }
-        } catch (IOException | CompletionException | CorruptionException | CorruptSnapshotException e) {
+        } catch (IOException | RuntimeException e) {
+            // Whatever is wrong with an old file, it must not stop the node.
             isBroken = true;
             files.onFailure(id, e instanceof CompletionException ? e.getCause() : e);
         }

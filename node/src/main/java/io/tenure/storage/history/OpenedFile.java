@@ -52,6 +52,11 @@ public final class OpenedFile implements Closeable {
         return new SnapshotReader(ofThisFile, path);
     }
 
+    /** The last entry that may be read from the segment. */
+    public long lastIndex() {
+        return segment.lastIndex();
+    }
+
     public SegmentReader entries() {
         return entries;
     }

@@ -56,4 +56,16 @@ class QuotaDiskTest {
             inside.write(0, ByteBuffer.allocate(100));
         }
     }
+
+    @Test
+    void countsTheHistoryAndEachHardLinkedFileOnce() throws Exception {
+        Files.write(directory.resolve("a"), new byte[60]);
+        disk.createDirectory(directory + "/history");
+        disk.link(directory + "/a", directory + "/history/a");
+        assertThat(disk.usableBytes(directory.toString())).isEqualTo(40);
+        disk.delete(directory + "/a");
+        assertThat(disk.usableBytes(directory.toString())).isEqualTo(40);
+        disk.deleteNow(directory + "/history/a");
+        assertThat(disk.usableBytes(directory.toString())).isEqualTo(100);
+    }
 }

@@ -1,0 +1,222 @@
+package io.tenure.replica;
+
+import static io.tenure.replica.PastFixture.scanAt;
+import static io.tenure.replica.PastFixture.step;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.Spans;
+import io.tenure.protocol.proto.ChangesReply;
+import io.tenure.protocol.proto.ChangesRequest;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.HistoryGap;
+import io.tenure.protocol.proto.HistoryRequest;
+import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.KeyState;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.PastChange;
+import io.tenure.protocol.proto.PastScanRequest;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.UsersRequest;
+import io.tenure.security.Identity;
+import io.tenure.security.TestUsers;
+import io.tenure.stage.Stage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Past pages and lists of changes from whole replicas, in a fixed order of events. */
+final class PastReadsTest {
+    private final PastFixture past = new PastFixture();
+    private final ClusterInMemory cluster = past.cluster;
+
+    @Test
+    void smallSlicesGiveEveryStateOfRandomWritesInBothFormats() {
+        past.start(1);
+        // Snapshots of format 1 sort these two keys the other way around.
+        past.set("\ue000", "a b");
+        past.set("\ud83d\ude00", "");
+        long lastOfFirstFormat = past.fill(30);
+        SplittableRandom random = new SplittableRandom(1);
+        for (int i = 0; i < 80; i++) {
+            past.execute(Stream.generate(() -> randomStep(random))
+                    .limit(1 + random.nextInt(3))
+                    .toArray(KeyStep.Builder[]::new));
+        }
+
+        assertThat(past.refused()).isEmpty();
+        long last = past.states.lastKey();
+        for (KeyState key : past.states.get(last)) {
+            assertThat(past.read(
+                            last,
+                            KeySpan.newBuilder()
+                                    .setStart(key.getKey())
+                                    .setEnd(Spans.behind(key.getKey()))
+                                    .build(),
+                            false))
+                    .containsExactly(key);
+        }
+        assertThat(past.memoryBytes).isZero();
+        assertThat(past.memoryBytesPeak).isBetween(PastFixture.SLICE_BYTES / 2, PastFixture.SLICE_BYTES);
+        assertThat(past.ask(scanAt(2)).getScan().getUpgradeRevision()).isEqualTo(lastOfFirstFormat + 1);
+    }
+
+    private static KeyStep.Builder randomStep(SplittableRandom random) {
+        String key = "k" + random.nextInt(16);
+        byte[] value = new byte[random.nextInt(600)];
+        random.nextBytes(value);
+        return switch (random.nextInt(5)) {
+            case 0 -> step(StepKind.DELETE, key);
+            case 1 -> step(StepKind.EXPIRE, key).setMillisFromNow(1_000_000);
+            case 2 -> step(StepKind.SET, key).setMillisFromNow(2_000_000);
+            default -> step(StepKind.SET, key).setValue(ByteString.copyFrom(value));
+        };
+    }
+
+    @Test
+    void aReaderSurvivesRollsAndCompactionBetweenItsSteps() {
+        past.start(1);
+        long revision = past.fill(3);
+        cluster.hold("history");
+        Supplier<ClientReply> reply = past.send(scanAt(revision));
+        Stage history = cluster.node(0).history();
+        history.doWork();
+        past.fill(60);
+        history.doWork();
+        cluster.hold("");
+        assertThat(reply.get().getHistory().hasProgressPercent()).isTrue();
+        assertThat(past.ask(scanAt(revision)).getScan().getKeysList()).isEqualTo(past.states.get(revision));
+    }
+
+    @Test
+    void anEntryThatIsAppliedButNotOnThisDiskYetIsNotRead() {
+        past.start(3);
+        long before = past.fill(1);
+        past.node = cluster.leader();
+        cluster.hold("journal");
+        for (int id = 0; id < 3; id++) {
+            if (id != past.node) {
+                cluster.addStage(id, cluster.node(id).logStage().stage());
+            }
+        }
+        long revision = past.set("k", "v");
+        HistoryGap gap = past.send(scanAt(revision)).get().getHistory().getGap();
+        assertThat(gap.getCause()).isEqualTo(HistoryGap.Cause.NOT_REACHED);
+        assertThat(gap.getBefore().getRevision()).isEqualTo(before);
+        cluster.hold("");
+        assertThat(past.refused()).isEmpty();
+    }
+
+    @Test
+    void aThirdReaderIsBusyUntilAnotherHasLeftAndIdleSlicesAreFreed() {
+        past.start(1);
+        past.fill(5);
+        cluster.hold("journal");
+        List<Supplier<ClientReply>> replies = List.of(past.send(scanAt(2)), past.send(scanAt(3)), past.send(scanAt(4)));
+        assertThat(replies)
+                .map(reply -> reply.get().getOutcome())
+                .containsExactly(Outcome.DONE, Outcome.DONE, Outcome.BUSY);
+        cluster.hold("");
+        cluster.passMillis(3_000);
+        assertThat(past.ask(scanAt(4)).getScan().getKeysList()).isEqualTo(past.states.get(4L));
+        assertThat(past.memoryBytes).isPositive();
+        cluster.passMillis(31_000);
+        assertThat(past.memoryBytes).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 1000})
+    void changesComeNewestFirstAndAPageMayEndInsideATransaction(int limit) {
+        past.start(1);
+        past.set("app/a", "long value");
+        past.fill(30);
+        past.execute(
+                step(StepKind.DELETE, "app/a"),
+                step(StepKind.SET, "app/b"),
+                step(StepKind.SET, "other"),
+                step(StepKind.SET, "app/c"));
+        past.execute(step(StepKind.EXPIRE, "app/b").setMillisFromNow(100));
+        cluster.passMillis(1_000);
+        ChangesReply page = ChangesReply.newBuilder()
+                .setNext(ChangesRequest.newBuilder()
+                        .setSpan(Spans.ofPrefix(ByteString.copyFromUtf8("app/")))
+                        .setUntilRevision(past.set("app/d", "new"))
+                        .setLimit(limit)
+                        .setValueBytesMax(4))
+                .build();
+        List<PastChange> changes = new ArrayList<>();
+        while (page.hasNext()) {
+            page = past.ask(HistoryRequest.newBuilder().setChanges(page.getNext()))
+                    .getChanges();
+            assertThat(page.getChangesCount()).isLessThanOrEqualTo(limit);
+            changes.addAll(page.getChangesList());
+        }
+
+        assertThat(changes)
+                .map(change -> change.getKind() + " " + change.getKey().toStringUtf8() + " " + change.getValueBytes()
+                        + change.getValue().toStringUtf8())
+                .containsExactly(
+                        "WRITTEN app/d 3new",
+                        "EXPIRED app/b 0",
+                        "TTL_CHANGED app/b 0",
+                        "WRITTEN app/c 0",
+                        "WRITTEN app/b 0",
+                        "DELETED app/a 0",
+                        "WRITTEN app/a 10long");
+        assertThat(changes)
+                .allMatch(change -> past.at(change.getTimeMillis()).getMoment().getRevision() >= change.getRevision());
+    }
+
+    @Test
+    void rightsAreCheckedAgainBeforeTheResponse() {
+        past.start(1);
+        changeUser(UsersRequest.newBuilder().setPut(TestUsers.ADMIN));
+        cluster.hold("history");
+        Supplier<ClientReply> reply = past.send(
+                TestUsers.identityOf(TestUsers.ADMIN),
+                ClientRequest.newBuilder().setHistory(scanAt(past.fill(1))));
+        changeUser(UsersRequest.newBuilder().setRemove(true));
+        cluster.hold("");
+        assertThat(reply.get().getOutcome()).isEqualTo(Outcome.BUSY);
+        assertThat(reply.get().hasHistory()).isFalse();
+    }
+
+    private void changeUser(UsersRequest.Builder change) {
+        long version = cluster.node(0).access().users().version();
+        ClientRequest.Builder request =
+                ClientRequest.newBuilder().setUsers(change.setName("admin").setBasedOn(version));
+        cluster.await(() -> past.send(Identity.ROOT, request).get().getUsers().getVersion() > version);
+    }
+
+    @Test
+    void aWrongRequestGetsItsReason() {
+        past.start(1);
+        Map.of(
+                        HistoryRequest.newBuilder(),
+                        "needs a query",
+                        scanAt(-1),
+                        "revision -1 is negative",
+                        HistoryRequest.newBuilder().setTimeMillis(-1),
+                        "before 1970",
+                        HistoryRequest.newBuilder().setScan(PastScanRequest.getDefaultInstance()),
+                        "limit 0 is not in 1..1000",
+                        HistoryRequest.newBuilder()
+                                .setChanges(ChangesRequest.newBuilder().setAfterRevision(1)),
+                        "until_revision 0 is below",
+                        HistoryRequest.newBuilder()
+                                .setChanges(ChangesRequest.newBuilder().setSkip(-1)),
+                        "skip 4294967295")
+                .forEach((request, reason) ->
+                        assertThat(past.send(request).get().getReason()).contains(reason));
+        assertThat(past.ask(scanAt(Long.MAX_VALUE)).getGap().getCause()).isEqualTo(HistoryGap.Cause.NOT_REACHED);
+        assertThat(past.at(Long.MAX_VALUE).getGap().getCause()).isEqualTo(HistoryGap.Cause.NOT_REACHED);
+    }
+}

@@ -1,0 +1,44 @@
+package io.tenure.storage.history;
+
+import io.tenure.server.warmup.MemoryDisk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+
+/** Fuzzes a file of time marks, as it is and with valid checksums. No mark may be invented, and no time may get a later mark. */
+public final class MarksTarget {
+    private MarksTarget() {}
+
+    public static void run(byte[] input) {
+        String text = new String(input, StandardCharsets.ISO_8859_1);
+        check(text);
+        check(text.lines().map(MarksTarget::sealed).collect(Collectors.joining()));
+    }
+
+    private static String sealed(String line) {
+        CRC32C crc = new CRC32C();
+        crc.update(line.getBytes(StandardCharsets.ISO_8859_1));
+        return String.format("%s %08x\n", line, crc.getValue());
+    }
+
+    private static void check(String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
+        HistoryDirectory directory = new HistoryDirectory(new MemoryDisk(), "data", 1);
+        try {
+            directory.create();
+            directory.disk.open(directory.marksPath(1)).write(0, ByteBuffer.wrap(bytes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Times times = new Times(new MarkFiles(new SharedFiles(directory, 1 << 20, () -> {}, () -> {})));
+        for (Mark mark : Mark.parseAll(bytes)) {
+            if (!text.contains(mark.line().strip())
+                    || times.resolve(mark.timeMillis()).orElse(mark).index() > mark.index()) {
+                throw new AssertionError("read otherwise: " + mark);
+            }
+        }
+    }
+}
