@@ -9,10 +9,14 @@
 #                    [--before FILE]          node.jar of an earlier build, measured beside this one as tenure-before
 #                    [--workloads A,B,...]    of COLD, COLD1024, W1, W64, W1024, M64, O2000, O12000, O50000, R1, R64, C64, C1024, FAILOVER.
 #                                             M: many clients; O: a steady rate; C: compare-and-set, of tenure, etcd and zookeeper
+#                                             Large values: W_ (SET) or R_ (GET) before LETTERS4K, JSON4K, NONLATIN4K, RANDOM4K,
+#                                             JSON100K or RANDOM100K. The other systems run only JSON
+#                    [--no-floors]            leaves out the echo servers
 #                    [--kills N]              leaders killed a round, 2
 #                    [--out DIR]              results; bench/target/results
 #                    [--data DIR]             disk for the files of all nodes; bench/target. Not a tmpfs
-#                    [--jvm-options OPTIONS]  of every JVM, nodes and clients, except the nodes of tenure-plain
+#                    [--jvm-options OPTIONS]  of every JVM, nodes and clients, except the nodes of tenure-plain. Without it,
+#                                             Tenure's nodes have the options of bin/tenure
 #   bench/compare.sh --redis                  instead: Tenure's Redis port beside Redis, in four minutes; redis.md and redis.json.
 #                                             3 rounds, windows of 3 s after 0.3 s, --settle 90 once; no --systems, --workloads, --kills,
 #                                             --steady-seconds

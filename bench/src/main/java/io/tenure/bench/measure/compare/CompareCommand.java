@@ -33,8 +33,8 @@ import picocli.CommandLine.Spec;
             "Redis has a comparison of its own: bench/compare.sh --redis --help."
         })
 public final class CompareCommand implements Callable<Integer> {
-    /** The default options of the compared JVMs, except the nodes of tenure-plain. Only Linux knows the option for huge pages. */
-    public static final String JVM_OPTIONS = "-Xms256m -Xmx512m -Xmn128m -XX:+UseParallelGC"
+    /** The default options of the compared JVMs, except Tenure's nodes. Only Linux knows the option for huge pages. */
+    private static final String JVM_OPTIONS = "-Xms256m -Xmx512m -Xmn128m -XX:+UseParallelGC"
             + " -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages " + JvmOptions.metaspace();
 
     private static final int STEADY_WINDOW_FACTOR = 3;
@@ -84,10 +84,13 @@ public final class CompareCommand implements Callable<Integer> {
             paramLabel = "A,B,...",
             split = ",",
             description =
-                    "COLD, COLD1024, W1, W64, W1024, M64, O2000, O12000, O50000, R1, R64, C64, C1024, FAILOVER (all)")
+                    "of ${COMPLETION-CANDIDATES} (all)")
     private List<Line> lines = List.of(Line.values());
 
-    @Option(names = "--kills", paramLabel = "N", description = "leaders killed a round (${DEFAULT-VALUE})")
+    @Option(names = "--no-floors", description = "leave out the echo servers, which show what the machine allows")
+private boolean skipsFloors;
+
+@Option(names = "--kills", paramLabel = "N", description = "leaders killed a round (${DEFAULT-VALUE})")
     private int kills = 2;
 
     @Option(names = "--preload", paramLabel = "N", description = "keys written before measuring (${DEFAULT-VALUE})")
@@ -102,7 +105,7 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--jvm-options",
             paramLabel = "OPTIONS",
-            description = "of all JVMs, except the nodes of tenure-plain (${DEFAULT-VALUE})")
+            description = "of all JVMs, except the nodes of tenure-plain. Without it, Tenure's nodes have the options of bin/tenure, and all others have ${DEFAULT-VALUE}")
     private String jvmOptions = JVM_OPTIONS;
 
     @Spec
@@ -130,7 +133,7 @@ public final class CompareCommand implements Callable<Integer> {
             List<String> options = List.of(jvmOptions.strip().split("\\s+"));
             Map<String, String> machine = Machine.describe(folder, root);
             machine.put(
-                    "JVM options of nodes and clients",
+                    "JVM options of the clients, and of the nodes of other systems",
                     String.join(" ", options) + "; a system's own stand with its settings");
             ComparisonPlan plan = new ComparisonPlan(
                     rounds,
@@ -141,14 +144,14 @@ public final class CompareCommand implements Callable<Integer> {
                     preload,
                     kills,
                     allSystems(),
-                    lines,
+                    lines, !skipsFloors,
                     folder);
             Systems programs = new Systems(
                     node,
                     before == null ? null : before.toAbsolutePath(),
                     bench,
                     root.resolve("bench/peers/target/peers.jar"),
-                    options);
+                    options, tenureOptions());
             Path to = out != null ? out : root.resolve("bench/target/results");
             Results results = new Comparison(plan, programs, CompareCommand::tell)
                     .run((done, soFar) -> write(to, soFar, plan.withRounds(done), machine));
@@ -160,7 +163,11 @@ public final class CompareCommand implements Callable<Integer> {
         }
     }
 
-    private List<String> allSystems() {
+    private List<String> tenureOptions() {
+return spec.commandLine().getParseResult().hasMatchedOption("--jvm-options") ? JvmOptions.split(JvmOptions.shortCompiles() + " " + jvmOptions) : JvmOptions.deployed(Systems.NODES);
+}
+
+private List<String> allSystems() {
         List<String> names = new ArrayList<>(systems);
         if (before != null && !names.contains(Systems.BEFORE)) {
             names.add(names.indexOf(Systems.TENURE) + 1, Systems.BEFORE);

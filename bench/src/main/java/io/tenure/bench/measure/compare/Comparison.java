@@ -139,7 +139,7 @@ final class Comparison {
         try {
             if (!line.isLoad()) {
                 for (int kill = 0; kill < plan.kills(); kill++) {
-                    add(new Results.Sample(name, round, line, kill(name, round, contestant, driver)));
+                    add(new Results.Sample(name, round, line, kill(name, round, contestant, driver, kill == plan.kills() - 1)));
                 }
             } else if (line.opsPerSecond() > 0 && line.opsPerSecond() > fullRate(name)) {
                 trouble(new Results.Trouble(name, round, line, "left out, as it is more than W1024 did"));
@@ -164,8 +164,7 @@ final class Comparison {
             throws IOException, InterruptedException {
         double warmupSeconds = plan.warmupSeconds(line);
         double seconds = plan.windowSeconds(line);
-        String order = "load " + line.workload() + " " + line.outstanding() + " " + warmupSeconds + " " + seconds + " "
-                + line.opsPerSecond() + " " + line.clients();
+        String order = loadOrder(line, warmupSeconds, seconds);
         // Compare-and-set first tries every key.
         Duration beside = line.workload() == Workload.CAS ? PRELOAD_PATIENCE : ORDER_PATIENCE;
         Duration patience = beside.plusMillis((long) (1000 * (warmupSeconds + seconds)));
@@ -190,8 +189,12 @@ final class Comparison {
         }
     }
 
-    /** Kills the leader under load, and starts it again. */
-    private Map<String, Double> kill(String name, int round, Contestant contestant, DriverProcess driver)
+    private static String loadOrder(Line line, double warmupSeconds, double seconds) {
+return "load " + line.workload() + " " + line.outstanding() + " " + warmupSeconds + " " + seconds + " " + line.opsPerSecond() + " " + line.clients() + " " + line.payload();
+}
+
+/** Kills the leader under load, and starts it again unless nothing follows. */
+private Map<String, Double> kill(String name, int round, Contestant contestant, DriverProcess driver, boolean isLast)
             throws IOException, InterruptedException {
         driver.order("outage-begin " + Line.FAILOVER.outstanding(), ORDER_PATIENCE);
         Await.pause(BEFORE_KILL);
@@ -204,8 +207,8 @@ final class Comparison {
             tellOfFailures(name, round, Line.FAILOVER, answer);
             return figures(answer);
         } finally {
-            contestant.restart(leader);
-            Await.pause(contestant.restartTime());
+            if (!isLast) { contestant.restart(leader);
+            Await.pause(contestant.restartTime()); }
         }
     }
 

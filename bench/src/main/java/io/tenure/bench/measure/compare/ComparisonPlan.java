@@ -1,5 +1,7 @@
 package io.tenure.bench.measure.compare;
 
+import java.util.stream.Stream;
+import io.tenure.bench.load.Workload;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,6 +19,7 @@ import java.util.List;
  * @param kills leaders killed in each round
  * @param systems names, in the order of the first round
  * @param lines what is measured
+ * @param measuresFloors whether the echo servers run too
  * @param folder for the nodes' files, on the disk in question
  */
 record ComparisonPlan(
@@ -28,7 +31,7 @@ record ComparisonPlan(
         int preload,
         int kills,
         List<String> systems,
-        List<Line> lines,
+        List<Line> lines, boolean measuresFloors,
         Path folder) {
     /** Window of {@link Line#COLD}. */
     static final int COLD_SECONDS = 20;
@@ -38,7 +41,7 @@ record ComparisonPlan(
     ComparisonPlan {
         systems = List.copyOf(systems);
         // Some go by the figures of earlier ones.
-        lines = lines.stream().distinct().sorted().toList();
+        lines = lines.stream().flatMap(line -> Stream.of(line, line.ofOtherSystems())).distinct().sorted().toList();
     }
 
     /** The floors, then the systems: backwards in every second round, so that a machine's drift favours none. */
@@ -47,7 +50,7 @@ record ComparisonPlan(
         if (round % 2 == 0) {
             Collections.reverse(names);
         }
-        names.addAll(0, List.of(Systems.ECHO, Systems.FORCING_ECHO));
+        if (measuresFloors) { names.addAll(0, List.of(Systems.ECHO, Systems.FORCING_ECHO)); }
         names.removeIf(name -> lines.stream().noneMatch(line -> Systems.runs(name, line)));
         return names;
     }
@@ -66,13 +69,14 @@ record ComparisonPlan(
         return switch (line) {
             case COLD -> 0;
             case COLD1024 -> COLD_SECONDS - COLD1024_WINDOW_SECONDS / 2.0;
-            default -> warmupSeconds;
+            // The compilers have seen only small values so far.
+default -> line.hasLargeValues() && line.workload() == Workload.SET ? 2 * warmupSeconds : warmupSeconds;
         };
     }
 
     /** The same with another number of rounds. */
     ComparisonPlan withRounds(int count) {
         return new ComparisonPlan(
-                count, settleSeconds, warmupSeconds, seconds, steadySeconds, preload, kills, systems, lines, folder);
+                count, settleSeconds, warmupSeconds, seconds, steadySeconds, preload, kills, systems, lines, measuresFloors, folder);
     }
 }

@@ -58,6 +58,12 @@ public final class DriveCommand implements Callable<Integer> {
         }
 
         @Override
+public CompletableFuture<?> setBytes(String key, byte[] value) { return target.setBytes(key, value); }
+
+@Override
+public CompletableFuture<byte[]> getBytes(String key) { return target.getBytes(key); }
+
+@Override
         public Failure failure(Throwable error) {
             return target.failure(error);
         }

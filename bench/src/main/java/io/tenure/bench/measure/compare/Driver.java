@@ -27,7 +27,7 @@ import org.HdrHistogram.Histogram;
 /**
  * The client's side of a comparison, in a process of its own: reads orders, a line each, and answers each with a line of
  * JSON, {@code {"error":...}} if it could not be carried out. Orders: {@code ready SECONDS}, {@code preload KEYS}, {@code settle SECONDS [CLIENTS]},
- * {@code load SET|GET|CAS OUTSTANDING WARMUP SECONDS [PER-SECOND CLIENTS]}, {@code outage-begin OUTSTANDING}, {@code outage-reset},
+ * {@code load SET|GET|CAS OUTSTANDING WARMUP SECONDS [PER-SECOND CLIENTS [PAYLOAD]]}, {@code outage-begin OUTSTANDING}, {@code outage-reset},
  * {@code outage-end}, {@code leader}. A load also says {@code {"event":"open"}} and {@code {"event":"close"}} when its
  * measured window does. The end of input ends it. One thread.
  */
@@ -51,7 +51,10 @@ public final class Driver {
     private final BufferedReader orders;
     private final PrintStream answers;
 
-    private Load outageLoad;
+    /** The large values that were last written to all their keys. */
+private Payload preloaded;
+
+private Load outageLoad;
     private final Outage outage = new Outage();
 
     /** Prepares; the contender stays the caller's. */
@@ -102,21 +105,7 @@ public final class Driver {
     }
 
     static LoadPlan plan(Workload workload, int outstanding) {
-        return plan(workload, outstanding, 0);
-    }
-
-    private static LoadPlan plan(Workload workload, int outstanding, double opsPerSecond) {
-        return new LoadPlan(
-                workload,
-                outstanding,
-                opsPerSecond,
-                KEYS,
-                KeyDistribution.UNIFORM,
-                "key-",
-                KEY_BYTES,
-                VALUE_BYTES,
-                false);
-    }
+        return Payload.SMALL.plan(workload, outstanding, 0); }
 
     private ObjectNode ready(Duration patience) throws InterruptedException, ExecutionException, TimeoutException {
         long start = System.nanoTime();
@@ -206,11 +195,16 @@ public final class Driver {
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         double opsPerSecond = order.length > 5 ? Double.parseDouble(order[5]) : 0;
         int clients = order.length > 6 ? Integer.parseInt(order[6]) : 1;
+Payload payload = order.length > 7 ? Payload.valueOf(order[7]) : Payload.SMALL;
+if (payload != Payload.SMALL && payload != preloaded) {
+Preload.run(payload.plan(Workload.SET, 1, 0), List.of(contender));
+preloaded = payload;
+}
         List<Target> others = new ArrayList<>();
         try {
             connect(clients, others);
             return load(
-                    plan(Workload.valueOf(order[1]), Integer.parseInt(order[2]), opsPerSecond),
+                    payload.plan(Workload.valueOf(order[1]), Integer.parseInt(order[2]), opsPerSecond),
                     others.isEmpty() ? List.of(contender) : others,
                     Double.parseDouble(order[3]),
                     Double.parseDouble(order[4]));

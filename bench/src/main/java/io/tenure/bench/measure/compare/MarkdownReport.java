@@ -24,10 +24,11 @@ final class MarkdownReport {
     static String of(Results results, ComparisonPlan plan, Map<String, String> machine, String chart) {
         MarkdownReport report = new MarkdownReport(results);
         report.header(plan, machine, chart);
-        report.overview();
+        new PublishedTables(results, report.compared(), plan.rounds(), report.page).write();
+report.overview();
         report.ratios();
         report.rounds(plan);
-        report.floors();
+        if (plan.measuresFloors()) { report.floors(); }
         report.troubles();
         report.systems();
         return report.page.markdown();
@@ -44,7 +45,7 @@ final class MarkdownReport {
                         + " flight; COLD: W1 in the first " + ComparisonPlan.COLD_SECONDS
                         + " s; COLD1024: W1024 on new nodes, in a window around the end of that time; M64: 64 clients with one SET each; O2000, O12000, O50000: so many SET/s"
                         + " for %s s, whatever the answers do, each timed from when it was due; R1, R64: linearizable GET; C64, C1024: compare-and-set by revision, those that held,"
-                        + " of the systems that have one; %d-byte keys, %,d of them, %d-byte values.",
+                        + " of the systems that have one; %d-byte keys, %,d of them, %d-byte values; W_ and R_: SET and GET of larger values.",
                 plan.rounds() == 1 ? "1 round" : plan.rounds() + " rounds",
                 plain(plan.settleSeconds()),
                 plain(plan.seconds()),
@@ -105,7 +106,7 @@ final class MarkdownReport {
     }
 
     private void table(List<String> head, Predicate<Row> isShown, Function<Row, List<String>> cells) {
-        page.table(head, Row.ALL.stream().filter(isShown).map(cells).toList());
+        page.table(head, Row.ALL.stream().filter(row -> results.has(row.line())).filter(isShown).map(cells).toList());
     }
 
     /** Returns the leading cells, followed by one for each system. */

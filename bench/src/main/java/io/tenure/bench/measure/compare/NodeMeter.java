@@ -1,5 +1,8 @@
 package io.tenure.bench.measure.compare;
 
+import io.tenure.bench.process.ThreadState;
+import java.util.OptionalInt;
+import java.util.Optional;
 import io.tenure.bench.process.Footprint;
 import io.tenure.bench.process.HeapAllocation;
 import java.io.IOException;
@@ -12,11 +15,17 @@ import java.util.Map;
 
 /** What the nodes of one system take of the machine while a window is measured. One thread. */
 final class NodeMeter implements AutoCloseable {
-    private static final double OPERATIONS = 100_000;
+    /** The CPU time of the network thread of Tenure's leader for one operation. */
+static final String NETWORK_MICROS = "network_thread_us";
+
+private static final double OPERATIONS = 100_000;
 
     private final Contestant contestant;
     private final List<HeapAllocation> heaps = new ArrayList<>();
-    private Duration cpuBefore;
+    private final OptionalInt leader;
+private final Optional<ThreadState> networkThread;
+private long networkNanos;
+private Duration cpuBefore;
     private long[] allocatedBefore;
     private Duration cpu;
     private long[] allocated;
@@ -26,6 +35,8 @@ final class NodeMeter implements AutoCloseable {
     /** Gets ready, which costs the nodes something: to be called well before the window opens. */
     NodeMeter(Contestant contestant) throws IOException {
         this.contestant = contestant;
+leader = contestant.leader();
+networkThread = leader.isPresent() ? ThreadState.of(contestant.node(leader.getAsInt()).pid(), ThreadState.NETWORK) : Optional.empty();
         try {
             for (int id : contestant.ids()) {
                 HeapAllocation.of(contestant.node(id).pid()).ifPresent(heaps::add);
@@ -38,18 +49,27 @@ final class NodeMeter implements AutoCloseable {
 
     /** The window opens. */
     void begin() {
+networkNanos = networkNanosSoFar();
         cpuBefore = contestant.cpuTime();
         allocatedBefore = allocatedSoFar();
     }
 
     /** The window closes. */
     void end() {
+networkNanos = networkNanosSoFar() - networkNanos;
         cpu = contestant.cpuTime().minus(cpuBefore);
         allocated = allocatedSoFar();
         Arrays.setAll(allocated, node -> allocated[node] - allocatedBefore[node]);
     }
 
-    private long[] allocatedSoFar() {
+    private long networkNanosSoFar() {
+try { return networkThread.isPresent() ? networkThread.get().cpuNanos() : 0; } catch (IOException e) {
+trouble = e;
+return 0;
+}
+}
+
+private long[] allocatedSoFar() {
         long[] bytes = new long[heaps.size()];
         try {
             for (int i = 0; i < bytes.length; i++) {
@@ -65,7 +85,8 @@ final class NodeMeter implements AutoCloseable {
     void report(Map<String, Double> figures) throws IOException, InterruptedException {
         double operations = figures.get("ops");
         figures.put("cpu_s_per_100k", cpu.toMillis() / 1e3 * OPERATIONS / operations);
-        double resident = 0;
+        if (networkNanos > 0 && leader.equals(contestant.leader())) { figures.put(NETWORK_MICROS, networkNanos / 1e3 / operations); }
+double resident = 0;
         for (int id : contestant.ids()) {
             if (!contestant.node(id).isRunning()) {
                 throw new IOException("node " + id + " has ended; it said: "

@@ -68,7 +68,10 @@ final class Results {
         return List.copyOf(forces);
     }
 
-    /** The median of a figure over all rounds; empty if it was never measured. */
+    /** Whether any system has run this line. */
+boolean has(Line line) { return samples.stream().anyMatch(sample -> sample.line() == line); }
+
+/** The median of a figure over all rounds; empty if it was never measured. */
     OptionalDouble median(String system, Line line, String figure) {
         return Median.of(byRound(system, line, figure));
     }

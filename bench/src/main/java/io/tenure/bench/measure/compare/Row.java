@@ -1,5 +1,7 @@
 package io.tenure.bench.measure.compare;
 
+import io.tenure.bench.load.Median;
+import java.util.stream.Stream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -14,8 +16,7 @@ import java.util.stream.Collectors;
  * @param floor what it is held against
  */
 record Row(String label, Line line, String figure, int digits, boolean larger, Floor floor) {
-    /** Rows in the order of the table. */
-    static final List<Row> ALL = List.of(
+    private static final List<Row> OF_SMALL_VALUES = List.of(
             new Row("W1024 SET/s", Line.W1024, "ops_s", 0, true, Floor.ECHO),
             new Row("COLD1024 SET/s", Line.COLD1024, "ops_s", 0, true, Floor.NONE),
             new Row("W64 SET/s", Line.W64, "ops_s", 0, true, Floor.ECHO),
@@ -63,7 +64,12 @@ record Row(String label, Line line, String figure, int digits, boolean larger, F
                     Floor.NONE),
             new Row("longest gap after kill -9 of the leader, ms", Line.FAILOVER, "gap_ms", 0, false, Floor.NONE));
 
-    /** What the hardware and the frames alone allow. */
+    /** Rows in the order of the table. */
+static final List<Row> ALL = Stream.concat(OF_SMALL_VALUES.stream(), Stream.of(Line.values()).filter(Line::hasLargeValues).flatMap(line -> Stream.of(
+new Row(line + " " + line.operation() + "/s", line, "ops_s", 0, true, Floor.NONE),
+new Row(line + " p99, us", line, "p99_us", 0, false, Floor.NONE)))).toList();
+
+/** What the hardware and the frames alone allow. */
     enum Floor {
         /** There is no telling. */
         NONE,
@@ -77,12 +83,15 @@ record Row(String label, Line line, String figure, int digits, boolean larger, F
 
     /** The figure of a system. */
     OptionalDouble of(Results results, String system) {
-        return results.median(system, line, figure);
-    }
+        return Median.of(rounds(results, system));
+}
+
+/** The figures of a system in the order of the rounds. */
+double[] rounds(Results results, String system) { return results.byRound(system, Systems.isPeer(system) ? line.ofOtherSystems() : line, figure); }
 
     /** The figures of a system as people read them, in the order of the rounds. */
     String byRound(Results results, String system) {
-        return Arrays.stream(results.byRound(system, line, figure))
+        return Arrays.stream(rounds(results, system))
                 .mapToObj(value -> text(OptionalDouble.of(value)))
                 .collect(Collectors.joining(" / "));
     }

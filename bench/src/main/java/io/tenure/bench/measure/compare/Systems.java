@@ -28,9 +28,10 @@ import java.util.stream.Stream;
  * @param beforeJar an earlier one to hold it against; null unless {@link #BEFORE} is made
  * @param benchJar the program that this class is in
  * @param peersJar the program that knows the other systems
- * @param jvmOptions of every JVM, nodes and clients alike
+ * @param jvmOptions of the clients, the echoes and the nodes of other systems
+ * @param tenureOptions the JVM options of Tenure's nodes
  */
-record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<String> jvmOptions) {
+record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<String> jvmOptions, List<String> tenureOptions) {
     /** Ourselves. */
     static final String TENURE = "tenure";
     /** Ourselves with a thread for each stage. */
@@ -57,7 +58,8 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
     private static final Set<String> PEERS_WITH_COMPARE_AND_SET = Set.of("etcd", "zookeeper");
 
     private static final String PROFILE = "profile: lan";
-    private static final int NODES = 3;
+    private static final List<String> SETTINGS = List.of(PROFILE, "dataFormat: 4");
+static final int NODES = 3;
     /** More than any system wants for three nodes. */
     private static final int PORTS = 30;
 
@@ -65,6 +67,7 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
 
     Systems {
         jvmOptions = List.copyOf(jvmOptions);
+tenureOptions = List.copyOf(tenureOptions);
     }
 
     /** A system that can't be had on this machine; the message says why. */
@@ -110,7 +113,8 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
                 "default settings, profile lan: synced on a majority before a write is acknowledged",
                 "dump.txt on",
                 "reads by the leader's lease",
-                "nodes with " + JvmOptions.shortCompiles() + ", as its own scripts start them",
+                "founded in data format 4 (dataFormat: 4)",
+"nodes with " + JvmOptions.describe(tenureOptions, NODES),
                 "one SDK client; those of M64 share a thread");
         return new Made(
                 new TenureContestant(new ProcessCluster(plan), this::drive),
@@ -123,13 +127,12 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
     }
 
     private ClusterPlan plan(Path folder, List<String> settings) {
-        List<String> options = joined(JvmOptions.split(JvmOptions.shortCompiles()), jvmOptions);
-        return new ClusterPlan(NODES, nodeJar, folder, joined(List.of(PROFILE), settings), options);
+        return new ClusterPlan(NODES, nodeJar, folder, joined(SETTINGS, settings), tenureOptions);
     }
 
     private Made plain(Path folder) throws IOException {
         ProcessCluster cluster =
-                new ProcessCluster(new ClusterPlan(NODES, nodeJar, folder, List.of(PROFILE), List.of()));
+                new ProcessCluster(new ClusterPlan(NODES, nodeJar, folder, SETTINGS, List.of()));
         List<String> settings = List.of("Tenure's settings, and nodes without any JVM option, not even for the heap");
         return new Made(
                 new TenureContestant(cluster, this::drive),
@@ -157,13 +160,13 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
     private Made before(Path folder) throws IOException {
         return new Made(
                 new TenureContestant(
-                        new ProcessCluster(new ClusterPlan(NODES, beforeJar, folder, List.of(PROFILE), jvmOptions)),
+                        new ProcessCluster(new ClusterPlan(NODES, beforeJar, folder, List.of(PROFILE), tenureOptions)),
                         this::drive),
                 new SystemInfo(
                         BEFORE,
                         "Tenure before",
                         "of " + beforeJar.getFileName(),
-                        List.of("Tenure's settings, and no JVM options of its own"),
+                        List.of("Tenure's settings and JVM options, but without dataFormat"),
                         List.of("Only the nodes are the earlier ones: the client is that of this build.")));
     }
 
@@ -252,6 +255,7 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
 
     /** Whether a system has a figure in this line. */
     static boolean runs(String name, Line line) {
+if (line.hasLargeValues()) { return OURS.contains(name) || (isPeer(name) && line == line.ofOtherSystems()); }
         if (line.workload() == Workload.CAS) {
             return OURS.contains(name) || PEERS_WITH_COMPARE_AND_SET.contains(name);
         }

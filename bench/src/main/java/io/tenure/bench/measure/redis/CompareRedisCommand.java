@@ -64,7 +64,7 @@ public final class CompareRedisCommand implements Callable<Integer> {
     private Path data;
 
     @Option(names = "--jvm-options", paramLabel = "OPTIONS", description = "of Tenure's nodes (${DEFAULT-VALUE})")
-    private String jvmOptions = CompareCommand.JVM_OPTIONS + " " + JvmOptions.shortCompiles();
+    private String jvmOptions = String.join(" ", JvmOptions.deployed(NODES));
 
     @Spec
     private CommandSpec spec;
@@ -85,8 +85,8 @@ public final class CompareRedisCommand implements Callable<Integer> {
         try {
             List<String> options = List.of(jvmOptions.strip().split("\\s+"));
             Map<String, String> machine = Machine.describe(folder, root);
-            machine.put("JVM options of nodes", String.join(" ", options));
-            ClusterPlan tenure = new ClusterPlan(NODES, node, folder, List.of("profile: lan"), options);
+            machine.put("JVM options of nodes", JvmOptions.describe(options, NODES));
+            ClusterPlan tenure = new ClusterPlan(NODES, node, folder, List.of("profile: lan", "dataFormat: 4"), options);
             RedisComparison.Plan plan = new RedisComparison.Plan(
                     tenure, redisServer, replicaFsync, Driver.KEYS, rounds, settleSeconds, warmupSeconds, seconds);
             RedisReport report = new RedisReport(plan, RedisComparison.run(plan, CompareCommand::tell), machine);

@@ -1,5 +1,7 @@
 package io.tenure.bench.measure.redis;
 
+import io.tenure.bench.process.ThreadState;
+import java.util.Optional;
 import io.tenure.bench.measure.redis.Cell.Door;
 import io.tenure.bench.measure.redis.RespLoad.Sample;
 import io.tenure.bench.measure.redis.Traffic.Verb;
@@ -145,9 +147,10 @@ final class RedisComparison {
     private Sample measure(Cell cell, int round) throws IOException, InterruptedException {
         ProcessCluster.Leader leader = cluster.awaitLeader(PATIENCE);
         String what = "round " + round + ", " + name(cell);
-        Sample sample;
+        Optional<ThreadState> networkThread = cell.door() == Door.REDIS ? Optional.empty() : ThreadState.of(cluster.pid(leader.id()), ThreadState.NETWORK);
+Sample sample;
         try (RespLoad load = connect(cell, leader)) {
-            sample = load.measure(plan.warmupSeconds(), plan.seconds());
+            sample = load.measure(plan.warmupSeconds(), plan.seconds(), networkThread);
         }
         progress.accept(String.format(Locale.ROOT, "%s: %,.0f/s", what, sample.perSecond()));
         if (sample.errors() > 0) {

@@ -1,5 +1,7 @@
 package io.tenure.bench.measure.redis;
 
+import io.tenure.bench.load.Rounded;
+import java.util.Arrays;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -26,7 +28,7 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
             `appendfsync always` syncs what it has received before its answer leaves; with `everysec` it does not (`--replica-fsync`).
             - Redis takes no further command of a connection while its WAIT is open, so a WAIT after each SET undoes a pipeline. One WAIT \
             after the pipeline covers all its SETs, and is the fairer comparison.
-            - **Tenure**: three nodes, default settings, dump.txt on. OK means synced to disk on a majority, so it is sent no WAIT, and \
+            - **Tenure**: three nodes, default settings, data format 4, dump.txt on. OK means synced to disk on a majority, so it is sent no WAIT, and \
             its figure for a pipeline of SETs stands in both rows. GET is linearizable. *Leader* is the leader's `redis.port`; *follower* \
             is that of another node, which forwards.""";
 
@@ -65,6 +67,9 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
                         "follower / Redis"),
                 Cell.ROWS.stream().map(this::figures).toList());
         page.items(results.remarks());
+page.heading(2, "The leader's network thread");
+page.paragraph("This is the thread's CPU time for one command. At the ceiling, the thread would use a whole core.");
+page.table(List.of("Request", "CPU µs", "Ceiling per second"), results.samples().keySet().stream().filter(cell -> cell.door() != Door.REDIS).map(this::networkThread).toList());
         page.heading(2, "What is compared");
         page.paragraph(SETTINGS.replace("{version}", (" " + results.redisVersion()).stripTrailing())
                 .replace("{fsync}", plan.replicaFsync().word()));
@@ -80,12 +85,16 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
     private List<String> figures(Traffic row) {
         return List.of(
                 name(row),
-                text("%,.0f", rate(Door.REDIS, row)),
-                text("%,.0f", rate(Door.LEADER, row)),
-                text("%.2fx", ratio(Door.LEADER, row)),
-                text("%,.0f", rate(Door.FOLLOWER, row)),
-                text("%.2fx", ratio(Door.FOLLOWER, row)));
-    }
+                rates(Door.REDIS, row), rates(Door.LEADER, row), Rounded.withRange(ratio(Door.LEADER, row).stream().toArray()), rates(Door.FOLLOWER, row), Rounded.withRange(ratio(Door.FOLLOWER, row).stream().toArray()));
+}
+
+private String rates(Door door, Traffic row) { return Rounded.withRange(byRound(Cell.of(door, row), Sample::perSecond)); }
+
+private List<String> networkThread(Cell cell) {
+double[] micros = Arrays.stream(byRound(cell, Sample::serverMicros)).filter(each -> each > 0).toArray();
+String port = cell.door() == Door.LEADER ? ", at the leader's Redis port" : ", at a follower's Redis port";
+return List.of(name(cell.traffic()) + port, Rounded.withRange(micros), Rounded.ceiling(micros));
+}
 
     private List<String> rounds(Cell cell) {
         return List.of(
@@ -102,7 +111,7 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
                 "Three processes of each system on one machine, loopback, the same disk. One load generator for both, which checks every"
                         + " answer: %d connections, each of which sends a pipeline when the last is answered; %d-byte keys, %,d of them,"
                         + " %d-byte values. Both systems stay up: after %s s of all loads in turn they take turns in windows of %s s, each"
-                        + " after %s s of warm-up. Medians over rounds, of which there were %d.",
+                        + " after %s s of warm-up. Medians and ranges, rounded to two digits, of all rounds, of which there were %d.",
                 RedisComparison.CONNECTIONS,
                 Driver.KEY_BYTES,
                 plan.keys(),
@@ -154,9 +163,11 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
     }
 
     private OptionalDouble median(Cell cell, ToDoubleFunction<Sample> figure) {
-        return Median.of(results.samples().getOrDefault(cell, List.of()).stream()
-                .mapToDouble(figure)
-                .toArray());
+        return Median.of(byRound(cell, figure));
+}
+
+private double[] byRound(Cell cell, ToDoubleFunction<Sample> figure) {
+return results.samples().getOrDefault(cell, List.of()).stream().mapToDouble(figure).toArray();
     }
 
     private static String text(String format, OptionalDouble figure) {

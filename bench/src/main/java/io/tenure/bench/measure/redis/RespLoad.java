@@ -1,5 +1,7 @@
 package io.tenure.bench.measure.redis;
 
+import io.tenure.bench.process.ThreadState;
+import java.util.Optional;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,9 +51,10 @@ final class RespLoad implements AutoCloseable {
      *
      * @param perSecond SETs or GETs of pipelines that were answered to their end, WAIT included
      * @param generatorCores how much of a core the load took for itself
+     * @param serverMicros the CPU time of the watched server thread for one command; 0 if none was watched
      * @param errors before and after the window, too
      */
-    record Sample(double perSecond, double generatorCores, long errors, String firstError) {}
+    record Sample(double perSecond, double generatorCores, double serverMicros, long errors, String firstError) {}
 
     RespLoad(int port, int connectionCount, int keys, Traffic traffic) throws IOException {
         this.traffic = traffic;
@@ -81,16 +84,24 @@ final class RespLoad implements AutoCloseable {
 
     /** Asks for keys at random. */
     Sample measure(double warmupSeconds, double seconds) throws IOException {
-        begin(Long.MAX_VALUE);
+return measure(warmupSeconds, seconds, Optional.empty());
+}
+
+/** Does the same, and watches the CPU time of a server's thread. */
+Sample measure(double warmupSeconds, double seconds, Optional<ThreadState> server) throws IOException {
+begin(Long.MAX_VALUE);
         runFor(warmupSeconds);
         long doneBefore = done;
         long cpuBefore = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-        double nanos = runFor(seconds);
+        long serverBefore = server.isPresent() ? server.get().cpuNanos() : 0;
+double nanos = runFor(seconds);
+long serverNanos = server.isPresent() ? server.get().cpuNanos() - serverBefore : 0;
+double serverMicros = done > doneBefore ? serverNanos / 1e3 / (done - doneBefore) : 0;
         long cpu = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - cpuBefore;
         double perSecond = (done - doneBefore) * 1e9 / nanos;
         sentMax = 0;
         finish();
-        return new Sample(perSecond, cpu / nanos, errors, firstError);
+        return new Sample(perSecond, cpu / nanos, serverMicros, errors, firstError);
     }
 
     private void begin(long commands) throws IOException {
