@@ -45,6 +45,10 @@ These commands change the members of a running cluster, and are safe to repeat. 
   --redis              for make and deploy: open port P+260+N for Redis clients and P+270+N for Redis Cluster clients
   --http               for make and deploy: open port P+280+N for the HTTP API, metrics and health checks
                        They stay open until you deploy with --no-redis or --no-http. Without --secure, they have no passwords.
+  --early-commit       let followers confirm writes to nearby clients; see docs/regions.md
+  --data-format 4      use data format 4, which is faster for binary values; version 0.2.0 cannot read it
+  --read-lease-prefix PREFIX
+                       give every node a read lease for the keys with this prefix; needs --data-format 4, and may be repeated
   --settings FILE      additional settings for every node, such as leader placement; see deploy/local/node0.yaml
   --jvm OPTIONS        JVM options that replace those of deploy/jvm.options
   --wait SECONDS       how long to wait for the machines to become ready (default: 600), and for a healthy cluster at
@@ -337,6 +341,9 @@ over_ssh() { # COMMAND [ARGUMENT...]
   for option in redis http; do
     if [ "${!option}" = yes ] && [ "$1" != upgrade ]; then arguments+=("--$option"); fi
   done
+  [ "$early_commit" = no ] || arguments+=(--early-commit)
+  [ -z "$data_format" ] || arguments+=(--data-format "$data_format")
+  for option in ${prefix_options[@]+"${prefix_options[@]}"}; do arguments+=(--read-lease-prefix "${option#*=}"); done
   arguments+=(--certs "$certs")
   # The option of make applies only to the first deployment, because each further one would move a running cluster to the next stage.
   if was_given --secure || [[ "$1" = deploy && "$secure" = yes && ! -d "$certs" ]]; then arguments+=(--secure); fi

@@ -32,7 +32,8 @@ add_without() { without+=(--without "$1"); }
 
 read_options() { # ARGUMENT...
   read_arguments "--name --project --regions --zones --machine-type --disk-type --disk-size --state --user --base-port --profile
-    --settings --jvm --wait=wait_seconds --without" "--redis --http --no-redis --no-http --secure --yes --dry-run --" "$@"
+    --settings --jvm --wait=wait_seconds --without --data-format --read-lease-prefix" \
+    "--early-commit --redis --http --no-redis --no-http --secure --yes --dry-run --" "$@"
   [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 }
 
@@ -52,6 +53,8 @@ check_options() {
   number --wait "$wait_seconds" 1 7200
   matches "$user" '[a-z_][a-z0-9_-]{0,31}' || fail "'$user' is not a valid user name"
   case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, geo or assignment, not '$profile'" ;; esac
+  check_layout_options
+  if [ "$command" = make ] && [ -n "$(layout_settings)" ]; then fail "give --early-commit and --data-format to deploy, not to make"; fi
   if was_given --regions && was_given --zones; then fail "use --regions or --zones, not both"; fi
   set_zones
 }

@@ -115,6 +115,7 @@ change_members() { # call ask_for_members first
     add:remove) run_kv members replace $former $adding --yes ;;
   esac || fail "the change is not complete. To finish it, run this command again.${adding:+ To give it up, run remove-node $adding.}"
   for id in $removing; do delete_node "$id"; done
+  grant_read_leases "$adding"
 }
 
 # Once the members have changed, clients get addresses from the log, and the log also has the regions and priorities.
@@ -129,4 +130,39 @@ update_members() { # WANTED
       || fail "the cluster did not accept the changes to node $id; run this command again"
     say "node $id was updated in the cluster's list of members"
   done <<< "$1"
+}
+
+# ---------------------------------------------------------------------------------------------- layout
+
+# The options --early-commit, --data-format and --read-lease-prefix. The last is kept in the form that kv takes.
+early_commit=no
+data_format=""
+prefix_options=()
+
+check_layout_options() {
+  local option
+  ! was_given --data-format || [ "$data_format" = 4 ] || fail "--data-format must be 4, not '$data_format'"
+  [ "${#prefix_options[@]}" -gt 0 ] || return 0
+  case "$command" in upgrade | remove-node) fail "--read-lease-prefix is not an option of $command" ;; esac
+  [ "$data_format" = 4 ] || fail "--read-lease-prefix needs --data-format 4, after which the cluster cannot return to version 0.2.0"
+  [ "${#prefix_options[@]}" -le 8 ] || fail "--read-lease-prefix may be given at most 8 times"
+  for option in "${prefix_options[@]}"; do
+    option="${option#*=}"
+    [[ -n "$option" && "$(printf %s "$option" | wc -c)" -le 64 ]] || fail "--read-lease-prefix must have 1 to 64 bytes, unlike '$option'"
+  done
+}
+
+layout_settings() {
+  [ "$early_commit" = no ] || say "earlyCommit: true"
+  [ -z "$data_format" ] || say "dataFormat: $data_format"
+}
+
+# Read leases are part of the member list in the log, so a setting could not change those of a running cluster.
+grant_read_leases() { # IDS
+  local id
+  [ "${#prefix_options[@]}" -gt 0 ] || return 0
+  run_kv upgrade-format --yes < /dev/null || fail "the cluster has not entered data format 4, which read leases for prefixes need"
+  for id in $1; do
+    run_kv members update "$id" "${prefix_options[@]}" < /dev/null || fail "node $id did not get its read lease; run this command again"
+  done
 }

@@ -47,7 +47,11 @@ read_arguments() { # VALUED FLAGS ARGUMENT...
     case "$kind:$1" in
       valued:*)
         [ $# -ge 2 ] || fail "$1 needs a value"
-        if [ "$1" = --without ]; then add_without "$2"; else eval "${variable//-/_}=\$2"; fi
+        case "$1" in
+          --without) add_without "$2" ;;
+          --read-lease-prefix) prefix_options+=("$1=$2") ;;
+          *) eval "${variable//-/_}=\$2" ;;
+        esac
         shift
         ;;
       flag:--)

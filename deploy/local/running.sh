@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154,SC2034
 # The commands of up.sh for a cluster that is already running. up.sh sources this file. It runs on bash 3.2 and later.
 
-# Sets $base and $profile as the running nodes have them, unless they were given as options.
+# Sets $base, $profile, $early_commit and $data_format as the running nodes have them, unless they were given as options.
 read_running_options() {
   local id file text port
   id="$(running_ids)"
@@ -12,6 +12,8 @@ read_running_options() {
   text="$(read_small_file "$file" || true)"
   port="$(printf '%s\n' "$text" | sed -n "s/^  - {id: $id, .*client: \"127.0.0.1:\([0-9]*\)\".*/\1/p")"
   if [ -n "$port" ] && ! was_given --base-port; then base=$((port - 200 - id)); fi
+  if grep -qx 'earlyCommit: true' <<< "$text"; then early_commit=yes; fi
+  if grep -qx 'dataFormat: 4' <<< "$text" && ! was_given --data-format; then data_format=4; fi
   text="$(printf '%s\n' "$text" | sed -n 's/^profile: \([a-z]*\)$/\1/p')"
   if [ -n "$text" ] && ! was_given --profile; then profile="$text"; fi
 }

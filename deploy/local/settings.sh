@@ -28,6 +28,7 @@ profile: $profile
 redis: {port: $(redis_port "$1" "$base"), clusterPort: $(redis_cluster_port "$1" "$base"), optional: true}
 http: {port: $(http_port "$1" "$base"), optional: true}
 END
+  layout_settings
   [ "$secure" = no ] || say "$security_line"
 }
 

@@ -20,6 +20,7 @@ me="up.sh"
 usage() {
   cat << 'END'
 usage: up.sh [--nodes N] [--data DIR] [--base-port P] [--profile lan|geo|assignment] [--secure] [--wait SECONDS] [--detach]
+             [--early-commit] [--data-format 4] [--read-lease-prefix PREFIX]
        up.sh COMMAND [--data DIR] [--wait SECONDS] [--yes]
 Without a command, the script starts the cluster. The commands change a running cluster, and are safe to repeat:
   upgrade               restarts the nodes with the current build, one at a time, the leader last, and only while all are healthy
@@ -34,6 +35,11 @@ Without a command, the script starts the cluster. The commands change a running 
   --profile NAME  the timing profile (default: lan)
   --secure        use TLS and authentication on all ports; creates certificates in DIR/certs, and DIR/env.sh, which you source to
                   connect as root. The directory stays secured from then on, even without this option.
+  --early-commit  let followers confirm writes to nearby clients; see docs/regions.md
+  --data-format 4
+                  use data format 4, which is faster for binary values; version 0.2.0 cannot read it
+  --read-lease-prefix PREFIX
+                  give every node a read lease for the keys with this prefix; needs --data-format 4, and may be repeated
   --wait SECONDS  how long to wait for a healthy cluster (default: 300); a start that takes longer stops the nodes
   --detach        leave the nodes running and return; down.sh stops them
   --yes           do not ask for confirmation
@@ -60,7 +66,8 @@ case "${1:-}" in
     ;;
 esac
 
-read_arguments "--nodes --data --base-port=base --profile --wait=wait_seconds" "--secure --detach --yes" "$@"
+read_arguments "--nodes --data --base-port=base --profile --wait=wait_seconds --data-format --read-lease-prefix" \
+  "--early-commit --secure --detach --yes" "$@"
 [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 for option in nodes base wait_seconds; do # leading zeros are allowed
   if [[ "${!option}" =~ ^0+([0-9]+)$ ]]; then printf -v "$option" %s "${BASH_REMATCH[1]}"; fi
@@ -121,6 +128,7 @@ else
   recorded_members | check_members "${ids[*]}" "--nodes $nodes" "--nodes COUNT, or start a new cluster in another directory with --data"
 fi
 nodes="${#ids[@]}"
+check_layout_options
 read_security
 
 # ---------------------------------------------------------------------------------------------- tools
@@ -162,7 +170,7 @@ addresses_of() { # IDS: in the form that kv --cluster accepts
 cluster="$(addresses_of "${ids[*]}")"
 
 conf_folder="$data"
-if [ "${ids[*]} $base $profile $data $secure" = "0 1 2 7000 lan assignment no" ]; then conf_folder="$here"; fi
+if [ "${ids[*]} $base $profile $data $secure$(layout_settings)" = "0 1 2 7000 lan assignment no" ]; then conf_folder="$here"; fi
 
 # ---------------------------------------------------------------------------------------------- nodes
 
@@ -290,6 +298,7 @@ if ! await_status "$deadline" is_up "${kv[@]}" --cluster "$cluster"; then
 fi
 say "$table"
 if [ "$has_changed" = yes ]; then update_members "$(generated_addresses)"; fi
+grant_read_leases "${ids[*]}"
 
 # This reads the nodes' logs instead of trying ports. An open port may belong to another program, and the user may have changed the settings.
 listener() { # SETTING: prints HOST:PORT of the first node that has this listener

@@ -44,6 +44,10 @@ above all earlier ones, and the options of the last deploy. Delete the line of a
   --bind ADDRESS     the address to listen on, if it differs from the one in the inventory; 0.0.0.0 means all interfaces
   --redis            open port P+260+N for Redis clients and P+270+N for Redis Cluster clients
   --http             open port P+280+N for the HTTP API, metrics and health checks
+  --early-commit     let followers confirm writes to nearby clients; see docs/regions.md
+  --data-format 4    use data format 4, which is faster for binary values; version 0.2.0 cannot read it
+  --read-lease-prefix PREFIX
+                     give every node a read lease for the keys with this prefix; needs --data-format 4, and may be repeated
   --settings FILE    additional settings for every node; see deploy/local/node0.yaml
   --jvm OPTIONS      JVM options that replace those of deploy/jvm.options (by default, the nodes on a host share a heap
                      of 40% of its memory)
@@ -96,7 +100,7 @@ add_without() { # ID
   without="$without${without:+ }$1"
 }
 read_arguments "--inventory --ssh-config --base-port --cluster-id --profile --bind --settings --jvm --runner --dir --certs
-  --wait=wait_seconds --without" "--yes --secure --redis --http --dry-run --" "$@"
+  --wait=wait_seconds --without --data-format --read-lease-prefix" "--early-commit --yes --secure --redis --http --dry-run --" "$@"
 [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 [ "$command" != kv ] || [ "${#kv_arguments[@]}" -gt 0 ] || fail "kv needs its arguments after --, as in: kv -- user list"
 
@@ -104,7 +108,7 @@ read_arguments "--inventory --ssh-config --base-port --cluster-id --profile --bi
 number --base-port "$base_port" 1024 55000
 number --wait "$wait_seconds" 1 86400
 if [ "$command" = upgrade ]; then
-  for option in --profile --bind --redis --http --settings --jvm --runner; do
+  for option in --profile --bind --redis --http --settings --jvm --runner --early-commit --data-format; do
     ! was_given "$option" || fail "upgrade keeps the settings that the nodes have; to change $option, use deploy"
   done
 elif [ -n "$without" ] && [ "$command" != renew-certs ]; then
@@ -113,6 +117,7 @@ fi
 case "$cluster_id" in '' | *[!A-Za-z0-9._-]*) fail "--cluster-id may contain only letters, digits, dots, dashes and underscores, not '$cluster_id'" ;; esac
 case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, geo or assignment, not '$profile'" ;; esac
 case "$bind" in *[!A-Za-z0-9._-]*) fail "--bind must be a host name or an IPv4 address, not '$bind'" ;; esac
+check_layout_options
 check_path --settings "$settings"
 [ -z "$settings" ] || check_input_file file "$settings"
 case "$jvm" in *[!A-Za-z0-9._:=,@%+/\ -]*) fail "--jvm must be options without quotes or special characters, not '$jvm'" ;; esac
@@ -132,6 +137,9 @@ for option in redis http; do
   if [ "${!option}" = yes ] && grep -q "^$option:" <<< "$further"; then
     fail "--$option conflicts with the setting '$option' in $settings; leave out the option, and set the port and bindAddress in that file"
   fi
+done
+for option in $(layout_settings | cut -d: -f1); do
+  ! grep -q "^$option:" <<< "$further" || fail "$option is set both by an option and in $settings; leave one of them out"
 done
 read_security_options
 set_up_ssh "$inventory" "$ssh_config"
@@ -236,6 +244,7 @@ settings_of() { # INDEX
   node_settings "$1" "$cluster_id" "$profile" "$base_port" "$bind"
   listener_settings "$1" "$base_port" "$bind" "$redis" "$http"
   security_settings "${ids[$1]}"
+  layout_settings
   printf '%s\n' "$further" # its last line may lack a line break
 }
 
@@ -263,6 +272,7 @@ deploy() {
   rolling_restart "$stopped" "$running"
   if [ -z "$running" ]; then on_any_node status "$cluster" "$wait_seconds"; else say "$table"; fi
   if [ "$command" = deploy ] && [ -n "$(newest_change_in <<< "$records")" ]; then update_members "$(members_of_inventory)"; fi
+  grant_read_leases "$nodes"
   [ "$command" = upgrade ] || explain_security
 }
 

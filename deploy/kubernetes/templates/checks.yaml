@@ -16,6 +16,12 @@
 {{- if and .Values.settings.security (eq .Values.tls.mode "none") }}
   {{- fail "settings.security has no effect while tls.mode is none" }}
 {{- end }}
+{{- if and .Values.readLeasePrefixes (ne (toString .Values.settings.dataFormat) "4") }}
+  {{- fail "readLeasePrefixes needs settings.dataFormat=4, after which the cluster cannot return to version 0.2.0" }}
+{{- end }}
+{{- if and .Values.readLeasePrefixes .Values.settings.strictLease }}
+  {{- fail "readLeasePrefixes cannot be combined with settings.strictLease" }}
+{{- end }}
 {{- if ne (values .Values.ports | toStrings | uniq | len) (len .Values.ports) }}
   {{- fail "the values in ports must all differ" }}
 {{- end }}

@@ -58,6 +58,10 @@ variant 'tls.mode=secrets,tls.secrets.node=own,tls.caConfigMap=cas,backup.enable
 variant tls.mode=secrets,clusterId=new,restore.claim=b,restore.file=f,restore.withoutUsers=true "Job Job PersistentVolumeClaim" \
   "replicas: 0" --without-users "sync-options: Prune=false,Delete=false" 'restoreFile: "f"'
 
+variant 'tls.mode=none,settings.dataFormat=4,settings.earlyCommit=true,readLeasePrefixes={config/,a b}' "Job Job" \
+  "dataFormat: 4" "earlyCommit: true" '"--read-lease-prefix=config/"' '"--read-lease-prefix=a b"'
+
+refused 'readLeasePrefixes={config/}' settings.dataFormat=4
 refused replicas=0 replicas
 refused replica=5 replica
 refused tls.mode=off mode

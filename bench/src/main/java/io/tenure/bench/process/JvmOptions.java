@@ -41,11 +41,14 @@ public final class JvmOptions {
     }
 
     /** Lists the options for a report, and says whether the launcher would choose them for so many nodes on one machine. */
-public static String describe(List<String> options, int nodes) {
-return String.join(" ", options) + (options.equals(deployed(nodes)) ? ", which is exactly what bin/tenure sets with TENURE_NODES_PER_HOST=" + nodes : ", which is not what bin/tenure sets");
-}
+    public static String describe(List<String> options, int nodes) {
+        return String.join(" ", options)
+                + (options.equals(deployed(nodes))
+                        ? ", which is exactly what bin/tenure sets with TENURE_NODES_PER_HOST=" + nodes
+                        : ", which is not what bin/tenure sets");
+    }
 
-private static String shared(String option, int nodes) {
+    private static String shared(String option, int nodes) {
         if (!option.startsWith(HEAP_MAX)) {
             return option;
         }

@@ -9,9 +9,9 @@ import java.util.Optional;
 /** What one thread of a process is doing, as Linux tells it. Any thread. */
 public final class ThreadState {
     /** The thread of a node that serves all sockets. */
-public static final String NETWORK = "tenure-network";
+    public static final String NETWORK = "tenure-network";
 
-private final Path stat;
+    private final Path stat;
 
     private ThreadState(Path stat) {
         this.stat = stat;
@@ -40,12 +40,12 @@ private final Path stat;
     }
 
     /** The CPU time that it has used, in the kernel too. It is 0 once it has ended, or if the kernel does not count it. */
-public long cpuNanos() throws IOException {
-String line = read(stat.resolveSibling("schedstat"));
-return line.isEmpty() ? 0 : Long.parseLong(line.substring(0, line.indexOf(' ')));
-}
+    public long cpuNanos() throws IOException {
+        String line = read(stat.resolveSibling("schedstat"));
+        return line.isEmpty() ? 0 : Long.parseLong(line.substring(0, line.indexOf(' ')));
+    }
 
-/** Empty if the thread has ended. */
+    /** Empty if the thread has ended. */
     private static String read(Path file) throws IOException {
         try {
             return Files.readString(file);

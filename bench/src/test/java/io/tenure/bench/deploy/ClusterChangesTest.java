@@ -65,6 +65,32 @@ final class ClusterChangesTest {
     }
 
     @Test
+    void aNewNodeGetsTheReadLeaseOfTheOptions() throws Exception {
+        Shell added = change(
+                "read_arguments --read-lease-prefix '' --read-lease-prefix config/ --read-lease-prefix 'a *';",
+                "add-node 5",
+                "0 2 3");
+
+        assertThat(added.output())
+                .endsWith(
+                        "kv upgrade-format --yes\nkv members update 5 --read-lease-prefix=config/ --read-lease-prefix=a *\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--data-format 3, must be 4",
+        "--read-lease-prefix a, needs --data-format 4",
+        "--data-format 4 --read-lease-prefix \"\", 1 to 64 bytes"
+    })
+    void aLayoutThatTheClusterWouldRefuseIsRefusedFirst(String options, String message) throws Exception {
+        Shell checked = run("command=deploy; read_arguments '--data-format --read-lease-prefix' '' " + options
+                + "; check_layout_options");
+
+        assertThat(checked.exitCode()).isEqualTo(1);
+        assertThat(checked.output()).contains(message);
+    }
+
+    @Test
     void noNodeIsRestartedWhileAnotherCannotVote() throws Exception {
         Path directory = Files.createDirectory(scratch.resolve("logs_node_2"));
         Files.writeString(directory.resolve("metadata.txt"), "node 2\nrejoining true\n");

@@ -53,7 +53,7 @@ public final class EtcdPeer implements PeerSystem {
         return List.of(
                 "default settings: fsync on, heartbeat 100 ms, election 1000 ms, a snapshot every 100,000 entries",
                 "linearizable range, its default",
-"a quota of 8 GiB instead of 2 GiB, which the old versions of large values would fill",
+                "a quota of 8 GiB instead of 2 GiB, which the old versions of large values would fill",
                 EtcdContender.CLIENTS + " clients, connected to the first leader",
                 "for the failover, one client of all nodes, whose writes time out after "
                         + EtcdContender.FAILOVER_TIMEOUT_MILLIS + " ms");
@@ -85,7 +85,7 @@ public final class EtcdPeer implements PeerSystem {
                 "--initial-cluster=" + members,
                 "--initial-cluster-state=new",
                 "--quota-backend-bytes=" + (8L << 30),
-"--logger=zap",
+                "--logger=zap",
                 "--log-level=error"));
     }
 

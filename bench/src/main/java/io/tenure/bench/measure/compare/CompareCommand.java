@@ -83,14 +83,13 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--workloads",
             paramLabel = "A,B,...",
             split = ",",
-            description =
-                    "of ${COMPLETION-CANDIDATES} (all)")
+            description = "of ${COMPLETION-CANDIDATES} (all)")
     private List<Line> lines = List.of(Line.values());
 
     @Option(names = "--no-floors", description = "leave out the echo servers, which show what the machine allows")
-private boolean skipsFloors;
+    private boolean skipsFloors;
 
-@Option(names = "--kills", paramLabel = "N", description = "leaders killed a round (${DEFAULT-VALUE})")
+    @Option(names = "--kills", paramLabel = "N", description = "leaders killed a round (${DEFAULT-VALUE})")
     private int kills = 2;
 
     @Option(names = "--preload", paramLabel = "N", description = "keys written before measuring (${DEFAULT-VALUE})")
@@ -105,7 +104,8 @@ private boolean skipsFloors;
     @Option(
             names = "--jvm-options",
             paramLabel = "OPTIONS",
-            description = "of all JVMs, except the nodes of tenure-plain. Without it, Tenure's nodes have the options of bin/tenure, and all others have ${DEFAULT-VALUE}")
+            description =
+                    "of all JVMs, except the nodes of tenure-plain. Without it, Tenure's nodes have the options of bin/tenure, and all others have ${DEFAULT-VALUE}")
     private String jvmOptions = JVM_OPTIONS;
 
     @Spec
@@ -144,14 +144,16 @@ private boolean skipsFloors;
                     preload,
                     kills,
                     allSystems(),
-                    lines, !skipsFloors,
+                    lines,
+                    !skipsFloors,
                     folder);
             Systems programs = new Systems(
                     node,
                     before == null ? null : before.toAbsolutePath(),
                     bench,
                     root.resolve("bench/peers/target/peers.jar"),
-                    options, tenureOptions());
+                    options,
+                    tenureOptions());
             Path to = out != null ? out : root.resolve("bench/target/results");
             Results results = new Comparison(plan, programs, CompareCommand::tell)
                     .run((done, soFar) -> write(to, soFar, plan.withRounds(done), machine));
@@ -164,10 +166,12 @@ private boolean skipsFloors;
     }
 
     private List<String> tenureOptions() {
-return spec.commandLine().getParseResult().hasMatchedOption("--jvm-options") ? JvmOptions.split(JvmOptions.shortCompiles() + " " + jvmOptions) : JvmOptions.deployed(Systems.NODES);
-}
+        return spec.commandLine().getParseResult().hasMatchedOption("--jvm-options")
+                ? JvmOptions.split(JvmOptions.shortCompiles() + " " + jvmOptions)
+                : JvmOptions.deployed(Systems.NODES);
+    }
 
-private List<String> allSystems() {
+    private List<String> allSystems() {
         List<String> names = new ArrayList<>(systems);
         if (before != null && !names.contains(Systems.BEFORE)) {
             names.add(names.indexOf(Systems.TENURE) + 1, Systems.BEFORE);

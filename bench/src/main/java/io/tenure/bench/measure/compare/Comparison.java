@@ -139,7 +139,8 @@ final class Comparison {
         try {
             if (!line.isLoad()) {
                 for (int kill = 0; kill < plan.kills(); kill++) {
-                    add(new Results.Sample(name, round, line, kill(name, round, contestant, driver, kill == plan.kills() - 1)));
+                    add(new Results.Sample(
+                            name, round, line, kill(name, round, contestant, driver, kill == plan.kills() - 1)));
                 }
             } else if (line.opsPerSecond() > 0 && line.opsPerSecond() > fullRate(name)) {
                 trouble(new Results.Trouble(name, round, line, "left out, as it is more than W1024 did"));
@@ -190,11 +191,13 @@ final class Comparison {
     }
 
     private static String loadOrder(Line line, double warmupSeconds, double seconds) {
-return "load " + line.workload() + " " + line.outstanding() + " " + warmupSeconds + " " + seconds + " " + line.opsPerSecond() + " " + line.clients() + " " + line.payload();
-}
+        return "load " + line.workload() + " " + line.outstanding() + " " + warmupSeconds + " " + seconds + " "
+                + line.opsPerSecond() + " " + line.clients() + " " + line.payload();
+    }
 
-/** Kills the leader under load, and starts it again unless nothing follows. */
-private Map<String, Double> kill(String name, int round, Contestant contestant, DriverProcess driver, boolean isLast)
+    /** Kills the leader under load, and starts it again unless nothing follows. */
+    private Map<String, Double> kill(
+            String name, int round, Contestant contestant, DriverProcess driver, boolean isLast)
             throws IOException, InterruptedException {
         driver.order("outage-begin " + Line.FAILOVER.outstanding(), ORDER_PATIENCE);
         Await.pause(BEFORE_KILL);
@@ -207,8 +210,10 @@ private Map<String, Double> kill(String name, int round, Contestant contestant, 
             tellOfFailures(name, round, Line.FAILOVER, answer);
             return figures(answer);
         } finally {
-            if (!isLast) { contestant.restart(leader);
-            Await.pause(contestant.restartTime()); }
+            if (!isLast) {
+                contestant.restart(leader);
+                Await.pause(contestant.restartTime());
+            }
         }
     }
 

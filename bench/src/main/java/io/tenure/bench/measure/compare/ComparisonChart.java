@@ -19,7 +19,9 @@ final class ComparisonChart {
     private static final int COLUMNS = 2;
     private static final List<String> LABELS = List.of(
             "W1024 SET/s",
-            "W64 SET/s", "W_JSON4K SET/s", "W_JSON100K SET/s",
+            "W64 SET/s",
+            "W_JSON4K SET/s",
+            "W_JSON100K SET/s",
             "W1 p50, us",
             "W64 p99, us",
             "M64 SET/s",

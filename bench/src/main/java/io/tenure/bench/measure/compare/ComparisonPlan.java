@@ -1,11 +1,11 @@
 package io.tenure.bench.measure.compare;
 
-import java.util.stream.Stream;
 import io.tenure.bench.load.Workload;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What a comparison consists of.
@@ -31,7 +31,8 @@ record ComparisonPlan(
         int preload,
         int kills,
         List<String> systems,
-        List<Line> lines, boolean measuresFloors,
+        List<Line> lines,
+        boolean measuresFloors,
         Path folder) {
     /** Window of {@link Line#COLD}. */
     static final int COLD_SECONDS = 20;
@@ -41,7 +42,11 @@ record ComparisonPlan(
     ComparisonPlan {
         systems = List.copyOf(systems);
         // Some go by the figures of earlier ones.
-        lines = lines.stream().flatMap(line -> Stream.of(line, line.ofOtherSystems())).distinct().sorted().toList();
+        lines = lines.stream()
+                .flatMap(line -> Stream.of(line, line.ofOtherSystems()))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** The floors, then the systems: backwards in every second round, so that a machine's drift favours none. */
@@ -50,7 +55,9 @@ record ComparisonPlan(
         if (round % 2 == 0) {
             Collections.reverse(names);
         }
-        if (measuresFloors) { names.addAll(0, List.of(Systems.ECHO, Systems.FORCING_ECHO)); }
+        if (measuresFloors) {
+            names.addAll(0, List.of(Systems.ECHO, Systems.FORCING_ECHO));
+        }
         names.removeIf(name -> lines.stream().noneMatch(line -> Systems.runs(name, line)));
         return names;
     }
@@ -70,13 +77,23 @@ record ComparisonPlan(
             case COLD -> 0;
             case COLD1024 -> COLD_SECONDS - COLD1024_WINDOW_SECONDS / 2.0;
             // The compilers have seen only small values so far.
-default -> line.hasLargeValues() && line.workload() == Workload.SET ? 2 * warmupSeconds : warmupSeconds;
+            default -> line.hasLargeValues() && line.workload() == Workload.SET ? 2 * warmupSeconds : warmupSeconds;
         };
     }
 
     /** The same with another number of rounds. */
     ComparisonPlan withRounds(int count) {
         return new ComparisonPlan(
-                count, settleSeconds, warmupSeconds, seconds, steadySeconds, preload, kills, systems, lines, measuresFloors, folder);
+                count,
+                settleSeconds,
+                warmupSeconds,
+                seconds,
+                steadySeconds,
+                preload,
+                kills,
+                systems,
+                lines,
+                measuresFloors,
+                folder);
     }
 }

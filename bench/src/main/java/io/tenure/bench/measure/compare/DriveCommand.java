@@ -58,12 +58,16 @@ public final class DriveCommand implements Callable<Integer> {
         }
 
         @Override
-public CompletableFuture<?> setBytes(String key, byte[] value) { return target.setBytes(key, value); }
+        public CompletableFuture<?> setBytes(String key, byte[] value) {
+            return target.setBytes(key, value);
+        }
 
-@Override
-public CompletableFuture<byte[]> getBytes(String key) { return target.getBytes(key); }
+        @Override
+        public CompletableFuture<byte[]> getBytes(String key) {
+            return target.getBytes(key);
+        }
 
-@Override
+        @Override
         public Failure failure(Throwable error) {
             return target.failure(error);
         }

@@ -3,7 +3,6 @@ package io.tenure.bench.measure.compare;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tenure.bench.fault.failover.Outage;
-import io.tenure.bench.load.KeyDistribution;
 import io.tenure.bench.load.Latencies;
 import io.tenure.bench.load.Load;
 import io.tenure.bench.load.LoadPlan;
@@ -52,9 +51,9 @@ public final class Driver {
     private final PrintStream answers;
 
     /** The large values that were last written to all their keys. */
-private Payload preloaded;
+    private Payload preloaded;
 
-private Load outageLoad;
+    private Load outageLoad;
     private final Outage outage = new Outage();
 
     /** Prepares; the contender stays the caller's. */
@@ -105,7 +104,8 @@ private Load outageLoad;
     }
 
     static LoadPlan plan(Workload workload, int outstanding) {
-        return Payload.SMALL.plan(workload, outstanding, 0); }
+        return Payload.SMALL.plan(workload, outstanding, 0);
+    }
 
     private ObjectNode ready(Duration patience) throws InterruptedException, ExecutionException, TimeoutException {
         long start = System.nanoTime();
@@ -195,11 +195,11 @@ private Load outageLoad;
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         double opsPerSecond = order.length > 5 ? Double.parseDouble(order[5]) : 0;
         int clients = order.length > 6 ? Integer.parseInt(order[6]) : 1;
-Payload payload = order.length > 7 ? Payload.valueOf(order[7]) : Payload.SMALL;
-if (payload != Payload.SMALL && payload != preloaded) {
-Preload.run(payload.plan(Workload.SET, 1, 0), List.of(contender));
-preloaded = payload;
-}
+        Payload payload = order.length > 7 ? Payload.valueOf(order[7]) : Payload.SMALL;
+        if (payload != Payload.SMALL && payload != preloaded) {
+            Preload.run(payload.plan(Workload.SET, 1, 0), List.of(contender));
+            preloaded = payload;
+        }
         List<Target> others = new ArrayList<>();
         try {
             connect(clients, others);

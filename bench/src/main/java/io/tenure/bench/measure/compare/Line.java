@@ -1,8 +1,8 @@
 package io.tenure.bench.measure.compare;
 
-import java.util.stream.Stream;
-import java.util.Locale;
 import io.tenure.bench.load.Workload;
+import java.util.Locale;
+import java.util.stream.Stream;
 
 /** One thing that is measured of every system. */
 public enum Line {
@@ -33,39 +33,41 @@ public enum Line {
     /** Compare-and-set, 1,024 under way. */
     C1024(Workload.CAS, 1024),
     // Writes of large values, each followed by linearizable reads of the same values.
-W_LETTERS4K(Workload.SET, 64, Payload.LETTERS_4K),
-R_LETTERS4K(Workload.GET, 64, Payload.LETTERS_4K),
-W_JSON4K(Workload.SET, 64, Payload.JSON_4K),
-R_JSON4K(Workload.GET, 64, Payload.JSON_4K),
-W_NONLATIN4K(Workload.SET, 64, Payload.NON_LATIN_4K),
-R_NONLATIN4K(Workload.GET, 64, Payload.NON_LATIN_4K),
-W_RANDOM4K(Workload.SET, 64, Payload.RANDOM_4K),
-R_RANDOM4K(Workload.GET, 64, Payload.RANDOM_4K),
-W_JSON100K(Workload.SET, 8, Payload.JSON_100K),
-R_JSON100K(Workload.GET, 8, Payload.JSON_100K),
-W_RANDOM100K(Workload.SET, 8, Payload.RANDOM_100K),
-R_RANDOM100K(Workload.GET, 8, Payload.RANDOM_100K),
-/** The longest gap in a stream of writes when the leader is killed. */
+    W_LETTERS4K(Workload.SET, 64, Payload.LETTERS_4K),
+    R_LETTERS4K(Workload.GET, 64, Payload.LETTERS_4K),
+    W_JSON4K(Workload.SET, 64, Payload.JSON_4K),
+    R_JSON4K(Workload.GET, 64, Payload.JSON_4K),
+    W_NONLATIN4K(Workload.SET, 64, Payload.NON_LATIN_4K),
+    R_NONLATIN4K(Workload.GET, 64, Payload.NON_LATIN_4K),
+    W_RANDOM4K(Workload.SET, 64, Payload.RANDOM_4K),
+    R_RANDOM4K(Workload.GET, 64, Payload.RANDOM_4K),
+    W_JSON100K(Workload.SET, 8, Payload.JSON_100K),
+    R_JSON100K(Workload.GET, 8, Payload.JSON_100K),
+    W_RANDOM100K(Workload.SET, 8, Payload.RANDOM_100K),
+    R_RANDOM100K(Workload.GET, 8, Payload.RANDOM_100K),
+    /** The longest gap in a stream of writes when the leader is killed. */
     FAILOVER(Workload.SET, 16);
 
     private final Workload workload;
     private final int outstanding;
     private final int opsPerSecond;
     private final int clients;
-private final Payload payload;
+    private final Payload payload;
 
     Line(Workload workload, int outstanding) {
         this(workload, outstanding, 0, 1);
     }
 
     Line(Workload workload, int outstanding, int opsPerSecond, int clients) {
-this(workload, outstanding, opsPerSecond, clients, Payload.SMALL);
-}
+        this(workload, outstanding, opsPerSecond, clients, Payload.SMALL);
+    }
 
-Line(Workload workload, int outstanding, Payload payload) { this(workload, outstanding, 0, 1, payload); }
+    Line(Workload workload, int outstanding, Payload payload) {
+        this(workload, outstanding, 0, 1, payload);
+    }
 
-Line(Workload workload, int outstanding, int opsPerSecond, int clients, Payload payload) {
-this.payload = payload;
+    Line(Workload workload, int outstanding, int opsPerSecond, int clients, Payload payload) {
+        this.payload = payload;
         this.opsPerSecond = opsPerSecond;
         this.clients = clients;
         this.workload = workload;
@@ -97,20 +99,31 @@ this.payload = payload;
         return this != FAILOVER;
     }
 
-Payload payload() { return payload; }
+    Payload payload() {
+        return payload;
+    }
 
-boolean hasLargeValues() { return payload != Payload.SMALL; }
+    boolean hasLargeValues() {
+        return payload != Payload.SMALL;
+    }
 
-/** The line that the other systems run in place of this one. */
-Line ofOtherSystems() {
-return !hasLargeValues() ? this : Stream.of(values()).filter(line -> line.workload == workload && line.payload == payload.ofOtherSystems()).findAny().orElseThrow();
-}
+    /** The line that the other systems run in place of this one. */
+    Line ofOtherSystems() {
+        return !hasLargeValues()
+                ? this
+                : Stream.of(values())
+                        .filter(line -> line.workload == workload && line.payload == payload.ofOtherSystems())
+                        .findAny()
+                        .orElseThrow();
+    }
 
-String operation() { return workload == Workload.CAS ? "Compare-and-set" : workload.name(); }
+    String operation() {
+        return workload == Workload.CAS ? "Compare-and-set" : workload.name();
+    }
 
-/** Its values and its concurrency, in words. */
-String conditions() {
-String pace = outstanding == 1 ? "one at a time" : String.format(Locale.ROOT, "%,d in flight", outstanding);
-return payload.title + ", " + (clients > 1 ? clients + " clients with one in flight each" : pace);
-}
+    /** Its values and its concurrency, in words. */
+    String conditions() {
+        String pace = outstanding == 1 ? "one at a time" : String.format(Locale.ROOT, "%,d in flight", outstanding);
+        return payload.title + ", " + (clients > 1 ? clients + " clients with one in flight each" : pace);
+    }
 }

@@ -25,10 +25,12 @@ final class MarkdownReport {
         MarkdownReport report = new MarkdownReport(results);
         report.header(plan, machine, chart);
         new PublishedTables(results, report.compared(), plan.rounds(), report.page).write();
-report.overview();
+        report.overview();
         report.ratios();
         report.rounds(plan);
-        if (plan.measuresFloors()) { report.floors(); }
+        if (plan.measuresFloors()) {
+            report.floors();
+        }
         report.troubles();
         report.systems();
         return report.page.markdown();
@@ -106,7 +108,13 @@ report.overview();
     }
 
     private void table(List<String> head, Predicate<Row> isShown, Function<Row, List<String>> cells) {
-        page.table(head, Row.ALL.stream().filter(row -> results.has(row.line())).filter(isShown).map(cells).toList());
+        page.table(
+                head,
+                Row.ALL.stream()
+                        .filter(row -> results.has(row.line()))
+                        .filter(isShown)
+                        .map(cells)
+                        .toList());
     }
 
     /** Returns the leading cells, followed by one for each system. */

@@ -1,10 +1,8 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.process.ThreadState;
-import java.util.OptionalInt;
-import java.util.Optional;
 import io.tenure.bench.process.Footprint;
 import io.tenure.bench.process.HeapAllocation;
+import io.tenure.bench.process.ThreadState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,20 +10,22 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 
 /** What the nodes of one system take of the machine while a window is measured. One thread. */
 final class NodeMeter implements AutoCloseable {
     /** The CPU time of the network thread of Tenure's leader for one operation. */
-static final String NETWORK_MICROS = "network_thread_us";
+    static final String NETWORK_MICROS = "network_thread_us";
 
-private static final double OPERATIONS = 100_000;
+    private static final double OPERATIONS = 100_000;
 
     private final Contestant contestant;
     private final List<HeapAllocation> heaps = new ArrayList<>();
     private final OptionalInt leader;
-private final Optional<ThreadState> networkThread;
-private long networkNanos;
-private Duration cpuBefore;
+    private final Optional<ThreadState> networkThread;
+    private long networkNanos;
+    private Duration cpuBefore;
     private long[] allocatedBefore;
     private Duration cpu;
     private long[] allocated;
@@ -35,8 +35,10 @@ private Duration cpuBefore;
     /** Gets ready, which costs the nodes something: to be called well before the window opens. */
     NodeMeter(Contestant contestant) throws IOException {
         this.contestant = contestant;
-leader = contestant.leader();
-networkThread = leader.isPresent() ? ThreadState.of(contestant.node(leader.getAsInt()).pid(), ThreadState.NETWORK) : Optional.empty();
+        leader = contestant.leader();
+        networkThread = leader.isPresent()
+                ? ThreadState.of(contestant.node(leader.getAsInt()).pid(), ThreadState.NETWORK)
+                : Optional.empty();
         try {
             for (int id : contestant.ids()) {
                 HeapAllocation.of(contestant.node(id).pid()).ifPresent(heaps::add);
@@ -49,27 +51,29 @@ networkThread = leader.isPresent() ? ThreadState.of(contestant.node(leader.getAs
 
     /** The window opens. */
     void begin() {
-networkNanos = networkNanosSoFar();
+        networkNanos = networkNanosSoFar();
         cpuBefore = contestant.cpuTime();
         allocatedBefore = allocatedSoFar();
     }
 
     /** The window closes. */
     void end() {
-networkNanos = networkNanosSoFar() - networkNanos;
+        networkNanos = networkNanosSoFar() - networkNanos;
         cpu = contestant.cpuTime().minus(cpuBefore);
         allocated = allocatedSoFar();
         Arrays.setAll(allocated, node -> allocated[node] - allocatedBefore[node]);
     }
 
     private long networkNanosSoFar() {
-try { return networkThread.isPresent() ? networkThread.get().cpuNanos() : 0; } catch (IOException e) {
-trouble = e;
-return 0;
-}
-}
+        try {
+            return networkThread.isPresent() ? networkThread.get().cpuNanos() : 0;
+        } catch (IOException e) {
+            trouble = e;
+            return 0;
+        }
+    }
 
-private long[] allocatedSoFar() {
+    private long[] allocatedSoFar() {
         long[] bytes = new long[heaps.size()];
         try {
             for (int i = 0; i < bytes.length; i++) {
@@ -85,8 +89,10 @@ private long[] allocatedSoFar() {
     void report(Map<String, Double> figures) throws IOException, InterruptedException {
         double operations = figures.get("ops");
         figures.put("cpu_s_per_100k", cpu.toMillis() / 1e3 * OPERATIONS / operations);
-        if (networkNanos > 0 && leader.equals(contestant.leader())) { figures.put(NETWORK_MICROS, networkNanos / 1e3 / operations); }
-double resident = 0;
+        if (networkNanos > 0 && leader.equals(contestant.leader())) {
+            figures.put(NETWORK_MICROS, networkNanos / 1e3 / operations);
+        }
+        double resident = 0;
         for (int id : contestant.ids()) {
             if (!contestant.node(id).isRunning()) {
                 throw new IOException("node " + id + " has ended; it said: "

@@ -1,85 +1,128 @@
 package io.tenure.bench.measure.compare;
 
 import io.tenure.bench.load.Page;
-import java.util.stream.Stream;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Locale;
-import java.util.Arrays;
 import io.tenure.bench.load.Rounded;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
 /** The tables that the README and docs/performance.md copy: the median and range of all rounds, rounded to two digits. */
 final class PublishedTables {
-private static final List<Row> HEADLINE = List.of(rate(Line.W1024), rate(Line.W64), rate(Line.W_JSON4K), rate(Line.W_JSON100K), latency(Line.W1, "p50"), latency(Line.W1, "p99"), rate(Line.R64),
-new Row("Longest outage after `kill -9` of the leader, in ms", Line.FAILOVER, "gap_ms", 0, false, Row.Floor.NONE));
+    private static final List<Row> HEADLINE = List.of(
+            rate(Line.W1024),
+            rate(Line.W64),
+            rate(Line.W_JSON4K),
+            rate(Line.W_JSON100K),
+            latency(Line.W1, "p50"),
+            latency(Line.W1, "p99"),
+            rate(Line.R64),
+            new Row(
+                    "Longest outage after `kill -9` of the leader, in ms",
+                    Line.FAILOVER,
+                    "gap_ms",
+                    0,
+                    false,
+                    Row.Floor.NONE));
 
-/** The loads that go as fast as warm nodes allow. */
-private static final List<Line> FULL_LOADS = Stream.of(Line.values()).filter(line -> line.isLoad() && line.opsPerSecond() == 0 && line != Line.COLD && line != Line.COLD1024).toList();
+    /** The loads that go as fast as warm nodes allow. */
+    private static final List<Line> FULL_LOADS = Stream.of(Line.values())
+            .filter(line -> line.isLoad() && line.opsPerSecond() == 0 && line != Line.COLD && line != Line.COLD1024)
+            .toList();
 
-private final Results results;
-private final List<SystemInfo> systems;
-private final int rounds;
-private final Page page;
+    private final Results results;
+    private final List<SystemInfo> systems;
+    private final int rounds;
+    private final Page page;
 
-PublishedTables(Results results, List<SystemInfo> systems, int rounds, Page page) {
-this.results = results;
-this.systems = systems;
-this.rounds = rounds;
-this.page = page;
-}
+    PublishedTables(Results results, List<SystemInfo> systems, int rounds, Page page) {
+        this.results = results;
+        this.systems = systems;
+        this.rounds = rounds;
+        this.page = page;
+    }
 
-void write() {
-page.heading(2, "Headline");
-page.paragraph("Each cell has the median and the range of all rounds, rounded to two digits. The last column divides Tenure's" + " median by the best other one, before rounding.");
-comparison(HEADLINE);
-page.heading(2, "Throughput");
-page.paragraph(String.format(Locale.ROOT, "Values of 4 KiB use %,d keys, and those of 100 KiB use %,d. Their writes get twice the warm-up. The other systems do" + " not look at a value, so their figures for indented JSON stand for all values of that size.", Payload.JSON_4K.keys, Payload.JSON_100K.keys));
-comparison(FULL_LOADS.stream().map(PublishedTables::rate).toList());
-page.heading(2, "Latency");
-comparison(FULL_LOADS.stream().map(line -> latency(line, "p99")).toList());
-networkThread();
-}
+    void write() {
+        page.heading(2, "Headline");
+        page.paragraph(
+                "Each cell has the median and the range of all rounds, rounded to two digits. The last column divides Tenure's"
+                        + " median by the best other one, before rounding.");
+        comparison(HEADLINE);
+        page.heading(2, "Throughput");
+        page.paragraph(String.format(
+                Locale.ROOT,
+                "Values of 4 KiB use %,d keys, and those of 100 KiB use %,d. Their writes get twice the warm-up. The other systems do"
+                        + " not look at a value, so their figures for indented JSON stand for all values of that size.",
+                Payload.JSON_4K.keys,
+                Payload.JSON_100K.keys));
+        comparison(FULL_LOADS.stream().map(PublishedTables::rate).toList());
+        page.heading(2, "Latency");
+        comparison(FULL_LOADS.stream().map(line -> latency(line, "p99")).toList());
+        networkThread();
+    }
 
-private static Row rate(Line line) { return new Row(line.operation() + "/s, " + line.conditions(), line, "ops_s", 0, true, Row.Floor.NONE); }
+    private static Row rate(Line line) {
+        return new Row(line.operation() + "/s, " + line.conditions(), line, "ops_s", 0, true, Row.Floor.NONE);
+    }
 
-private static Row latency(Line line, String percentile) {
-String label = line.operation() + ", " + line.conditions() + ", " + percentile + " in ms";
-return new Row(label, line, percentile + "_us", 0, false, Row.Floor.NONE);
-}
+    private static Row latency(Line line, String percentile) {
+        String label = line.operation() + ", " + line.conditions() + ", " + percentile + " in ms";
+        return new Row(label, line, percentile + "_us", 0, false, Row.Floor.NONE);
+    }
 
-private void comparison(List<Row> rows) {
-List<String> head = new ArrayList<>(List.of(""));
-systems.forEach(system -> head.add(system.title()));
-head.add("Tenure / best other");
-page.table(head, rows.stream().filter(row -> results.has(row.line())).map(this::cells).toList());
-}
+    private void comparison(List<Row> rows) {
+        List<String> head = new ArrayList<>(List.of(""));
+        systems.forEach(system -> head.add(system.title()));
+        head.add("Tenure / best other");
+        page.table(
+                head,
+                rows.stream()
+                        .filter(row -> results.has(row.line()))
+                        .map(this::cells)
+                        .toList());
+    }
 
-private List<String> cells(Row row) {
-List<String> cells = new ArrayList<>(List.of(row.label()));
-double divisor = row.figure().endsWith("_us") ? 1000 : 1;
-for (SystemInfo system : systems) {
-double[] values = Arrays.stream(row.rounds(results, system.name())).map(value -> value / divisor).toArray();
-boolean lacksRounds = values.length > 0 && values.length < rounds;
-cells.add(Rounded.withRange(values) + (lacksRounds ? ", " + values.length + " of " + rounds + " rounds" : ""));
-}
-cells.add(Rounded.withRange(row.ratio(results).stream().toArray()));
-return cells;
-}
+    private List<String> cells(Row row) {
+        List<String> cells = new ArrayList<>(List.of(row.label()));
+        double divisor = row.figure().endsWith("_us") ? 1000 : 1;
+        for (SystemInfo system : systems) {
+            double[] values = Arrays.stream(row.rounds(results, system.name()))
+                    .map(value -> value / divisor)
+                    .toArray();
+            boolean lacksRounds = values.length > 0 && values.length < rounds;
+            cells.add(Rounded.withRange(values)
+                    + (lacksRounds ? ", " + values.length + " of " + rounds + " rounds" : ""));
+        }
+        cells.add(Rounded.withRange(row.ratio(results).stream().toArray()));
+        return cells;
+    }
 
-private void networkThread() {
-List<SystemInfo> measured = systems.stream().filter(system -> FULL_LOADS.stream().anyMatch(line -> micros(system, line).length > 0)).toList();
-if (measured.isEmpty()) { return; }
-page.heading(2, "The leader's network thread");
-page.paragraph("This is the thread's CPU time for one request, in the kernel too. At the ceiling, the thread would use a whole core," + " so further cores would not help. Requests that arrive together share work, so a light load understates the ceiling.");
-List<String> head = new ArrayList<>(List.of("Request"));
-measured.forEach(system -> head.addAll(List.of(system.title() + ": CPU µs", "Ceiling per second")));
-List<List<String>> rows = new ArrayList<>();
-for (Line line : FULL_LOADS.stream().filter(results::has).toList()) {
-List<String> row = new ArrayList<>(List.of(line.operation() + ", " + line.conditions()));
-measured.stream().map(system -> micros(system, line)).forEach(micros -> row.addAll(List.of(Rounded.withRange(micros), Rounded.ceiling(micros))));
-rows.add(row);
-}
-page.table(head, rows);
-}
+    private void networkThread() {
+        List<SystemInfo> measured = systems.stream()
+                .filter(system -> FULL_LOADS.stream().anyMatch(line -> micros(system, line).length > 0))
+                .toList();
+        if (measured.isEmpty()) {
+            return;
+        }
+        page.heading(2, "The leader's network thread");
+        page.paragraph(
+                "This is the thread's CPU time for one request, in the kernel too. At the ceiling, the thread would use a whole core,"
+                        + " so further cores would not help. Requests that arrive together share work, so a light load understates the ceiling.");
+        List<String> head = new ArrayList<>(List.of("Request"));
+        measured.forEach(system -> head.addAll(List.of(system.title() + ": CPU µs", "Ceiling per second")));
+        List<List<String>> rows = new ArrayList<>();
+        for (Line line : FULL_LOADS.stream().filter(results::has).toList()) {
+            List<String> row = new ArrayList<>(List.of(line.operation() + ", " + line.conditions()));
+            measured.stream()
+                    .map(system -> micros(system, line))
+                    .forEach(micros -> row.addAll(List.of(Rounded.withRange(micros), Rounded.ceiling(micros))));
+            rows.add(row);
+        }
+        page.table(head, rows);
+    }
 
-private double[] micros(SystemInfo system, Line line) { return results.byRound(system.name(), line, NodeMeter.NETWORK_MICROS); }
+    private double[] micros(SystemInfo system, Line line) {
+        return results.byRound(system.name(), line, NodeMeter.NETWORK_MICROS);
+    }
 }

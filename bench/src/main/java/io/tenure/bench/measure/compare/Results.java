@@ -69,9 +69,11 @@ final class Results {
     }
 
     /** Whether any system has run this line. */
-boolean has(Line line) { return samples.stream().anyMatch(sample -> sample.line() == line); }
+    boolean has(Line line) {
+        return samples.stream().anyMatch(sample -> sample.line() == line);
+    }
 
-/** The median of a figure over all rounds; empty if it was never measured. */
+    /** The median of a figure over all rounds; empty if it was never measured. */
     OptionalDouble median(String system, Line line, String figure) {
         return Median.of(byRound(system, line, figure));
     }

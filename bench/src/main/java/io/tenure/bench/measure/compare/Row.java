@@ -1,12 +1,12 @@
 package io.tenure.bench.measure.compare;
 
 import io.tenure.bench.load.Median;
-import java.util.stream.Stream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One row of the table: a figure of a line, system by system.
@@ -65,11 +65,16 @@ record Row(String label, Line line, String figure, int digits, boolean larger, F
             new Row("longest gap after kill -9 of the leader, ms", Line.FAILOVER, "gap_ms", 0, false, Floor.NONE));
 
     /** Rows in the order of the table. */
-static final List<Row> ALL = Stream.concat(OF_SMALL_VALUES.stream(), Stream.of(Line.values()).filter(Line::hasLargeValues).flatMap(line -> Stream.of(
-new Row(line + " " + line.operation() + "/s", line, "ops_s", 0, true, Floor.NONE),
-new Row(line + " p99, us", line, "p99_us", 0, false, Floor.NONE)))).toList();
+    static final List<Row> ALL = Stream.concat(
+                    OF_SMALL_VALUES.stream(),
+                    Stream.of(Line.values())
+                            .filter(Line::hasLargeValues)
+                            .flatMap(line -> Stream.of(
+                                    new Row(line + " " + line.operation() + "/s", line, "ops_s", 0, true, Floor.NONE),
+                                    new Row(line + " p99, us", line, "p99_us", 0, false, Floor.NONE))))
+            .toList();
 
-/** What the hardware and the frames alone allow. */
+    /** What the hardware and the frames alone allow. */
     enum Floor {
         /** There is no telling. */
         NONE,
@@ -84,10 +89,12 @@ new Row(line + " p99, us", line, "p99_us", 0, false, Floor.NONE)))).toList();
     /** The figure of a system. */
     OptionalDouble of(Results results, String system) {
         return Median.of(rounds(results, system));
-}
+    }
 
-/** The figures of a system in the order of the rounds. */
-double[] rounds(Results results, String system) { return results.byRound(system, Systems.isPeer(system) ? line.ofOtherSystems() : line, figure); }
+    /** The figures of a system in the order of the rounds. */
+    double[] rounds(Results results, String system) {
+        return results.byRound(system, Systems.isPeer(system) ? line.ofOtherSystems() : line, figure);
+    }
 
     /** The figures of a system as people read them, in the order of the rounds. */
     String byRound(Results results, String system) {

@@ -31,7 +31,13 @@ import java.util.stream.Stream;
  * @param jvmOptions of the clients, the echoes and the nodes of other systems
  * @param tenureOptions the JVM options of Tenure's nodes
  */
-record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<String> jvmOptions, List<String> tenureOptions) {
+record Systems(
+        Path nodeJar,
+        Path beforeJar,
+        Path benchJar,
+        Path peersJar,
+        List<String> jvmOptions,
+        List<String> tenureOptions) {
     /** Ourselves. */
     static final String TENURE = "tenure";
     /** Ourselves with a thread for each stage. */
@@ -59,7 +65,7 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
 
     private static final String PROFILE = "profile: lan";
     private static final List<String> SETTINGS = List.of(PROFILE, "dataFormat: 4");
-static final int NODES = 3;
+    static final int NODES = 3;
     /** More than any system wants for three nodes. */
     private static final int PORTS = 30;
 
@@ -67,7 +73,7 @@ static final int NODES = 3;
 
     Systems {
         jvmOptions = List.copyOf(jvmOptions);
-tenureOptions = List.copyOf(tenureOptions);
+        tenureOptions = List.copyOf(tenureOptions);
     }
 
     /** A system that can't be had on this machine; the message says why. */
@@ -114,7 +120,7 @@ tenureOptions = List.copyOf(tenureOptions);
                 "dump.txt on",
                 "reads by the leader's lease",
                 "founded in data format 4 (dataFormat: 4)",
-"nodes with " + JvmOptions.describe(tenureOptions, NODES),
+                "nodes with " + JvmOptions.describe(tenureOptions, NODES),
                 "one SDK client; those of M64 share a thread");
         return new Made(
                 new TenureContestant(new ProcessCluster(plan), this::drive),
@@ -131,8 +137,7 @@ tenureOptions = List.copyOf(tenureOptions);
     }
 
     private Made plain(Path folder) throws IOException {
-        ProcessCluster cluster =
-                new ProcessCluster(new ClusterPlan(NODES, nodeJar, folder, SETTINGS, List.of()));
+        ProcessCluster cluster = new ProcessCluster(new ClusterPlan(NODES, nodeJar, folder, SETTINGS, List.of()));
         List<String> settings = List.of("Tenure's settings, and nodes without any JVM option, not even for the heap");
         return new Made(
                 new TenureContestant(cluster, this::drive),
@@ -255,7 +260,9 @@ tenureOptions = List.copyOf(tenureOptions);
 
     /** Whether a system has a figure in this line. */
     static boolean runs(String name, Line line) {
-if (line.hasLargeValues()) { return OURS.contains(name) || (isPeer(name) && line == line.ofOtherSystems()); }
+        if (line.hasLargeValues()) {
+            return OURS.contains(name) || (isPeer(name) && line == line.ofOtherSystems());
+        }
         if (line.workload() == Workload.CAS) {
             return OURS.contains(name) || PEERS_WITH_COMPARE_AND_SET.contains(name);
         }

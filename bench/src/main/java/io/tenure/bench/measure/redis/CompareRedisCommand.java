@@ -86,7 +86,8 @@ public final class CompareRedisCommand implements Callable<Integer> {
             List<String> options = List.of(jvmOptions.strip().split("\\s+"));
             Map<String, String> machine = Machine.describe(folder, root);
             machine.put("JVM options of nodes", JvmOptions.describe(options, NODES));
-            ClusterPlan tenure = new ClusterPlan(NODES, node, folder, List.of("profile: lan", "dataFormat: 4"), options);
+            ClusterPlan tenure =
+                    new ClusterPlan(NODES, node, folder, List.of("profile: lan", "dataFormat: 4"), options);
             RedisComparison.Plan plan = new RedisComparison.Plan(
                     tenure, redisServer, replicaFsync, Driver.KEYS, rounds, settleSeconds, warmupSeconds, seconds);
             RedisReport report = new RedisReport(plan, RedisComparison.run(plan, CompareCommand::tell), machine);

@@ -1,13 +1,12 @@
 package io.tenure.bench.measure.redis;
 
-import io.tenure.bench.process.ThreadState;
-import java.util.Optional;
 import io.tenure.bench.measure.redis.Cell.Door;
 import io.tenure.bench.measure.redis.RespLoad.Sample;
 import io.tenure.bench.measure.redis.Traffic.Verb;
 import io.tenure.bench.measure.redis.Traffic.Wait;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.process.ThreadState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Starts both systems once, fills and warms them, and has them take turns under the same loads. */
@@ -147,8 +147,10 @@ final class RedisComparison {
     private Sample measure(Cell cell, int round) throws IOException, InterruptedException {
         ProcessCluster.Leader leader = cluster.awaitLeader(PATIENCE);
         String what = "round " + round + ", " + name(cell);
-        Optional<ThreadState> networkThread = cell.door() == Door.REDIS ? Optional.empty() : ThreadState.of(cluster.pid(leader.id()), ThreadState.NETWORK);
-Sample sample;
+        Optional<ThreadState> networkThread = cell.door() == Door.REDIS
+                ? Optional.empty()
+                : ThreadState.of(cluster.pid(leader.id()), ThreadState.NETWORK);
+        Sample sample;
         try (RespLoad load = connect(cell, leader)) {
             sample = load.measure(plan.warmupSeconds(), plan.seconds(), networkThread);
         }

@@ -1,16 +1,16 @@
 package io.tenure.bench.measure.redis;
 
-import io.tenure.bench.load.Rounded;
-import java.util.Arrays;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tenure.bench.load.Median;
 import io.tenure.bench.load.Page;
+import io.tenure.bench.load.Rounded;
 import io.tenure.bench.measure.compare.Driver;
 import io.tenure.bench.measure.redis.Cell.Door;
 import io.tenure.bench.measure.redis.RespLoad.Sample;
 import java.math.BigDecimal;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -67,9 +67,15 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
                         "follower / Redis"),
                 Cell.ROWS.stream().map(this::figures).toList());
         page.items(results.remarks());
-page.heading(2, "The leader's network thread");
-page.paragraph("This is the thread's CPU time for one command. At the ceiling, the thread would use a whole core.");
-page.table(List.of("Request", "CPU µs", "Ceiling per second"), results.samples().keySet().stream().filter(cell -> cell.door() != Door.REDIS).map(this::networkThread).toList());
+        page.heading(2, "The leader's network thread");
+        page.paragraph(
+                "This is the thread's CPU time for one command. At the ceiling, the thread would use a whole core.");
+        page.table(
+                List.of("Request", "CPU µs", "Ceiling per second"),
+                results.samples().keySet().stream()
+                        .filter(cell -> cell.door() != Door.REDIS)
+                        .map(this::networkThread)
+                        .toList());
         page.heading(2, "What is compared");
         page.paragraph(SETTINGS.replace("{version}", (" " + results.redisVersion()).stripTrailing())
                 .replace("{fsync}", plan.replicaFsync().word()));
@@ -85,16 +91,24 @@ page.table(List.of("Request", "CPU µs", "Ceiling per second"), results.samples(
     private List<String> figures(Traffic row) {
         return List.of(
                 name(row),
-                rates(Door.REDIS, row), rates(Door.LEADER, row), Rounded.withRange(ratio(Door.LEADER, row).stream().toArray()), rates(Door.FOLLOWER, row), Rounded.withRange(ratio(Door.FOLLOWER, row).stream().toArray()));
-}
+                rates(Door.REDIS, row),
+                rates(Door.LEADER, row),
+                Rounded.withRange(ratio(Door.LEADER, row).stream().toArray()),
+                rates(Door.FOLLOWER, row),
+                Rounded.withRange(ratio(Door.FOLLOWER, row).stream().toArray()));
+    }
 
-private String rates(Door door, Traffic row) { return Rounded.withRange(byRound(Cell.of(door, row), Sample::perSecond)); }
+    private String rates(Door door, Traffic row) {
+        return Rounded.withRange(byRound(Cell.of(door, row), Sample::perSecond));
+    }
 
-private List<String> networkThread(Cell cell) {
-double[] micros = Arrays.stream(byRound(cell, Sample::serverMicros)).filter(each -> each > 0).toArray();
-String port = cell.door() == Door.LEADER ? ", at the leader's Redis port" : ", at a follower's Redis port";
-return List.of(name(cell.traffic()) + port, Rounded.withRange(micros), Rounded.ceiling(micros));
-}
+    private List<String> networkThread(Cell cell) {
+        double[] micros = Arrays.stream(byRound(cell, Sample::serverMicros))
+                .filter(each -> each > 0)
+                .toArray();
+        String port = cell.door() == Door.LEADER ? ", at the leader's Redis port" : ", at a follower's Redis port";
+        return List.of(name(cell.traffic()) + port, Rounded.withRange(micros), Rounded.ceiling(micros));
+    }
 
     private List<String> rounds(Cell cell) {
         return List.of(
@@ -164,10 +178,12 @@ return List.of(name(cell.traffic()) + port, Rounded.withRange(micros), Rounded.c
 
     private OptionalDouble median(Cell cell, ToDoubleFunction<Sample> figure) {
         return Median.of(byRound(cell, figure));
-}
+    }
 
-private double[] byRound(Cell cell, ToDoubleFunction<Sample> figure) {
-return results.samples().getOrDefault(cell, List.of()).stream().mapToDouble(figure).toArray();
+    private double[] byRound(Cell cell, ToDoubleFunction<Sample> figure) {
+        return results.samples().getOrDefault(cell, List.of()).stream()
+                .mapToDouble(figure)
+                .toArray();
     }
 
     private static String text(String format, OptionalDouble figure) {

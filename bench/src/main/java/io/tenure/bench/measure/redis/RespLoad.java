@@ -1,7 +1,6 @@
 package io.tenure.bench.measure.redis;
 
 import io.tenure.bench.process.ThreadState;
-import java.util.Optional;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
@@ -84,19 +84,19 @@ final class RespLoad implements AutoCloseable {
 
     /** Asks for keys at random. */
     Sample measure(double warmupSeconds, double seconds) throws IOException {
-return measure(warmupSeconds, seconds, Optional.empty());
-}
+        return measure(warmupSeconds, seconds, Optional.empty());
+    }
 
-/** Does the same, and watches the CPU time of a server's thread. */
-Sample measure(double warmupSeconds, double seconds, Optional<ThreadState> server) throws IOException {
-begin(Long.MAX_VALUE);
+    /** Does the same, and watches the CPU time of a server's thread. */
+    Sample measure(double warmupSeconds, double seconds, Optional<ThreadState> server) throws IOException {
+        begin(Long.MAX_VALUE);
         runFor(warmupSeconds);
         long doneBefore = done;
         long cpuBefore = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
         long serverBefore = server.isPresent() ? server.get().cpuNanos() : 0;
-double nanos = runFor(seconds);
-long serverNanos = server.isPresent() ? server.get().cpuNanos() - serverBefore : 0;
-double serverMicros = done > doneBefore ? serverNanos / 1e3 / (done - doneBefore) : 0;
+        double nanos = runFor(seconds);
+        long serverNanos = server.isPresent() ? server.get().cpuNanos() - serverBefore : 0;
+        double serverMicros = done > doneBefore ? serverNanos / 1e3 / (done - doneBefore) : 0;
         long cpu = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - cpuBefore;
         double perSecond = (done - doneBefore) * 1e9 / nanos;
         sentMax = 0;

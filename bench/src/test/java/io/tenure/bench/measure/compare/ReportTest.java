@@ -116,7 +116,17 @@ final class ReportTest {
     void aSingleRoundListsEachFigureOfASystemThatItRepeats() {
         fill();
         ComparisonPlan repeating = new ComparisonPlan(
-                1, 20, 5, 10, 45, 1000, 1, List.of("tenure", "fast", "tenure"), List.of(Line.W1024), true, Path.of("x"));
+                1,
+                20,
+                5,
+                10,
+                45,
+                1000,
+                1,
+                List.of("tenure", "fast", "tenure"),
+                List.of(Line.W1024),
+                true,
+                Path.of("x"));
         assertThat(MarkdownReport.of(results, repeating, MACHINE, "compare.png"))
                 .contains("| W1024 SET/s | 150,000 / 200,000 / 900,000 |");
         assertThat(MarkdownReport.of(results, plan.withRounds(1), MACHINE, "compare.png"))
@@ -124,19 +134,23 @@ final class ReportTest {
     }
 
     @Test
-void publishedFiguresHaveTwoDigitsAndTheRangeOfAllRounds() {
-fill();
-for (double ops : new double[] {5_849, 994, 19_960}) { sample("tenure", Line.W_RANDOM4K, "ops_s", ops); }
-sample("fast", Line.W_JSON4K, "ops_s", 2_900);
-sample("tenure", Line.W1024, NodeMeter.NETWORK_MICROS, 1.26);
+    void publishedFiguresHaveTwoDigitsAndTheRangeOfAllRounds() {
+        fill();
+        for (double ops : new double[] {5_849, 994, 19_960}) {
+            sample("tenure", Line.W_RANDOM4K, "ops_s", ops);
+        }
+        sample("fast", Line.W_JSON4K, "ops_s", 2_900);
+        sample("tenure", Line.W1024, NodeMeter.NETWORK_MICROS, 1.26);
 
-assertThat(MarkdownReport.of(results, plan, MACHINE, "compare.png")).contains(
-"| SET/s, 4 KiB of random bytes, 64 in flight | 5,800 (990 to 20,000) | 2,900, 1 of 3 rounds | - | 2.0 |",
-"| SET, 100 bytes, one at a time, p50 in ms | 0.30, 1 of 3 rounds |",
-"| SET, 100 bytes, 1,024 in flight | 1.3 | 790,000 |").doesNotContain("LETTERS", "letters");
-}
+        assertThat(MarkdownReport.of(results, plan, MACHINE, "compare.png"))
+                .contains(
+                        "| SET/s, 4 KiB of random bytes, 64 in flight | 5,800 (990 to 20,000) | 2,900, 1 of 3 rounds | - | 2.0 |",
+                        "| SET, 100 bytes, one at a time, p50 in ms | 0.30, 1 of 3 rounds |",
+                        "| SET, 100 bytes, 1,024 in flight | 1.3 | 790,000 |")
+                .doesNotContain("LETTERS", "letters");
+    }
 
-@Test
+    @Test
     void rawBytesInATroubleDoNotReachThePage() {
         results.add(new Results.Trouble("slow", 1, Line.R64, "failed:\n\1\0\20key\n"));
         assertThat(MarkdownReport.of(results, plan, MACHINE, "compare.png"))
