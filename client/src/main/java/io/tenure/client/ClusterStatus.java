@@ -120,11 +120,18 @@ public record ClusterStatus(
      * @param outlooks the estimate for each node, in the order of their IDs
      * @param reads the number of recent reads on which the estimates are based
      * @param writes the number of recent writes. If both numbers are 0, clients are assumed to be spread evenly over the nodes.
+     * @param layouts the estimates for early commit and read leases. A single node and a leader of version 0.2.0 report none.
      */
-    public record Placement(List<Outlook> outlooks, long reads, long writes) {
-        /** Copies the list of estimates. */
+    public record Placement(List<Outlook> outlooks, long reads, long writes, List<Layout> layouts) {
+        /** Copies the lists of estimates. */
         public Placement {
             outlooks = List.copyOf(outlooks);
+            layouts = List.copyOf(layouts);
+        }
+
+        /** Creates a placement without layouts. */
+        public Placement(List<Outlook> outlooks, long reads, long writes) {
+            this(outlooks, reads, writes, List.of());
         }
 
         /** Returns the ID of the node that would give the lowest mean latency as leader, or empty if there are no estimates. */
@@ -156,4 +163,22 @@ public record ClusterStatus(
 
     /** The mean and p99 latency of reads and writes that network distance alone causes, in microseconds. */
     public record Waits(long readMeanMicros, long readP99Micros, long writeMeanMicros, long writeP99Micros) {}
+
+    /**
+     * The estimate for one way to configure the cluster, with the present leader.
+     *
+     * @param name {@code current}, or an alternative such as {@code early commit}
+     * @param keys {@code all}. A layout with read leases for prefixes is listed twice instead, for {@code leased} and {@code other} keys.
+     * @param latencies one for each member whose round-trip times are known
+     * @param readWaitMicrosMax how long a read at the leader can wait because its key is being written
+     */
+    public record Layout(String name, String keys, List<Latency> latencies, long readWaitMicrosMax) {
+        /** Copies the list. */
+        public Layout {
+            latencies = List.copyOf(latencies);
+        }
+    }
+
+    /** The network time of a linearizable read and of a write for a client next to a node, in microseconds. */
+    public record Latency(int node, long readMicros, long writeMicros) {}
 }

@@ -3,6 +3,7 @@ package io.tenure.client;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.NamedNumbers;
+import io.tenure.protocol.proto.LayoutForecast;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.MemberRole;
 import io.tenure.protocol.proto.NodeStatus;
@@ -340,7 +341,18 @@ final class StatusRound {
                         each.getFit(),
                         each.hasWaits() ? Optional.of(waits(each.getWaits())) : Optional.empty()))
                 .toList();
-        return new ClusterStatus.Placement(outlooks, placement.getReads(), placement.getWrites());
+        return new ClusterStatus.Placement(
+                outlooks,
+                placement.getReads(),
+                placement.getWrites(),
+                placement.getLayoutsList().stream().map(StatusRound::layout).toList());
+    }
+
+    private static ClusterStatus.Layout layout(LayoutForecast layout) {
+        List<ClusterStatus.Latency> latencies = layout.getLatenciesList().stream()
+                .map(each -> new ClusterStatus.Latency(each.getNodeId(), each.getReadMicros(), each.getWriteMicros()))
+                .toList();
+        return new ClusterStatus.Layout(layout.getName(), layout.getKeys(), latencies, layout.getReadWaitMicrosMax());
     }
 
     private static ClusterStatus.Waits waits(Waits waits) {

@@ -9,6 +9,7 @@ import io.tenure.command.CommandOutput;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.LayoutForecast;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.Outlook;
 import io.tenure.protocol.proto.Placement;
@@ -321,7 +322,33 @@ class KvTest {
                         + "\"readP99Millis\":100.0,\"writeMeanMillis\":126.0,\"writeP99Millis\":133.0}")
                 .endsWith(
                         "{\"id\":2,\"region\":null,\"rank\":0,\"fit\":false,\"readMeanMillis\":null,"
-                                + "\"readP99Millis\":null,\"writeMeanMillis\":null,\"writeP99Millis\":null}],\"readLeases\":[]}\n");
+                                + "\"readP99Millis\":null,\"writeMeanMillis\":null,\"writeP99Millis\":null}],\"readLeases\":[],\"layouts\":[]}\n");
+    }
+
+    @Test
+    void placementForecastsEachLayout() {
+        cluster.placement = Placement.newBuilder()
+                .addLayouts(LayoutForecast.newBuilder().setName("current").setKeys("all"))
+                .addLayouts(LayoutForecast.newBuilder()
+                        .setName("early commit")
+                        .setKeys("all")
+                        .setReadWaitMicrosMax(93_000)
+                        .addLatencies(LayoutForecast.Latency.newBuilder()
+                                .setNodeId(2)
+                                .setReadMicros(300)
+                                .setWriteMicros(155_600)))
+                .build();
+
+        assertThat(kv("placement")).isZero();
+        assertThat(out.toString()).contains("""
+                LAYOUT        KEYS  NODE 2   READ WAIT
+                current       all   -        0
+                early commit  all   0 / 156  93
+                """);
+        assertThat(kv("placement", "-o", "json")).isZero();
+        assertThat(out.toString())
+                .contains(
+                        "\"readWaitMillisMax\":93.0,\"latencies\":[{\"id\":2,\"readMillis\":0.3,\"writeMillis\":155.6}]");
     }
 
     private static Outlook.Builder outlook(int node, int read, int readP99, int write, int writeP99) {

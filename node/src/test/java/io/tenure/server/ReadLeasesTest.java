@@ -45,7 +45,8 @@ final class ReadLeasesTest {
                     "an estimate",
                     () -> KvRun.of(cluster.client(), "placement")
                             .out()
-                            .matches("(?s).*READ LEASE.*\n" + holder + " +on +\\d.*"));
+                            .matches(
+                                    "(?s).*READ LEASE.*\n" + holder + " +on +\\d.*\nearly commit +all +\\d+ / \\d+.*"));
 
             assertThat(KvRun.of(cluster.client(), "members", "update", "" + holder, "--read-lease", "off")
                             .exitCode())

@@ -200,6 +200,7 @@ public final class ClusterCommands {
             name = "placement",
             description = {
                 "Estimate the clients' latency with each node as leader.",
+                "It also forecasts early commit, read leases and learners.",
                 "The estimates cover network latency only, from round-trip times that the leader has collected."
             },
             footerHeading = Subcommand.EXAMPLES,

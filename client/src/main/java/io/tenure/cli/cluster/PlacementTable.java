@@ -39,6 +39,7 @@ final class PlacementTable {
             Answers.printJson(out, json -> {
                 write(json, status.leader(), placement);
                 writeReadLeases(json, estimated);
+                LayoutTable.write(json, placement.layouts());
             });
             return;
         }
@@ -69,6 +70,7 @@ final class PlacementTable {
                                     estimated.stream().map(PlacementTable::readLeaseRow))
                             .toList());
         }
+        LayoutTable.print(out, placement.layouts());
     }
 
     private static List<String> readLeaseRow(Member member) {

@@ -72,6 +72,10 @@ public final class Overview {
         return members.voters();
     }
 
+    public List<Integer> memberIds() {
+        return members.ids();
+    }
+
     public boolean hasLeader() {
         return leader != null;
     }
@@ -88,7 +92,7 @@ public final class Overview {
         new Timeline(this).write(json);
     }
 
-    /** Adds a scenario for the voters in {@code otherLeader} and {@code otherHolders}, unless both are null. Null means "as now". */
+    /** Adds a scenario for the members in {@code otherLeader} and {@code otherHolders}, unless both are null. Null means "as now". */
     public void writeRegions(JsonGenerator json, Integer otherLeader, List<Integer> otherHolders) throws IOException {
         new RegionsJson(json, this).write(otherLeader, otherHolders);
     }

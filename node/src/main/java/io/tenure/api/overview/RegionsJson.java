@@ -1,12 +1,13 @@
 package io.tenure.api.overview;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.tenure.model.status.Placement;
+import io.tenure.protocol.proto.LayoutForecast;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Outlook;
 import io.tenure.protocol.proto.Waits;
 import io.tenure.raft.Member;
 import io.tenure.replica.placement.Distances;
+import io.tenure.replica.placement.Layout;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -33,7 +34,7 @@ final class RegionsJson {
                     .forEach(trip -> from.put(trip.getNodeId(), TimeUnit.MICROSECONDS.toNanos(trip.getMicros())));
         }
         distances = new Distances(nanos);
-        holders = cluster.members.idsOf(member -> member.votes() && member.holdsReadLease());
+        holders = Layout.holdersOfAllKeys(cluster.members);
     }
 
     void write(Integer otherLeader, List<Integer> otherHolders) throws IOException {
@@ -78,7 +79,7 @@ final class RegionsJson {
                 json.writeStartObject();
                 json.writeNumberField("from", from);
                 json.writeNumberField("to", to);
-                Fields.millis(json, "millis", nanos == Distances.UNKNOWN ? null : TimeUnit.NANOSECONDS.toMicros(nanos));
+                writeMillis("millis", nanos);
                 json.writeEndObject();
             }
         }
@@ -98,27 +99,25 @@ final class RegionsJson {
         for (int other : cluster.hasLeader() ? others : List.<Integer>of()) {
             writeScenario(
                     cluster.leader,
-                    cluster.voters().stream()
-                            .filter(voter -> holders.contains(voter) != (voter == other))
-                            .toList());
+                    cluster.members.idsOf(member -> holders.contains(member.id()) != (member.id() == other)));
         }
         json.writeEndArray();
     }
 
     private void writeScenario(int leader, List<Integer> readLeases) throws IOException {
+        boolean earlyCommit = cluster.leaderStatus() != null
+                && cluster.leaderStatus().getPlacement().getEarlyCommit();
+        Layout layout = new Layout(distances, cluster.voters(), leader, readLeases, earlyCommit);
         json.writeStartObject();
         json.writeNumberField("leader", leader);
         Fields.numbers(json, "readLeases", readLeases);
         json.writeArrayFieldStart("costs");
         for (Member member : cluster.members.members()) {
-            Placement.Waits waits = distances.waitsNear(member.id(), cluster.voters(), leader, readLeases);
             json.writeStartObject();
             json.writeNumberField("node", member.id());
             Fields.text(json, "region", member.region());
-            Fields.millis(
-                    json, "readMillis", waits == null ? null : TimeUnit.NANOSECONDS.toMicros(waits.readMeanNanos()));
-            Fields.millis(
-                    json, "writeMillis", waits == null ? null : TimeUnit.NANOSECONDS.toMicros(waits.writeMeanNanos()));
+            writeMillis("readMillis", layout.readNanos(member.id()));
+            writeMillis("writeMillis", layout.writeNanos(member.id()));
             json.writeEndObject();
         }
         json.writeEndArray();
@@ -133,6 +132,11 @@ final class RegionsJson {
         json.writeObjectFieldStart("placement");
         json.writeNumberField("reads", leader.getPlacement().getReads());
         json.writeNumberField("writes", leader.getPlacement().getWrites());
+        json.writeArrayFieldStart("layouts");
+        for (LayoutForecast layout : leader.getPlacement().getLayoutsList()) {
+            writeLayout(layout);
+        }
+        json.writeEndArray();
         json.writeArrayFieldStart("candidates");
         for (Outlook outlook : leader.getPlacement().getOutlooksList()) {
             Optional<Waits> waits =
@@ -155,5 +159,26 @@ final class RegionsJson {
         }
         json.writeEndArray();
         json.writeEndObject();
+    }
+
+    private void writeLayout(LayoutForecast layout) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("name", layout.getName());
+        json.writeStringField("keys", layout.getKeys());
+        Fields.millis(json, "readWaitMillisMax", layout.getReadWaitMicrosMax());
+        json.writeArrayFieldStart("latencies");
+        for (LayoutForecast.Latency latency : layout.getLatenciesList()) {
+            json.writeStartObject();
+            json.writeNumberField("node", latency.getNodeId());
+            Fields.millis(json, "readMillis", latency.getReadMicros());
+            Fields.millis(json, "writeMillis", latency.getWriteMicros());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    private void writeMillis(String name, long nanos) throws IOException {
+        Fields.millis(json, name, nanos == Distances.UNKNOWN ? null : TimeUnit.NANOSECONDS.toMicros(nanos));
     }
 }

@@ -8,7 +8,14 @@ import java.util.List;
  * @param outlooks one for each member, ordered by ID
  * @param reads the reads behind the forecast; with no reads or writes, clients are assumed to be spread evenly
  */
-public record Placement(List<Outlook> outlooks, long reads, long writes) {
+public record Placement(
+        List<Outlook> outlooks, long reads, long writes, boolean earlyCommit, List<LayoutForecast> layouts) {
+    /** The forecast for one layout and one group of keys. The message of the same name in client.proto explains the fields. */
+    public record LayoutForecast(String name, String keys, List<Latency> latencies, long readWaitNanosMax) {}
+
+    /** The network time for a client next to a member. */
+    public record Latency(int node, long readNanos, long writeNanos) {}
+
     /**
      * The forecast for one member as leader. {@code region}, {@code waits} and {@code readLease} are null if they are unknown.
      *

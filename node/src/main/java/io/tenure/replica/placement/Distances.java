@@ -1,11 +1,8 @@
 package io.tenure.replica.placement;
 
-import io.tenure.model.status.ClientGroup;
-import io.tenure.model.status.Placement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /** The round-trip times between members, indexed by source and then by destination. */
 public record Distances(SortedMap<Integer, SortedMap<Integer, Long>> nanos) {
@@ -19,12 +16,6 @@ public record Distances(SortedMap<Integer, SortedMap<Integer, Long>> nanos) {
         Long there = measured(from, to);
         Long back = there == null ? measured(to, from) : there;
         return back == null ? UNKNOWN : back;
-    }
-
-    /** The latency for a client next to a member, with this leader and read leases on {@code holders}; null if a round trip is unknown. */
-    public Placement.Waits waitsNear(int member, List<Integer> voters, int leader, List<Integer> holders) {
-        return new WaitForecast(voters, holders, this, List.of(new ClientGroup(member, 1, 1, new TreeMap<>())))
-                .of(leader);
     }
 
     private Long measured(int from, int to) {

@@ -39,6 +39,7 @@ public final class LeaderPlacement {
     private final SettingsPlacement wanted;
     private final Map<Integer, Integer> ranks = new HashMap<>();
     private final boolean byLatency;
+    private final boolean earlyCommit;
     private final PlacementState published;
     private final LeaderChoice choice;
     private final PeerRoundTrips roundTrips;
@@ -58,6 +59,7 @@ public final class LeaderPlacement {
     public LeaderPlacement(Settings settings, PlacementState published) {
         this.wanted = settings.placement();
         this.byLatency = wanted.byLatency();
+        this.earlyCommit = settings.earlyCommit();
         this.published = published;
         this.choice = new LeaderChoice(TimeUnit.MILLISECONDS.toNanos(wanted.settleMillis()), ranks);
         this.roundTrips = new PeerRoundTrips(settings.nodeId(), ids);
@@ -144,11 +146,13 @@ public final class LeaderPlacement {
         evaluatedAtNanos = now;
         evaluatedCommitIndex = raft.commitIndex();
 
+        Distances distances = roundTrips.distances();
         WaitForecast forecast = new WaitForecast(
                 ids,
-                members.stream().filter(Member::holdsReadLease).map(Member::id).toList(),
-                roundTrips.distances(),
-                published.clients().get());
+                Layout.holdersOfAllKeys(raft.configuration()),
+                distances,
+                published.clients().get(),
+                earlyCommit);
         boolean usesLatency = byLatency && forecast.reads() + forecast.writes() >= REQUESTS_MIN;
         List<Outlook> outlooks = new ArrayList<>();
         List<Candidate> others = new ArrayList<>();
@@ -171,7 +175,14 @@ public final class LeaderPlacement {
                 others.add(candidate);
             }
         }
-        published.placement().set(new Placement(outlooks, Math.round(forecast.reads()), Math.round(forecast.writes())));
+        published
+                .placement()
+                .set(new Placement(
+                        outlooks,
+                        Math.round(forecast.reads()),
+                        Math.round(forecast.writes()),
+                        earlyCommit,
+                        LayoutForecasts.of(raft.configuration(), distances, raft.leader(), earlyCommit)));
         int chosen = choice.choose(now, present, others);
         if (chosen != LeaderChoice.NOBODY) {
             LOGGER.info(

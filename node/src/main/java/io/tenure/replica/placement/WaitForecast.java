@@ -12,7 +12,8 @@ import java.util.TreeMap;
 /**
  * Predicts the network latency for clients if a given member led. A read costs the round trip to the leader or to a nearer follower with a
  * read lease. A write costs the round trip to the leader, plus the leader's round trip to its nearest majority or to the farthest follower
- * with a read lease, whichever is longer. Disk and queue times are assumed to be the same for any leader.
+ * with a read lease, whichever is longer. Early commit shortens it as {@link Layout} predicts. Disk and queue times are
+ * assumed to be the same for any leader.
  */
 final class WaitForecast {
     private final List<Integer> members;
@@ -21,9 +22,16 @@ final class WaitForecast {
     private final List<ClientGroup> groups;
     private final double reads;
     private final double writes;
+    private final boolean earlyCommit;
 
     /** If the client groups have made no requests, the forecast assumes one client next to each member whose distances are known. */
-    WaitForecast(List<Integer> members, List<Integer> holders, Distances distances, List<ClientGroup> groups) {
+    WaitForecast(
+            List<Integer> members,
+            List<Integer> holders,
+            Distances distances,
+            List<ClientGroup> groups,
+            boolean earlyCommit) {
+        this.earlyCommit = earlyCommit;
         this.holders = holders;
         this.members = members;
         this.distances = distances;
@@ -56,6 +64,7 @@ final class WaitForecast {
         if (commitNanos == Distances.UNKNOWN) {
             return null;
         }
+        Layout layout = new Layout(distances, members, leader, holders, earlyCommit);
         Latencies forReads = new Latencies();
         Latencies forWrites = new Latencies();
         for (ClientGroup group : groups) {
@@ -67,7 +76,9 @@ final class WaitForecast {
             forReads.add(
                     Math.min(nanos, nanosToNearestHolder(group)),
                     reads > 0 ? group.reads() : group.reads() + group.writes());
-            forWrites.add(nanos, writes > 0 ? group.writes() : group.reads() + group.writes());
+            forWrites.add(
+                    nanos - layout.earlyGainNanos(group.nearest()),
+                    writes > 0 ? group.writes() : group.reads() + group.writes());
         }
         return new Waits(
                 forReads.meanNanos(),

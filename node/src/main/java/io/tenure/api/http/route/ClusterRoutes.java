@@ -45,10 +45,11 @@ record ClusterRoutes(ReplicaBridge node, Network http, Request request) {
         request.allow("leader", "readLeases");
         return show(overview -> {
             Integer leader = request.text("leader")
-                    .map(id -> voter(overview, "leader", id))
+                    .map(id -> oneOf("voters", overview.voters(), "leader", id))
                     .orElse(null);
-            List<Integer> holders =
-                    request.text("readLeases").map(ids -> voters(overview, ids)).orElse(null);
+            List<Integer> holders = request.text("readLeases")
+                    .map(ids -> holders(overview, ids))
+                    .orElse(null);
             if (holders != null && leader == null && !overview.hasLeader()) {
                 throw HttpException.of(
                         HttpResponseStatus.SERVICE_UNAVAILABLE,
@@ -58,22 +59,22 @@ record ClusterRoutes(ReplicaBridge node, Network http, Request request) {
         });
     }
 
-    private static List<Integer> voters(Overview overview, String ids) {
+    private static List<Integer> holders(Overview overview, String ids) {
         return ids.isEmpty()
                 ? List.of()
                 : Stream.of(ids.split(",", -1))
-                        .map(id -> voter(overview, "readLeases", id))
+                        .map(id -> oneOf("members", overview.memberIds(), "readLeases", id))
                         .distinct()
                         .sorted()
                         .toList();
     }
 
-    private static Integer voter(Overview overview, String parameter, String id) {
-        return overview.voters().stream()
-                .filter(voter -> voter.toString().equals(id))
+    private static Integer oneOf(String kind, List<Integer> allowed, String parameter, String id) {
+        return allowed.stream()
+                .filter(member -> member.toString().equals(id))
                 .findAny()
                 .orElseThrow(() -> HttpException.badRequest(
-                        parameter + " has '" + Request.shown(id) + "'; allowed are the voters " + overview.voters()));
+                        parameter + " has '" + Request.shown(id) + "'; allowed are the " + kind + " " + allowed));
     }
 
     private CompletableFuture<Response> show(Function<Overview, Json.Fields> view) {

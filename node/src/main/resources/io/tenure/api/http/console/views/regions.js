@@ -30,6 +30,7 @@ export function Regions({ cluster }) {
           <${RoundTrips} regions=${data} />
           <${Candidates} regions=${data} />
         </div>
+        <${Layouts} regions=${data} />
         <${Costs} regions=${data} setup=${setup} onChoose=${choose} />
       `}
     <//>
@@ -95,6 +96,47 @@ function Candidates({ regions: { members, placement, current } }) {
   `;
 }
 
+/** @param {number | null | undefined} millis */
+const cost = (millis) => (millis === 0 ? "Local" : duration(millis));
+
+/** @param {{regions: Api.Regions}} props */
+function Layouts({ regions: { members, placement } }) {
+  if (!placement?.layouts?.length) return null;
+  /** @param {Api.LayoutForecast} layout @param {number} node */
+  function cell(layout, node) {
+    const near = layout.latencies.find((latency) => latency.node === node);
+    return html`<td class="number">${near ? `${cost(near.readMillis)} / ${cost(near.writeMillis)}` : UNKNOWN}</td>`;
+  }
+  return html`
+    <${Panel} title="Layouts" about="Read / write latency next to each member. The read wait applies at the leader, to a key that is being written.">
+      <${Table} label="Layouts">
+        <thead>
+          <tr>
+            <th>Layout</th><th>Keys</th>
+            ${members.map((member) => html`<th class="number"><${NodeName} ...${member} /></th>`)}
+            <th class="number">Read wait</th>
+          </tr>
+        </thead>
+        <tbody>
+          ${placement.layouts.map(
+            (layout) => html`
+              <tr>
+                <th scope="row">${layout.name === "current" ? html`<${Badge} tone="accent">Current<//>` : layout.name}</th>
+                <td>${layout.keys}</td>
+                ${members.map(({ node }) => cell(layout, node))}
+                <td class="number">${layout.readWaitMillisMax > 0 ? `Up to ${duration(layout.readWaitMillisMax)}` : "None"}</td>
+              </tr>
+            `,
+          )}
+        </tbody>
+      <//>
+      <div class="padded">
+        <p class="hint">A write to a leased prefix also delays the writes behind it. Local voters do not survive the loss of the leader's region.</p>
+      </div>
+    <//>
+  `;
+}
+
 const NeedsLeader = () => html`<${Empty} icon="regions" title="There is no leader">The estimates return when one is elected.<//>`;
 
 /** @param {{regions: Api.Regions, setup?: Setup, onChoose: (setup: Setup | undefined) => void}} props */
@@ -103,14 +145,15 @@ function Costs({ regions: { members, current, requested }, setup, onChoose }) {
   if (!current) return html`<${Panel} title=${title}><${NeedsLeader} /><//>`;
   const { leader, readLeases } = setup ?? current;
   const voters = members.filter(({ voter }) => voter).map(({ node }) => node);
-  const commands = commandsFor({ leader, readLeases }, current, voters);
+  const nodes = members.map(({ node }) => node);
+  const commands = commandsFor({ leader, readLeases }, current, nodes);
   const other = commands.length > 0 ? requested : undefined;
   /** @param {number} node */
-  const toggle = (node) => onChoose({ leader, readLeases: voters.filter((each) => readLeases.includes(each) !== (each === node)) });
+  const toggle = (node) => onChoose({ leader, readLeases: nodes.filter((each) => readLeases.includes(each) !== (each === node)) });
   return html`
     <${Panel}
       title=${title}
-      about="The latency for a client next to each member. Try another leader or other read leases; this changes nothing in the cluster."
+      about="The latency for a client next to each member. Try another leader or other read leases for all keys; this changes nothing in the cluster."
       actions=${setup && html`<button class="small" onClick=${() => onChoose(undefined)}>Reset</button>`}
     >
       <div class="controls">
@@ -126,7 +169,7 @@ function Costs({ regions: { members, current, requested }, setup, onChoose }) {
         <div>
           <span>Read leases</span>
           <div class="choice" role="group" aria-label="Read leases">
-            ${voters.map((node) => html`<button aria-pressed=${readLeases.includes(node)} onClick=${() => toggle(node)}>Node ${node}</button>`)}
+            ${nodes.map((node) => html`<button aria-pressed=${readLeases.includes(node)} onClick=${() => toggle(node)}>Node ${node}</button>`)}
           </div>
         </div>
       </div>
@@ -144,11 +187,11 @@ function Costs({ regions: { members, current, requested }, setup, onChoose }) {
   `;
 }
 
-/** @param {Setup} wanted @param {Setup} current @param {number[]} voters */
-function commandsFor(wanted, current, voters) {
+/** @param {Setup} wanted @param {Setup} current @param {number[]} nodes */
+function commandsFor(wanted, current, nodes) {
   return [
     ...(wanted.leader === current.leader ? [] : [`kv transfer ${wanted.leader}`]),
-    ...voters
+    ...nodes
       .filter((node) => wanted.readLeases.includes(node) !== current.readLeases.includes(node))
       .map((node) => `kv members update ${node} --read-lease ${wanted.readLeases.includes(node) ? "on" : "off"}`),
   ];
@@ -157,8 +200,6 @@ function commandsFor(wanted, current, voters) {
 /** @param {{now: Api.Scenario["costs"][number], other?: Api.Scenario}} props */
 function CostRow({ now, other }) {
   const after = other?.costs.find(({ node }) => node === now.node);
-  /** @param {number | null | undefined} millis */
-  const cost = (millis) => (millis === 0 ? "Local" : duration(millis));
   /** @param {"readMillis" | "writeMillis"} field */
   function cells(field) {
     const difference = (after?.[field] ?? NaN) - (now[field] ?? NaN);
