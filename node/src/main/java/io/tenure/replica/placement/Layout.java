@@ -21,8 +21,7 @@ public record Layout(
 
     /** The members whose read leases are not limited to prefixes. */
     public static List<Integer> holdersOfAllKeys(Configuration members) {
-        return members.idsOf(
-                member -> member.holdsReadLease() && member.readLeasePrefixes().isAll());
+        return members.idsOf(member -> member.holdsReadLease());
     }
 
     /** A linearizable read of a key that is not being written. */
