@@ -51,11 +51,12 @@ public record Dependencies(
      * @param leaseMillisMax the longest lease that any member asks for; a node that has lost its record of leases waits this long
      * @param sentMax how many messages a leader remembers the send time of
      * @param memory this replica's share of the heap
+     * @param offersAtAnyDistance whether early commit is used even where it gains little, so that a simulated LAN exercises it
      */
-    public record Bounds(long leaseMillisMax, int sentMax, MemoryBounds memory) {
+    public record Bounds(long leaseMillisMax, int sentMax, MemoryBounds memory, boolean offersAtAnyDistance) {
         /** The limits of a real node. */
         public Bounds(MemoryBounds memory) {
-            this(SettingsTiming.LEASE_MILLIS_MAX, Parameters.SENT_MAX, memory);
+            this(SettingsTiming.LEASE_MILLIS_MAX, Parameters.SENT_MAX, memory, false);
         }
     }
 

@@ -29,6 +29,7 @@ import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
 import io.tenure.replica.dump.NodeListener;
 import io.tenure.replica.members.MemberPublisher;
+import io.tenure.replica.placement.ConfirmingNodes;
 import io.tenure.replica.placement.LeaderPlacement;
 import io.tenure.replica.timeline.LeadershipRecorder;
 import io.tenure.replica.users.UserLines;
@@ -52,8 +53,9 @@ final class RaftAgent implements Stage {
     /** The parts that the agent calls directly: {@code snapshots} decides when a snapshot is due, and the others receive state and events. */
     record Observers(SnapshotSchedule snapshots, Published published, NodeListener listener) {}
 
-    /** The parts that serve administrative requests, publish the members, and choose the leader among them. */
-    record Members(AdminRequests requests, MemberPublisher publisher, LeaderPlacement placement) {}
+    /** The parts that serve administrative requests, publish the members, and choose which of them lead and confirm writes. */
+    record Members(
+            AdminRequests requests, MemberPublisher publisher, LeaderPlacement placement, ConfirmingNodes confirming) {}
 
     private static final Logger LOGGER = LoggerFactory.getLogger(RaftAgent.class);
     private static final int REQUESTS_PER_TURN = 4096;
@@ -273,6 +275,7 @@ final class RaftAgent implements Stage {
         } else {
             placement.receive(now, side.from, side.message);
             published.roundTripNanos.set(placement.ownRoundTripNanos());
+            members.confirming().predict(raft.configuration(), placement);
         }
     }
 
@@ -441,6 +444,7 @@ final class RaftAgent implements Stage {
     private void publishMembers() {
         if (members.publisher().publish(raft.members())) {
             placement.follow(raft.configuration());
+            members.confirming().predict(raft.configuration(), placement);
             snapshots.follow(raft.members().current(), self);
         }
     }

@@ -29,6 +29,7 @@ import io.tenure.replica.history.HistoryStage;
 import io.tenure.replica.members.FormatUpgrade;
 import io.tenure.replica.members.MemberPublisher;
 import io.tenure.replica.members.MemberRequests;
+import io.tenure.replica.placement.ConfirmingNodes;
 import io.tenure.replica.placement.LeaderPlacement;
 import io.tenure.replica.users.UserLines;
 import io.tenure.replica.users.UserRequests;
@@ -147,7 +148,8 @@ public final class Replica {
                                 published,
                                 queues.sender(),
                                 wakeups.log),
-                        new LeaderPlacement(settings, published.placement)),
+                        new LeaderPlacement(settings, published.placement),
+                        new ConfirmingNodes(settings, dependencies.bounds().offersAtAnyDistance(), published)),
                 new RaftAgent.Observers(storage.schedule, published, storage.dump),
                 clock,
                 queues);

@@ -10,9 +10,14 @@ import io.tenure.model.request.WritesDone;
 import io.tenure.protocol.FrameDecoder;
 import io.tenure.protocol.Frames;
 import io.tenure.protocol.SetFrame;
+import io.tenure.protocol.Transactions;
+import io.tenure.protocol.proto.ChannelMessage;
+import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.SetBatch;
+import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Output;
 import io.tenure.security.Caller;
 import io.tenure.security.SessionIds;
@@ -21,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -118,6 +124,39 @@ final class SetBatchTest {
         commit(50, 51, 52, 53);
         assertThat(responses())
                 .containsExactly("10..11 PROVISIONAL 50", "10..11 DONE 50", "12..12 DONE 52", "13..13 DONE 53");
+    }
+
+    @Test
+    void aTransactionThatPublishesGetsNoProvisionalResponse() {
+        node.published.confirmingNodes.set(Set.of(0));
+        node.gateway.publishWith(new PublishHost() {
+            @Override
+            public boolean isOrdered() {
+                return true;
+            }
+
+            @Override
+            public boolean hasRoom() {
+                return true;
+            }
+
+            @Override
+            public ClientConnection begin(List<ChannelMessage> messages, Consumer<ClientReply> onReply) {
+                return onReply::accept;
+            }
+        });
+        TransactionRequest.Builder write = Transactions.compareAndSet(ByteString.EMPTY, 0, ByteString.EMPTY)
+                .setSession(7)
+                .setNumber(1);
+        ClientRequest.Builder request = ClientRequest.newBuilder().setConfirmingNode(0);
+        send(false, request.setTransaction(write));
+        send(
+                false,
+                request.setPublish(PublishRequest.newBuilder()
+                        .setTransaction(write)
+                        .addMessages(ChannelMessage.getDefaultInstance())));
+        node.drainRing();
+        assertThat(node.tickets).map(TicketBits::wantsProvisional).containsExactly(true, false);
     }
 
     private ClientRequest.Builder batch(String... keysAndValues) {

@@ -44,6 +44,7 @@ import io.tenure.replica.dump.NodeListener;
 import io.tenure.replica.members.FormatUpgrade;
 import io.tenure.replica.members.MemberPublisher;
 import io.tenure.replica.members.MemberRequests;
+import io.tenure.replica.placement.ConfirmingNodes;
 import io.tenure.replica.placement.LeaderPlacement;
 import io.tenure.replica.users.UserLines;
 import io.tenure.replica.users.UserRequests;
@@ -405,7 +406,8 @@ final class RaftAgentTest {
                                 new CheckFindings(0, clock::get),
                                 0)),
                 new MemberPublisher(settings.self().asVoter(), published, queues.sender(), () -> {}),
-                new LeaderPlacement(settings, new PlacementState()));
+                new LeaderPlacement(settings, new PlacementState()),
+                new ConfirmingNodes(settings, false, published));
         RaftAgent.Observers observers = new RaftAgent.Observers(snapshots, published, new Silent());
         return new RaftAgent(settings, state, members, observers, clock::get, queues);
     }

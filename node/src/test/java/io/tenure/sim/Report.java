@@ -23,6 +23,8 @@ record Report(
         long seed,
         int nodes,
         long writes,
+        long batchedWrites,
+        long earlyConfirmations,
         long reads,
         long transactions,
         long expired,
@@ -53,12 +55,14 @@ record Report(
     public String toString() {
         return String.format(
                 Locale.ROOT,
-                "seed %d: %d nodes, %d writes acknowledged, %d reads answered (%d by lease, %d of"
+                "seed %d: %d nodes, %d writes acknowledged, %d sent in batches, %d early confirmations, %d reads answered (%d by lease, %d of"
                         + " those before the leader's first commit; %d by read lease), %d leaders elected, %d crashes,"
                         + " %d compactions, %d snapshots installed, %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, %s, %s, %s, member changes %s, %d bytes lost, led again after %.0f ms, recovered in %.0f ms, %d events, story %016x",
                 seed,
                 nodes,
                 writes,
+                batchedWrites,
+                earlyConfirmations,
                 reads,
                 leaseReads,
                 earlyLeaseReads,

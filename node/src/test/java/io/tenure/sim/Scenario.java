@@ -91,6 +91,9 @@ final class Scenario {
     /** Whether early commit and read leases for prefixes are used for certain, rather than by chance. */
     boolean geoWrites;
 
+    /** Whether leaders skip the prediction of the gain, which seldom reaches its threshold on the simulated network. */
+    private boolean offersAtAnyDistance;
+
     /** The nodes that know no offers, like version 0.2.0, as a bit mask. */
     private int withoutOffers;
 
@@ -229,6 +232,7 @@ final class Scenario {
         if (random.nextInt(4) == 0) {
             withoutOffers = (1 << random.nextInt(nodes)) | (1 << random.nextInt(machines));
         }
+        offersAtAnyDistance = random.nextInt(8) > 0;
     }
 
     /** That node knows no offers. */
@@ -466,7 +470,7 @@ final class Scenario {
 
     /** What the settings of a node don't say. */
     Dependencies.Bounds bounds(MemoryBounds memory) {
-        return new Dependencies.Bounds(leaseMillisMax(), sentMax, memory);
+        return new Dependencies.Bounds(leaseMillisMax(), sentMax, memory, offersAtAnyDistance);
     }
 
     /** No node ever asks for a longer lease. */

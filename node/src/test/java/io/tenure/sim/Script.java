@@ -288,6 +288,18 @@ enum Script {
     /** A failover keeps the first half of the writes of one frame. */
     HALF_A_BATCH_SURVIVES(() -> Scenario.calm(3, 100, Scenario.SMALL), BatchScripts::halfABatchSurvives),
 
+    /** A follower confirms the writes of its nearby client. */
+    CONFIRMED_IN_ONE_ROUND_TRIP(ConfirmationScripts::scenario, ConfirmationScripts::oneRoundTrip),
+
+    /** A leader that is near sends no provisional responses. */
+    NO_CONFIRMATION_ON_A_LAN(ConfirmationScripts::scenario, ConfirmationScripts::nearLeader),
+
+    /** Only the appended part of a batch gets a provisional response. */
+    PROVISIONAL_PART_OF_A_BATCH(ConfirmationScripts::scenario, ConfirmationScripts::partlyRefusedBatch),
+
+    /** A new leader replaces the entry that a provisional response has named. */
+    PROVISIONAL_ENTRY_IS_REPLACED(ConfirmationScripts::scenario, ConfirmationScripts::anotherEntryAtTheIndex),
+
     /** A condition is judged by a leader that is none any more. */
     CONFLICT_AT_AN_OLD_LEADER(
             () -> Scenario.calm(3, 1000, Scenario.SMALL).clock(0, 0.1, 0.9), TransactionScripts::conflictAtAnOldLeader),

@@ -11,6 +11,7 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,6 +73,9 @@ final class SimClient {
     private int writes;
     private int found;
     private long batchedWrites;
+    private long lastResultAtNanos;
+    private long earlyConfirmations;
+    private long provisionalResponses;
     private boolean finished;
     private long finishedAt = Timeline.NEVER;
 
@@ -89,6 +93,14 @@ final class SimClient {
         }
         transactions = new SimTransactions(world, this);
         watcher = new SimWatcher(world, this);
+        if (world.scenario().earlyCommit) {
+            // Most clients know their node, like a forwarder. The others find it by measuring, like the SDK.
+            int home = id % world.scenario().nodes;
+            world.network().moveTo(world.placeOf(this), home);
+            if (id % 4 != 3) {
+                logic.confirmAt(home);
+            }
+        }
     }
 
     SimWatcher watcher() {
@@ -148,6 +160,19 @@ final class SimClient {
     /** How many attempts to write have shared their frame. */
     long batchedWrites() {
         return batchedWrites;
+    }
+
+    /** How many writes a follower has confirmed before the leader's response arrived. */
+    long earlyConfirmations() {
+        return earlyConfirmations;
+    }
+
+    long provisionalResponses() {
+        return provisionalResponses;
+    }
+
+    long lastResultAtNanos() {
+        return lastResultAtNanos;
     }
 
     /** How many reads were answered. */
@@ -219,7 +244,10 @@ final class SimClient {
             if (message instanceof HelloReply hello) {
                 logic.connected(now(), connection, hello);
             } else {
-                logic.reply(now(), connection, (ClientReply) message);
+                ClientReply reply = (ClientReply) message;
+                provisionalResponses += reply.getOutcome() == Outcome.PROVISIONAL ? 1 + reply.getFollowing() : 0;
+                logic.reply(now(), connection, reply);
+                earlyConfirmations += logic.takeEarlyConfirmationCount();
             }
         }
         act();
@@ -332,6 +360,7 @@ final class SimClient {
     }
 
     private void complete(long number, Result result) {
+        lastResultAtNanos = now();
         Open done = open.remove(number);
         world.story().mix(now(), number, id);
         if (memberRequests.containsKey(number)) {

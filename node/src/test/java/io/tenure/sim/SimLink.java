@@ -25,7 +25,7 @@ final class SimLink implements ClientConnection {
     private static final long NO_REQUEST = -1;
 
     /** A request as the node has read it; {@code key} is that of a read, else null. */
-    private record Asked(boolean isWrite, String key) {}
+    private record Asked(boolean mustBeApplied, String key) {}
 
     private final World world;
     private final SimClient client;
@@ -78,7 +78,14 @@ final class SimLink implements ClientConnection {
                         .setKeyBytesMax(64)
                         .setValueBytesMax(world.scenario().valueBytesMax)
                         .build();
-                nodeEnd.frames().add(hello);
+                nodeEnd.frames()
+                        .add(
+                                world.scenario().knowsOffers(nodeId)
+                                        ? hello
+                                        : hello.toBuilder()
+                                                .clearBatchWritesMax()
+                                                .clearAwaitsApplied()
+                                                .build());
                 flush();
             });
         });
@@ -175,7 +182,9 @@ final class SimLink implements ClientConnection {
             } else {
                 ClientRequest request = (ClientRequest) message;
                 String key = request.hasGet() ? request.getGet().getKey().toStringUtf8() : null;
-                ask(request.getId(), new Asked(request.hasSet() || request.hasTransaction(), key));
+                ask(
+                        request.getId(),
+                        new Asked(request.hasSet() || request.hasTransaction() || request.hasAwaitApplied(), key));
                 process.gateway().onRequest(handle, request);
             }
             inRequest = NO_REQUEST;
@@ -247,7 +256,7 @@ final class SimLink implements ClientConnection {
         if (asked == null) {
             throw new Violation("OneAnswer", "node " + nodeId + " answers request " + requestId + " twice");
         }
-        if (asked.isWrite && outcome == Outcome.DONE) {
+        if (asked.mustBeApplied && outcome == Outcome.DONE) {
             world.visibleBeforeAnswer().onWritten(process.node(), index);
         }
         return asked;

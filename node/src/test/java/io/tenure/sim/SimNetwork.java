@@ -2,6 +2,7 @@ package io.tenure.sim;
 
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * Carries frames between places (nodes and clients, numbered together). Each direction of each pair can be cut on its own;
@@ -34,6 +35,8 @@ final class SimNetwork {
     /** Frames of every size pass. */
     static final int ANY_SIZE = Integer.MAX_VALUE;
 
+    private static final long LOOPBACK_NANOS = 20_000;
+
     private final Timeline timeline;
     private final RandomGenerator random;
     private final boolean[][] cut;
@@ -42,6 +45,9 @@ final class SimNetwork {
     private final int[][] frameBytesMax;
     /** What the way from and to a place takes on top. */
     private final long[] remoteNanos;
+
+    /** For each place, the place on whose machine it is. That is usually the place itself. */
+    private final int[] hosts;
 
     private Weather weather;
     private long carried;
@@ -55,6 +61,7 @@ final class SimNetwork {
         this.lastArrival = new long[places][places];
         this.frameBytesMax = new int[places][places];
         this.remoteNanos = new long[places];
+        this.hosts = IntStream.range(0, places).toArray();
         for (int[] row : frameBytesMax) {
             Arrays.fill(row, ANY_SIZE);
         }
@@ -146,6 +153,11 @@ final class SimNetwork {
         remoteNanos[place] = nanos;
     }
 
+    /** Puts a client on the machine of a node, so that frames between them take almost no time. */
+    void moveTo(int place, int node) {
+        hosts[place] = node;
+    }
+
     /** Mends everything, and has all places near again. */
     void mendAll() {
         Arrays.fill(remoteNanos, 0);
@@ -164,6 +176,9 @@ final class SimNetwork {
     }
 
     private long delay(int from, int to) {
+        if (from != to && hosts[from] == hosts[to]) {
+            return LOOPBACK_NANOS;
+        }
         long span = weather.delayNanosMax - weather.delayNanosMin + 1;
         long delay = weather.delayNanosMin + random.nextLong(span) + remoteNanos[from] + remoteNanos[to];
         if (weather.slowShare > 0 && random.nextDouble() < weather.slowShare) {

@@ -186,6 +186,8 @@ public final class Simulate {
         private long leaseReadsMin = Long.MAX_VALUE;
         private long earlyLeaseReads;
         private long holderReads;
+        private long batchedWrites;
+        private long earlyConfirmations;
         private long leaderships;
         private long crashes;
         private long compactions;
@@ -219,6 +221,8 @@ public final class Simulate {
             leaseReadsMin = Math.min(leaseReadsMin, report.leaseReads());
             earlyLeaseReads += report.earlyLeaseReads();
             holderReads += report.holderReads();
+            batchedWrites += report.batchedWrites();
+            earlyConfirmations += report.earlyConfirmations();
             leaderships += report.leaderships();
             crashes += report.crashes();
             compactions += report.compactions();
@@ -246,7 +250,7 @@ public final class Simulate {
         @Override
         public synchronized String toString() {
             return String.format(
-                    "%d seeds: %d writes acknowledged, %d transactions judged, %d keys expired, %d changes watched, %d nodes compared by checks, %d reads answered (%d by lease, %d of"
+                    "%d seeds: %d writes acknowledged, %d sent in batches, %d early confirmations, %d transactions judged, %d keys expired, %d changes watched, %d nodes compared by checks, %d reads answered (%d by lease, %d of"
                             + " those before the leader's first commit; %d by read lease), %d leaders elected, %d crashes, %d compactions, %d snapshots installed,"
                             + " in each seed %d writes and %d reads by lease at least,"
                             + " %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, %s, %s, %s, %d bytes lost,"
@@ -254,6 +258,8 @@ public final class Simulate {
                             + " led again after %d ms at the latest, slowest recovery %d ms, %d events, %.1f s, stories %016x",
                     runs,
                     writes,
+                    batchedWrites,
+                    earlyConfirmations,
                     transactions,
                     expired,
                     watched,

@@ -119,10 +119,12 @@ final class TransactionScripts {
     }
 
     private static SimTransactions.Open setIfAbsent(World world, String name) {
+        return setIfAbsent(world.clients().get(0), name);
+    }
+
+    static SimTransactions.Open setIfAbsent(SimClient client, String name) {
         ByteString key = SimTransactions.text(name);
-        return world.clients()
-                .get(0)
-                .transactions()
+        return client.transactions()
                 .send(TransactionRequest.newBuilder()
                         .addConditions(KeyCondition.newBuilder().setKey(key).setRevision(0))
                         .addSteps(KeyStep.newBuilder()
@@ -132,7 +134,7 @@ final class TransactionScripts {
                         .build());
     }
 
-    private static boolean succeeds(World world, SimTransactions.Open sent) {
+    static boolean succeeds(World world, SimTransactions.Open sent) {
         Script.await(world, "the transaction has a result", () -> sent.result instanceof Result.Evaluated);
         return ((Result.Evaluated) sent.result).reply().getHeld();
     }
@@ -189,7 +191,7 @@ final class TransactionScripts {
         expect(asked.answer().getOutcome() == Outcome.NOT_LEADER, "the response of node 2 is " + asked.answer());
     }
 
-    private static void startInTheLatestFormat(World world) {
+    static void startInTheLatestFormat(World world) {
         Script.startAndMeet0(world);
         expect(isDone(world, StepKind.DELETE, 0, 0), "the format can't be upgraded");
         Script.await(world, "all have the upgrade", () -> Script.committedEverywhere(world));

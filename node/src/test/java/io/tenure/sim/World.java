@@ -172,6 +172,8 @@ final class World {
                 scenario.seed,
                 scenario.nodes,
                 history.count(Operation.Kind.WRITE, Operation.Outcome.OK),
+                clients.stream().mapToLong(SimClient::batchedWrites).sum(),
+                clients.stream().mapToLong(SimClient::earlyConfirmations).sum(),
                 history.count(Operation.Kind.READ, Operation.Outcome.OK),
                 witness.answers().judged(),
                 witness.expiry().expired(),

@@ -84,6 +84,10 @@ public final class LeaderPlacement {
         return roundTrips.own();
     }
 
+    Distances distances() {
+        return roundTrips.distances();
+    }
+
     /** Handles a ping or its response. */
     public void receive(long now, int from, PeerMessage message) {
         roundTrips.receive(now, from, message);

@@ -113,6 +113,15 @@ public final class PendingRequests {
         }
     }
 
+    /** Returns the result of a waiting transaction, or null for a plain SET. */
+    TxnResult resultOf(long ticket) {
+        return byTicket.get(ticket) instanceof TxnResult result ? result : null;
+    }
+
+    void respondProvisionally(Response.Provisional response) {
+        responses.accept(response);
+    }
+
     /** Ends any request with a refusal, whether or not it is listed here. */
     void refuse(long ticket, Outcome outcome) {
         remove(ticket);
@@ -138,10 +147,13 @@ public final class PendingRequests {
         if (request instanceof Query query) {
             queryBytes += sign * query.bytes();
         } else if (request instanceof TxnResult result) {
-            resultBytes += sign
-                    * (result.valueBytes() + RESULT_STEP_BYTES * result.steps().size());
+            resultBytes += sign * bytesOf(result);
         } else if (request instanceof PendingRequest.NewSession) {
             newSessions += sign;
         }
+    }
+
+    static long bytesOf(TxnResult result) {
+        return result.valueBytes() + RESULT_STEP_BYTES * result.steps().size();
     }
 }

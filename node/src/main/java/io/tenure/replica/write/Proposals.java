@@ -36,6 +36,7 @@ final class Proposals {
     private final Consumer<Input> step;
     private final PendingRequests pending;
     private final TurnBudget budget;
+    private final ProvisionalResponses provisional;
     private final LineEncoder encoder;
     private final LongArrayList tickets = new LongArrayList();
     private final LongHashSet requestIdHashes = new LongHashSet();
@@ -60,6 +61,7 @@ final class Proposals {
         this.budget = budget;
         this.raft = raft;
         this.step = step;
+        provisional = new ProvisionalResponses(raft, step, pending);
     }
 
     /** Whether a large write is only partly encoded. Other writes must wait, because they would be evaluated without its effects. */
@@ -98,7 +100,9 @@ final class Proposals {
         if (encoder.count() == 0) {
             return;
         }
+        long firstIndex = raft.log().lastIndex() + 1;
         step.accept(new Input.Propose(tickets.toLongArray(), encoder.finish().range(0)));
+        provisional.onProposed(tickets, firstIndex);
         tickets.clear();
         requestIdHashes.clear();
         keyHashes.clear();

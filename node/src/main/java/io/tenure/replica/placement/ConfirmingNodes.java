@@ -1,0 +1,38 @@
+package io.tenure.replica.placement;
+
+import io.tenure.config.Settings;
+import io.tenure.model.status.Published;
+import io.tenure.raft.Configuration;
+import java.util.Set;
+
+/**
+ * Predicts which members could confirm a write to their nearby clients clearly sooner than this node as leader, and publishes them for the
+ * gateway. Followers predict too, so that a new leader is ready at once. Confined to the Raft agent's thread.
+ */
+public final class ConfirmingNodes {
+    private final int self;
+    private final boolean isOn;
+    private final boolean ignoresDistances;
+    private final Published published;
+
+    /** With {@code ignoresDistances}, every other member counts as far away. */
+    public ConfirmingNodes(Settings settings, boolean ignoresDistances, Published published) {
+        this.self = settings.nodeId();
+        this.isOn = settings.earlyCommit();
+        this.ignoresDistances = ignoresDistances;
+        this.published = published;
+        published.earlyCommit.set(isOn);
+    }
+
+    /** Call it when the members or the measured round trips have changed. */
+    public void predict(Configuration members, LeaderPlacement placement) {
+        if (!isOn) {
+            return;
+        }
+        // Most writes do not concern the holder of a read lease for prefixes.
+        Layout layout =
+                new Layout(placement.distances(), members.voters(), self, Layout.holdersOfAllKeys(members), true);
+        published.confirmingNodes.set(Set.copyOf(members.idsOf(
+                member -> member.id() != self && (ignoresDistances || layout.earlyGainNanos(member.id()) > 0))));
+    }
+}
