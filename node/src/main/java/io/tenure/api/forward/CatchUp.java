@@ -1,11 +1,8 @@
 package io.tenure.api.forward;
 
-import com.google.protobuf.ByteString;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.tenure.gateway.ClientGateway;
-import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.ClientRequest;
-import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
@@ -27,10 +24,10 @@ public final class CatchUp {
 
     private static final int READ_MILLIS_MAX = 750;
     private static final Caller OWN_NODE = new Caller(Caller.Port.FORWARDER, "login", Identity.ROOT);
-    private static final ClientRequest COUNT_ONE_KEY = ClientRequest.newBuilder()
-            .setScan(ScanRequest.newBuilder()
-                    .setSpan(KeySpan.newBuilder().setEnd(Spans.behind(ByteString.EMPTY)))
-                    .setMode(ReadMode.FOLLOWER))
+
+    /** With early commit, a read of fewer keys could miss writes to the others. Counting does not visit the keys. */
+    private static final ClientRequest COUNT_ALL_KEYS = ClientRequest.newBuilder()
+            .setScan(ScanRequest.newBuilder().setMode(ReadMode.FOLLOWER))
             .build();
 
     private final Network network;
@@ -76,7 +73,7 @@ public final class CatchUp {
                     awaited.complete(isDone);
                 },
                 network.loop());
-        link.send(COUNT_ONE_KEY);
+        link.send(COUNT_ALL_KEYS);
         link.flush();
     }
 }
