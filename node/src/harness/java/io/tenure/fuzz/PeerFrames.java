@@ -54,8 +54,13 @@ public final class PeerFrames {
                     case 7 -> repairReply(term);
                     case 8 -> new Message.TimeoutNow(term, release(term));
                     case 9 -> new Message.LeaseRelease(term, release(choices.below((int) term + 1)));
-                    case 12 -> new Message.ReadIndex(term, 1 + choices.below(8));
-                    case 13 -> new Message.ReadIndexReply(term, 1 + choices.below(8), choices.below(INDEX_MAX) - 1L);
+                    case 12 ->
+                        choices.flip()
+                                ? new Message.ReadIndex(term, 1 + choices.below(8), choices.flip())
+                                : new Message.Synced(term, choices.below(INDEX_MAX), choices.flip());
+                    case 13 ->
+                        new Message.ReadIndexReply(
+                                term, 1 + choices.below(8), choices.below(INDEX_MAX) - 1L, choices.below(INDEX_MAX));
                     case 10 -> new Message.RequestVote(term, false, id(term), term > 0 ? release(term - 1) : null);
                     default -> voteReply(term);
                 });

@@ -112,6 +112,7 @@ public final class CoreUnderFuzz {
     public void propose() {
         if (raft.role() == Role.LEADER) {
             step(new Input.Propose(1, LineEncoder.set("k", "v", 9, 1, raft.currentTerm())));
+            step(new Input.Offer(raft.log().lastIndex()));
         }
     }
 

@@ -36,6 +36,16 @@ class StampsTest {
     }
 
     @Test
+    void anOfferedIndexThatIsNeverReachedDoesNotCrowdOutLaterEchoes() {
+        stamps.onConfirmed(0, 1, 1);
+        stamps.onConfirmed(MILLI, 5000, 1);
+        for (int i = 2; i <= 100; i++) {
+            stamps.onConfirmed(i * MILLI, i, i - 1);
+        }
+        assertThat(stamps.freshness().sinceNanos(99)).hasValue(99 * MILLI);
+    }
+
+    @Test
     void anEchoFromBeforeARestartIsIgnored() {
         long earlier = new Stamps(new SplittableRandom(2)).next(MILLI);
         stamps.next(10 * MILLI);

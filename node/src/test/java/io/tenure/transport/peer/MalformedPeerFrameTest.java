@@ -9,8 +9,10 @@ import io.tenure.protocol.proto.AppendEntryReply;
 import io.tenure.protocol.proto.Batch;
 import io.tenure.protocol.proto.OldLease;
 import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.protocol.proto.ReadIndexReply;
 import io.tenure.protocol.proto.RequestVote;
 import io.tenure.protocol.proto.RequestVoteReply;
+import io.tenure.protocol.proto.Synced;
 import io.tenure.storage.entry.TaggedLines;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -35,12 +37,33 @@ class MalformedPeerFrameTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"votes", "appends", "batches"})
+    @MethodSource({"votes", "appends", "batches", "offers"})
     void isRefusedForWhatIsWrong(PeerFrame frame, String message) {
         assertThatThrownBy(() -> codec.decode(SENDER, frame))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessage(message);
         assertThatCode(() -> codec.decode(SENDER, batch(b -> {}))).doesNotThrowAnyException();
+    }
+
+    static Stream<Arguments> offers() {
+        String range = " -1 is not in 0.." + Long.MAX_VALUE / 2;
+        return Stream.of(
+                bad(
+                        PeerFrame.newBuilder()
+                                .setSynced(Synced.newBuilder().setTerm(-1))
+                                .build(),
+                        "Synced: term -1 is below 0"),
+                bad(
+                        PeerFrame.newBuilder()
+                                .setSynced(Synced.newBuilder().setIndex(-1))
+                                .build(),
+                        "Synced: index" + range),
+                bad(
+                        PeerFrame.newBuilder()
+                                .setReadIndexReply(
+                                        ReadIndexReply.newBuilder().setNumber(1).setOfferedIndex(-1))
+                                .build(),
+                        "ReadIndexReply: offered_index" + range));
     }
 
     static Stream<Arguments> votes() {
