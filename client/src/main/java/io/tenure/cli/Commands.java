@@ -4,6 +4,8 @@ import io.tenure.cli.backup.BackupCommand;
 import io.tenure.cli.cluster.ClusterCommands;
 import io.tenure.cli.cluster.UpgradeFormatCommand;
 import io.tenure.cli.common.Subcommand;
+import io.tenure.cli.history.HistoryCommand;
+import io.tenure.cli.history.RevertCommand;
 import io.tenure.cli.keys.GetCommand;
 import io.tenure.cli.keys.LockCommand;
 import io.tenure.cli.keys.ReadCommands;
@@ -48,6 +50,9 @@ final class Commands {
             new Group(
                     "Coordinate processes",
                     List.of(new Entry("txn", WriteCommands.Transact.class), new Entry("lock", LockCommand.class))),
+            new Group(
+                    "Find and undo changes",
+                    List.of(new Entry("history", HistoryCommand.class), new Entry("revert", RevertCommand.class))),
             new Group(
                     "Move data in and out",
                     List.of(

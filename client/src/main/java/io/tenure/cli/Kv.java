@@ -38,7 +38,7 @@ import picocli.CommandLine.ScopeType;
             "3:outcome unknown: the write may or may not have been applied",
             "4:a condition failed, or a required key is absent",
             "5:denied: a right is missing, or a token or certificate was not accepted",
-            "6:kv check found members with different data"
+            "6:kv check found members with different data, or kv revert left keys that have changed since"
         },
         footerHeading = Subcommand.EXAMPLES,
         footer = {

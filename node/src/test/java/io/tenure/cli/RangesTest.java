@@ -273,7 +273,7 @@ final class RangesTest {
         assertThat(kv("watch", "--start", "a/2", "--list", "--changes", "1"))
                 .isEqualTo("0 RESYNC\nSET\ta/\\xff\t\nSYNCED\n");
         assertThat(kv("delete-prefix", "")).startsWith("1 kv: the prefix is empty");
-        assertThat(kv("delete-prefix", "a/")).isEqualTo("0 2\n");
+        assertThat(kv("delete-prefix", "a/")).matches("0 2\nkv: to undo .*\n  kv .* revert a/ .*\n");
         assertThat(kv("watch", "--key", "a/1", "--from", before, "--changes", "2"))
                 .isEqualTo("0 SET\ta/1\tx\\ty\\n\\x1b\nDEL\ta/1\n");
         assertThat(kv("watch", "--from", "17")).startsWith("1 kv: '17' is not a watch position");

@@ -119,6 +119,9 @@ final class SecuredKvTest {
         done(asBob + "health");
         assertThat(done(asBob + "scan --key bob/a").out()).isEqualTo("bob/a\t1\n");
         Files.writeString(folder.resolve("export"), done(asBob + "export bob/").out());
+        String undo = done(asBob + "delete-prefix bob/").err().lines().toList().get(1);
+        assertThat(undo).contains("--ca /", "--cert /", "--key /");
+        assertThat(done(undo.substring("  kv ".length())).out()).contains("reverted 1 key");
         assertThat(done(asBob + "delete-prefix bob/").out()).isEqualTo("1\n");
         assertThat(done(asBob + "import @export").out()).contains("imported 1 key");
         done(asBob + "lock bob/lock -- " + Path.of(System.getProperty("java.home"), "bin", "java") + " -version");
@@ -135,6 +138,9 @@ final class SecuredKvTest {
                         "export",
                         "import @foreign",
                         "delete-prefix eve/",
+                        "history eve/",
+                        "get eve/a --at 1",
+                        "revert eve/ --to 1 --yes",
                         "lock eve/lock -- java",
                         "backup @backup",
                         "slow",

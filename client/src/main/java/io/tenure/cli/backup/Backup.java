@@ -1,6 +1,6 @@
 package io.tenure.cli.backup;
 
-import io.tenure.cli.migration.Progress;
+import io.tenure.cli.terminal.Progress;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.KeyRange;
 import io.tenure.client.ReadMode;

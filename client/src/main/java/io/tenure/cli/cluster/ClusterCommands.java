@@ -127,6 +127,7 @@ public final class ClusterCommands {
                         kv.out().println("identity, for --cluster-id: " + identity);
                     }
                 }
+                HistoryStatus.line(status).ifPresent(kv.out()::println);
                 CheckStatus.lines(status).forEach(kv.out()::println);
                 Diagnosis.ofMissingLeader(status).ifPresent(kv.out()::println);
             }

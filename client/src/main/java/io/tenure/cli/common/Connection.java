@@ -3,8 +3,12 @@ package io.tenure.cli.common;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.security.Credentials;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /** Chooses the cluster's addresses, and keeps the client from one line of a shell to the next. */
 public final class Connection implements AutoCloseable {
@@ -56,6 +60,23 @@ public final class Connection implements AutoCloseable {
     /** The client of the last command that needed one. */
     Optional<TenureClient> current() {
         return Optional.ofNullable(client);
+    }
+
+    /** The global options with which another command gets the cluster and the identity of the current client. */
+    List<String> options() {
+        List<String> words = new ArrayList<>();
+        String addresses = String.join(",", requested.addresses());
+        if (variable != null || !addresses.equals(LOCAL_ADDRESSES)) {
+            words.addAll(List.of("--cluster", addresses));
+        }
+        requested.clusterId().ifPresent(id -> words.addAll(List.of("--cluster-id", id)));
+        BiConsumer<String, Optional<Path>> addFile = (option, file) -> file.ifPresent(
+                path -> words.addAll(List.of(option, path.toAbsolutePath().toString())));
+        addFile.accept("--ca", client.credentials().ca());
+        addFile.accept("--cert", client.credentials().certificate());
+        addFile.accept("--key", client.credentials().key());
+        addFile.accept("--token-file", client.credentials().tokenFile());
+        return words;
     }
 
     private ClientOptions addresses(String option) {

@@ -1,9 +1,12 @@
 package io.tenure.cli.keys;
 
+import io.tenure.cli.common.AtOption;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
 import io.tenure.cli.common.TimeConverter;
+import io.tenure.cli.terminal.Progress;
 import io.tenure.client.InvalidRequestException;
+import io.tenure.client.KeyRange;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import io.tenure.client.ReadResult;
@@ -27,6 +30,7 @@ import picocli.CommandLine.Parameters;
             "  kv get greeting",
             "  url=$(kv get --require config/url) || exit",
             "  kv get greeting --max-staleness 2s",
+            "  kv get greeting --at 10m",
             "  kv get logo --raw > logo.png"
         })
 public final class GetCommand extends KeyCommand {
@@ -75,8 +79,12 @@ public final class GetCommand extends KeyCommand {
     @Mixin
     private Spelling spelling;
 
+    @Mixin
+    private AtOption at;
+
     @Override
     public Integer call() throws IOException {
+        refuseReadModeWith(at, mode, maxStaleness);
         if (sessionIndex != null) {
             if (mode != ReadMode.SESSION || sessionIndex < 0) {
                 throw usageError("--since requires --read session and a log index of 0 or more");
@@ -84,7 +92,8 @@ public final class GetCommand extends KeyCommand {
             kv.client().continueSession(sessionIndex);
         }
         ReadOptions options = readOptions(mode, maxStaleness);
-        boolean isPresent = (withRevision || isRaw || spelling.isHex()) ? printBytes(options) : printText(options);
+        boolean isPresent =
+                (withRevision || isRaw || spelling.isHex() || at.isGiven()) ? printBytes(options) : printText(options);
         if (isRequired && !isPresent) {
             kv.err().println("kv: the key " + KeyAnswers.quote(key) + " is absent");
             return ExitCode.CONDITION_FAILED;
@@ -144,6 +153,12 @@ public final class GetCommand extends KeyCommand {
 
     private Versioned readBytes(ReadOptions options) throws IOException {
         byte[] keyBytes = spelling.bytes(key);
+        if (at.isGiven()) {
+            try (Progress progress = Progress.onStandardError(kv.err())) {
+                return at.resolve(kv.client(), KeyRange.key(keyBytes), kv.err(), progress)
+                        .readBytes(keyBytes);
+            }
+        }
         Versioned found = kv.client().readAllBytes(List.of(keyBytes), options).get(0);
         if (!withRevision || found.revision() != Versioned.NO_REVISION) {
             return found;

@@ -173,25 +173,16 @@ public record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelli
 
     /** Writes the fields of a scanned or watched key. A deletion has a null value; the revision is null before the format upgrade. */
     void write(JsonGenerator json, KeyEntry entry, boolean withValue) throws IOException {
-        writeTextOrBase64(json, "key", entry.keyBytes());
+        spelling.write(json, "key", entry.keyBytes());
         if (entry.isDeleted()) {
             json.writeNullField("value");
         } else if (withValue) {
-            writeTextOrBase64(json, "value", entry.valueBytes());
+            spelling.write(json, "value", entry.valueBytes());
         }
         if (entry.revision() == Versioned.NO_REVISION) {
             json.writeNullField("revision");
         } else {
             json.writeNumberField("revision", entry.revision());
-        }
-    }
-
-    private void writeTextOrBase64(JsonGenerator json, String name, byte[] bytes) throws IOException {
-        Optional<String> printed = spelling.printed(bytes);
-        if (printed.isPresent()) {
-            json.writeStringField(name, printed.get());
-        } else {
-            json.writeBinaryField(name + "Base64", bytes);
         }
     }
 

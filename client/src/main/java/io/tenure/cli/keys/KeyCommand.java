@@ -1,5 +1,6 @@
 package io.tenure.cli.keys;
 
+import io.tenure.cli.common.AtOption;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.client.ReadMode;
@@ -23,6 +24,12 @@ abstract class KeyCommand extends Subcommand {
         kv.recordWrite(result.changed());
         answers(typed.spelling).print(typed, result, printsSteps);
         return result.held() ? ExitCode.DONE : ExitCode.CONDITION_FAILED;
+    }
+
+    final void refuseReadModeWith(AtOption at, ReadMode mode, Duration maxStaleness) {
+        if (at.isGiven() && (mode != null || maxStaleness != null)) {
+            throw usageError("--at names one exact state, so it cannot be combined with --read or --max-staleness");
+        }
     }
 
     /** Combines {@code --read} and {@code --max-staleness}, each of which is null if it is not given. */

@@ -1,7 +1,12 @@
 package io.tenure.cli.keys;
 
+import io.tenure.cli.common.PrintedCommand;
 import io.tenure.client.KeyRange;
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -25,6 +30,23 @@ public final class RangeOptions {
     /** Null if none was given. */
     public String prefix() {
         return prefix;
+    }
+
+    public boolean isSingleKey() {
+        return key != null;
+    }
+
+    /** Returns the arguments that select the same keys in a printed command. */
+    public List<String> words(Spelling spelling) throws IOException {
+        List<String> options = List.of("", "--key", "--start", "--before");
+        List<String> values = Arrays.asList(prefix, key, start, before);
+        Map<String, byte[]> given = new LinkedHashMap<>();
+        for (int i = 0; i < options.size(); i++) {
+            if (values.get(i) != null) {
+                given.put(options.get(i), spelling.bytes(values.get(i)));
+            }
+        }
+        return PrintedCommand.selection(given);
     }
 
     public KeyRange range(Spelling spelling) throws IOException {

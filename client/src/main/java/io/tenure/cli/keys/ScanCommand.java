@@ -1,10 +1,13 @@
 package io.tenure.cli.keys;
 
 import io.tenure.cli.common.Answers;
+import io.tenure.cli.common.AtOption;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
 import io.tenure.cli.common.TimeConverter;
+import io.tenure.cli.terminal.Progress;
 import io.tenure.client.KeyEntry;
+import io.tenure.client.KeyRange;
 import io.tenure.client.Page;
 import io.tenure.client.ReadMode;
 import io.tenure.client.Scan;
@@ -12,6 +15,7 @@ import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,13 +29,21 @@ import picocli.CommandLine.Option;
                     + " escaped as \\t, \\n, \\\\ and \\xHH. With -o json, each line is one object."
         },
         footerHeading = KeyCommand.EXAMPLES,
-        footer = {"  kv scan user/", "  kv scan user/ --count", "  kv scan --start a --before n --reverse --limit 10"})
+        footer = {
+            "  kv scan user/",
+            "  kv scan user/ --count",
+            "  kv scan user/ --at 1h",
+            "  kv scan --start a --before n --reverse --limit 10"
+        })
 public final class ScanCommand extends KeyCommand {
     @Mixin
     private RangeOptions keys;
 
     @Mixin
     private Spelling spelling;
+
+    @Mixin
+    private AtOption at;
 
     @Option(names = "--limit", paramLabel = "N", description = "Print at most N keys (default: all).")
     private Long limit;
@@ -63,6 +75,11 @@ public final class ScanCommand extends KeyCommand {
         if (isCount && limit != null) {
             throw new IOException("--count counts all keys of the range; it cannot be combined with --limit");
         }
+        refuseReadModeWith(at, mode, maxStaleness);
+        if (at.isGiven()) {
+            scanPast(keys.range(spelling));
+            return ExitCode.DONE;
+        }
         Scan scan = Scan.of(keys.range(spelling)).withReadOptions(readOptions(mode, maxStaleness));
         if (isCount) {
             Answers.printNumber(
@@ -82,6 +99,26 @@ public final class ScanCommand extends KeyCommand {
             next = page.next();
         }
         return ExitCode.DONE;
+    }
+
+    private void scanPast(KeyRange range) {
+        long keysMax = limit == null ? Long.MAX_VALUE : limit;
+        Scan scan = Scan.of(range).withLimit((int) Math.min(keysMax, Limits.KEYS_A_REQUEST_MAX));
+        scan = isReverse ? scan.reversed() : scan;
+        try (Progress progress = Progress.onStandardError(kv.err())) {
+            Stream<KeyEntry> entries = at.resolve(kv.client(), range, kv.err(), progress)
+                    .pages(isKeysOnly || isCount ? scan.keysOnly() : scan)
+                    .takeWhile(page -> kv.out().isWritable())
+                    .flatMap(page -> {
+                        progress.erase();
+                        return page.entries().stream();
+                    });
+            if (isCount) {
+                Answers.printNumber(kv.out(), kv.format(), "count", entries.count());
+            } else {
+                entries.limit(keysMax).forEach(this::print);
+            }
+        }
     }
 
     private void print(KeyEntry entry) {

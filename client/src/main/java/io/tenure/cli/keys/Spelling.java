@@ -1,5 +1,6 @@
 package io.tenure.cli.keys;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -9,6 +10,8 @@ import picocli.CommandLine.Option;
 
 /** How keys and values are typed and printed: as text, or as hex digits. */
 public final class Spelling {
+    public static final int PREVIEW_BYTES = 60;
+
     @Option(names = "--hex", description = "Type and print keys and values as hex digits, which allows any bytes.")
     private boolean isHex;
 
@@ -30,7 +33,7 @@ public final class Spelling {
     }
 
     /** As a field of a line: whatever they are, they hold no tab, no line end and nothing that a terminal obeys. */
-    String field(byte[] bytes) {
+    public String field(byte[] bytes) {
         if (isHex) {
             return HexFormat.of().formatHex(bytes);
         }
@@ -50,6 +53,28 @@ public final class Spelling {
                     }
                 });
         return field.toString();
+    }
+
+    /** The start of a value as a field, with its length if that is not all. It needs the first {@link #PREVIEW_BYTES} and one more. */
+    public String preview(byte[] start, int length) {
+        if (length <= PREVIEW_BYTES) {
+            return field(start);
+        }
+        int end = PREVIEW_BYTES;
+        while (end > PREVIEW_BYTES - 3 && (start[end] & 0xC0) == 0x80) {
+            end--; // Text that is cut inside a character would be escaped as binary.
+        }
+        return field(Arrays.copyOf(start, end)) + "... (" + length + " bytes)";
+    }
+
+    /** Writes a JSON field, whose name ends in Base64 if the bytes cannot be printed. */
+    public void write(JsonGenerator json, String name, byte[] bytes) throws IOException {
+        Optional<String> printed = printed(bytes);
+        if (printed.isPresent()) {
+            json.writeStringField(name, printed.get());
+        } else {
+            json.writeBinaryField(name + "Base64", bytes);
+        }
     }
 
     /** Empty if the bytes are not UTF-8. */

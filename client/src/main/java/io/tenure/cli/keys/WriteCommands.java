@@ -1,7 +1,10 @@
 package io.tenure.cli.keys;
 
+import com.google.protobuf.ByteString;
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.ExitCode;
+import io.tenure.cli.common.UndoHint;
+import io.tenure.cli.terminal.InterruptNotice;
 import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.OutcomeUnknownException;
@@ -128,7 +131,7 @@ public final class WriteCommands {
             name = "delete-prefix",
             description = {
                 "Delete all keys with a prefix and print their number.",
-                "The keys are deleted in batches, not atomically."
+                "The keys are deleted in batches, not atomically. The command that undoes this is printed on standard error."
             },
             footerHeading = KeyCommand.EXAMPLES,
             footer = {"  kv delete-prefix session/ --dry-run", "  kv delete-prefix session/"})
@@ -157,14 +160,22 @@ public final class WriteCommands {
                 kv.err().println("kv: nothing was deleted, because this is a dry run");
                 return ExitCode.DONE;
             }
-            try {
+            UndoHint undo = new UndoHint(kv, kv.client(), true);
+            InterruptNotice notice = new InterruptNotice(
+                    kv.err(), () -> "only some of the keys may have been deleted" + undo.afterInterrupt());
+            try (notice) {
+                undo.include(ByteString.copyFrom(spelling.bytes(prefix)));
                 long deleted = kv.client().deleteAll(keys);
                 kv.recordWrite(deleted > 0);
                 Answers.printNumber(kv.out(), kv.format(), "deleted", deleted);
+                if (deleted > 0) {
+                    undo.print();
+                }
                 return ExitCode.DONE;
             } catch (NotDoneException | OutcomeUnknownException e) {
                 kv.printError("only some of the keys may have been deleted; run the command again. The last request"
                         + " ended with: " + e.getMessage());
+                undo.print();
                 return ExitCode.UNKNOWN;
             }
         }

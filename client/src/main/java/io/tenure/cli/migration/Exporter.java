@@ -4,10 +4,13 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.cli.terminal.Progress;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.Page;
+import io.tenure.client.PastPage;
+import io.tenure.client.PastView;
 import io.tenure.client.Scan;
 import io.tenure.client.Step;
 import io.tenure.client.StepResult;
@@ -42,8 +45,7 @@ public final class Exporter {
      */
     public void run(KeyRange range, Progress progress) throws IOException {
         Optional<Scan> next = Optional.of(Scan.of(range).withLimit(Limits.KEYS_A_REQUEST_MAX));
-        try (JsonGenerator json = new JsonFactory().setRootValueSeparator(null).createGenerator(out.stream())) {
-            json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+        try (JsonGenerator json = newGenerator()) {
             while (next.isPresent() && out.isWritable()) {
                 Page page = client.scan(next.get());
                 progress.show("exported", exported, exported + page.count());
@@ -55,6 +57,35 @@ public final class Exporter {
                 next = page.next();
             }
         }
+    }
+
+    /** Exports the range from a past state, with the TTLs that its keys had left then. It ends as the other method does. */
+    public void run(PastView past, KeyRange range, Progress progress) throws IOException {
+        Iterator<PastPage> pages =
+                past.pages(Scan.of(range).withLimit(Limits.KEYS_A_REQUEST_MAX)).iterator();
+        try (JsonGenerator json = newGenerator()) {
+            while (out.isWritable() && pages.hasNext()) {
+                PastPage page = pages.next();
+                for (KeyEntry found : page.entries()) {
+                    long ttlMillis = Math.min(
+                            page.timeToLive(found).orElse(Duration.ZERO).toMillis(), Entry.TTL_MILLIS_MAX);
+                    if (ttlMillis > 0 || !found.hasTimeToLive()) {
+                        ByteString key = UnsafeByteOperations.unsafeWrap(found.keyBytes());
+                        write(json, new Entry(key, UnsafeByteOperations.unsafeWrap(found.valueBytes()), ttlMillis, 0));
+                        exported++;
+                    }
+                }
+                json.flush();
+                progress.show("exported", exported, Progress.TOTAL_UNKNOWN);
+            }
+        }
+    }
+
+    private JsonGenerator newGenerator() throws IOException {
+        return new JsonFactory()
+                .setRootValueSeparator(null)
+                .createGenerator(out.stream())
+                .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
     }
 
     /** Returns the number of keys that were written. */

@@ -1,8 +1,11 @@
 package io.tenure.cli.migration;
 
+import com.google.protobuf.ByteString;
+import io.tenure.cli.terminal.Progress;
 import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
 import java.io.IOException;
+import java.util.function.Consumer;
 
 /**
  * One run of {@code kv import}. Its methods throw what the {@link Source} throws, {@link InvalidInputException} if the cluster rejects a
@@ -12,6 +15,7 @@ public final class Importer {
     private final SizeLimits limits;
     private final BatchWriter writer;
     private final String verb;
+    private Consumer<ByteString> beforeWrite = key -> {};
     private long total = Progress.TOTAL_UNKNOWN;
 
     /** Prepares an import into the cluster of this client. A dry run writes nothing. */
@@ -19,6 +23,11 @@ public final class Importer {
         this.limits = limits;
         writer = new BatchWriter(client, isDryRun);
         verb = isDryRun ? "compared" : "imported";
+    }
+
+    /** Passes each key to the listener before it is written. */
+    void beforeEachWrite(Consumer<ByteString> listener) {
+        beforeWrite = listener;
     }
 
     /** Reads the whole source, and checks the sizes of its keys and values. It sends nothing to the cluster. */
@@ -35,6 +44,7 @@ public final class Importer {
      * that is {@linkplain Throwable#getSuppressed suppressed}. */
     public void copy(Source source, Progress progress) throws IOException {
         for (Entry entry = next(source); entry != null; entry = next(source)) {
+            beforeWrite.accept(entry.key());
             writer.add(entry);
             progress.show(verb, writer.written(), total);
         }

@@ -1,17 +1,21 @@
 package io.tenure.cli.migration;
 
 import io.tenure.cli.common.Answers;
+import io.tenure.cli.common.AtOption;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
 import io.tenure.cli.common.Subcommand;
+import io.tenure.cli.common.UndoHint;
 import io.tenure.cli.keys.RangeOptions;
 import io.tenure.cli.keys.Spelling;
 import io.tenure.cli.keys.ValueFile;
 import io.tenure.cli.terminal.InterruptNotice;
+import io.tenure.cli.terminal.Progress;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.DeniedException;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyRange;
+import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
 import io.tenure.client.security.Credentials;
 import io.tenure.command.FileNames;
@@ -43,12 +47,13 @@ public final class MigrationCommands {
             description = {
                 "Print keys with their values and TTLs as JSON lines.",
                 "Each line is an object with key, value and, if the key expires, ttlMillis. Bytes that are not UTF-8 are"
-                        + " in keyBase64 or valueBase64. The keys are read in pages, so an export is not a snapshot of"
-                        + " one moment. It is complete only if the exit code is 0."
+                        + " in keyBase64 or valueBase64. The keys are read in pages, so an export is a snapshot of one"
+                        + " moment only with --at. It is complete only if the exit code is 0."
             },
             footerHeading = Subcommand.EXAMPLES,
             footer = {
                 "  kv export > all.jsonl",
+                "  kv export --at now > snapshot.jsonl",
                 "  kv export user/ | gzip > users.jsonl.gz",
                 "  kv export --cluster old:7200 | kv import --cluster new:7200 -"
             })
@@ -58,6 +63,9 @@ public final class MigrationCommands {
         @Mixin
         private RangeOptions keys;
 
+        @Mixin
+        private AtOption at;
+
         @Override
         public Integer call() throws IOException {
             KeyRange range = keys.range(new Spelling());
@@ -65,8 +73,13 @@ public final class MigrationCommands {
             InterruptNotice notice = new InterruptNotice(kv.err(), "the export is incomplete");
             try (notice;
                     Progress progress = Progress.ofExport(kv.err())) {
-                exporter = new Exporter(kv.clientForLongCommand(), kv.out());
-                exporter.run(range, progress);
+                TenureClient client = kv.clientForLongCommand();
+                exporter = new Exporter(client, kv.out());
+                if (at.isGiven()) {
+                    exporter.run(at.resolve(client, range, kv.err(), progress), range, progress);
+                } else {
+                    exporter.run(range, progress);
+                }
             } catch (TenureException e) {
                 kv.printError(INCOMPLETE + reason(e));
                 return e instanceof DeniedException
@@ -103,7 +116,8 @@ public final class MigrationCommands {
                 "Write the keys of an export, or those of etcd, Consul or Redis.",
                 "FILE has the output of 'kv export', 'etcdctl get --prefix -w json' or 'consul kv export'. A regular"
                         + " file is checked before anything is written. Existing keys are overwritten, and other keys"
-                        + " remain. An import is not atomic, but it is safe to repeat."
+                        + " remain. An import is not atomic, but it is safe to repeat. The command that undoes it is"
+                        + " printed on standard error."
             },
             footerHeading = Subcommand.EXAMPLES,
             footer = {
@@ -153,6 +167,9 @@ public final class MigrationCommands {
         /** Null until the copying begins. */
         private Source source;
 
+        /** Null in a dry run, and until the cluster has responded. */
+        private volatile UndoHint undo;
+
         @Override
         public Integer call() throws IOException {
             checkUsage();
@@ -160,15 +177,19 @@ public final class MigrationCommands {
             long startNanos = System.nanoTime();
             InterruptNotice notice = new InterruptNotice(
                     kv.err(),
-                    isDryRun
+                    () -> isDryRun
                             ? "nothing was imported"
-                            : "some keys may have been imported, and it is safe to run the import again");
+                            : "some keys may have been imported, and it is safe to run the import again"
+                                    + (undo == null ? "" : undo.afterInterrupt()));
             try (notice;
                     SeekableByteChannel channel = file == null || isStandardInput() ? null : ValueFile.open(file)) {
                 int code = run(redis, channel);
                 kv.recordWrite(mayHaveWritten());
                 if (code == ExitCode.DONE) {
                     printSummary((System.nanoTime() - startNanos) / 1_000_000);
+                }
+                if (mayHaveWritten()) {
+                    undo.print();
                 }
                 return code;
             }
@@ -200,8 +221,12 @@ public final class MigrationCommands {
                 Credentials credentials = kv.client().credentials();
                 // A member that is down must not be waited for with the longer timeout.
                 RedisPrefixes prefixes = redis == null ? null : RedisPrefixes.of(kv.client());
-                importer =
-                        new Importer(kv.clientForLongCommand(), SizeLimits.of(withUsualTimeout, credentials), isDryRun);
+                TenureClient client = kv.clientForLongCommand();
+                importer = new Importer(client, SizeLimits.of(withUsualTimeout, credentials), isDryRun);
+                if (!isDryRun) {
+                    undo = new UndoHint(kv, client, false);
+                    importer.beforeEachWrite(undo::include);
+                }
                 if (redis != null) {
                     copyRedis(redis, withUsualTimeout.timeout(), prefixes, progress);
                 } else {

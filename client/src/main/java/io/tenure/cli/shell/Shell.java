@@ -201,7 +201,9 @@ public final class Shell {
             recordExitCode(ExitCode.NOT_DONE);
             return false;
         }
-        if (commands.contains(command)) {
+        if (isPrintedRevert(words)) {
+            recordExitCode(kv.execute(words.stream().skip(1).toArray(String[]::new)));
+        } else if (commands.contains(command)) {
             recordExitCode(kv.execute(words.toArray(String[]::new)));
         } else if (UNAVAILABLE.contains(command)) {
             refuse(command + " is not available in the shell; run 'kv " + command + "' on its own");
@@ -213,6 +215,15 @@ public final class Shell {
         }
         // If the output is lost, the results of later commands would be lost too.
         return out.failure().isEmpty();
+    }
+
+    /** Other commands print a complete {@code kv revert}, with its global options first, for the user to paste. */
+    private static boolean isPrintedRevert(List<String> words) {
+        int at = 1;
+        while (at < words.size() && words.get(at).matches("--[a-z-]+")) {
+            at += 2;
+        }
+        return words.get(0).equals("kv") && at < words.size() && words.get(at).equals("revert");
     }
 
     private void refuse(String reason) {

@@ -29,6 +29,7 @@ public final class CommandHints {
             case "snapshot", "save", "bgsave" ->
                 "'kv backup FILE' to save a backup, 'tenure verify' to check it, and 'tenure restore' to restore it";
             case "endpoint", "ping", "info", "alarm" -> "'kv health' or 'kv status'";
+            case "undo", "rollback", "undelete" -> "'kv history' to find the change, and 'kv revert' to undo it";
             case "member" -> "'kv members'";
             case "move-leader" -> "'kv transfer'";
             case "lease", "setex" -> "'kv set KEY VALUE --ttl TIME' or 'kv expire'";

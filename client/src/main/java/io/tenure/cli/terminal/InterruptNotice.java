@@ -1,6 +1,7 @@
 package io.tenure.cli.terminal;
 
 import java.io.PrintWriter;
+import java.util.function.Supplier;
 
 /** While it is open, Ctrl-C or SIGTERM prints what the interrupted command has left undone. */
 public final class InterruptNotice implements AutoCloseable {
@@ -8,8 +9,13 @@ public final class InterruptNotice implements AutoCloseable {
     private final Thread hook;
 
     public InterruptNotice(PrintWriter err, String consequence) {
+        this(err, () -> consequence);
+    }
+
+    /** Calls {@code consequence} at the interrupt, on another thread. */
+    public InterruptNotice(PrintWriter err, Supplier<String> consequence) {
         this.err = err;
-        hook = new Thread(() -> print(consequence), "kv-interrupted");
+        hook = new Thread(() -> print(consequence.get()), "kv-interrupted");
         Runtime.getRuntime().addShutdownHook(hook);
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.tenure.cli.migration.Progress;
+import io.tenure.cli.terminal.Progress;
 import io.tenure.client.FakeCluster;
 import io.tenure.client.TenureClient;
 import io.tenure.protocol.proto.BackupReply;

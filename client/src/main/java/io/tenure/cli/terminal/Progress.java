@@ -1,4 +1,4 @@
-package io.tenure.cli.migration;
+package io.tenure.cli.terminal;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 /** A line on a terminal that counts keys or bytes, and that {@link #close} erases. One thread uses it. */
 public final class Progress implements AutoCloseable {
     /** For {@link #show}. */
-    static final long TOTAL_UNKNOWN = -1;
+    public static final long TOTAL_UNKNOWN = -1;
 
     private static final long INTERVAL_NANOS = 250_000_000;
 
@@ -67,7 +67,13 @@ public final class Progress implements AutoCloseable {
         show(verb, bytes >> 10, total >> 10, "KiB");
     }
 
-    void show(String verb, long keys, long total) {
+    /** Shows how much of its files a node has read to rebuild a past state. */
+    public void showReplay(int percent) {
+        show("the node has read", percent, TOTAL_UNKNOWN, "percent of the history");
+    }
+
+    /** Shows a number of keys. */
+    public void show(String verb, long keys, long total) {
         show(verb, keys, total, "keys");
     }
 
@@ -93,8 +99,14 @@ public final class Progress implements AutoCloseable {
 
     @Override
     public void close() {
+        erase();
+    }
+
+    /** Makes way for other output. The next call of {@link #show} may print the line again. */
+    public void erase() {
         if (width > 0) {
             err.print('\r' + " ".repeat(width) + '\r');
+            width = 0;
             err.flush();
         }
     }

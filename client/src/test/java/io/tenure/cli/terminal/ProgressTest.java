@@ -1,4 +1,4 @@
-package io.tenure.cli.migration;
+package io.tenure.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,115 @@
+package io.tenure.cli.common;
+
+import com.google.protobuf.ByteString;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.HistoryUnavailableException;
+import io.tenure.client.InvalidRequestException;
+import io.tenure.client.KeyRange;
+import io.tenure.client.NotDoneException;
+import io.tenure.client.TenureClient;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/** Prints the {@code kv revert} that undoes a command of many writes, also if that is interrupted. */
+public final class UndoHint {
+    /** The command has ended by then, and should not wait long for a cluster that has failed. */
+    private static final Duration CHECK_MAX = Duration.ofSeconds(3);
+
+    private final Invocation kv;
+    private final TenureClient client;
+    private final boolean recreatesTtls;
+
+    /** The revision before the first write, or -1 if the writes cannot be undone. */
+    private long before = -1;
+
+    /** What all written keys start with; null before the first write. */
+    private ByteString prefix;
+
+    public UndoHint(Invocation kv, TenureClient client, boolean recreatesTtls) {
+        this.kv = kv;
+        this.client = client;
+        this.recreatesTtls = recreatesTtls;
+    }
+
+    /**
+     * Must be called before a key is written, with the key or a prefix of it.
+     *
+     * @throws NotDoneException if the cluster has no leader at the first call
+     */
+    public void include(ByteString key) {
+        long revision = prefix == null ? revisionIfRecorded(KeyRange.key(key.toByteArray())) : before;
+        synchronized (this) {
+            before = revision;
+            prefix = prefix == null ? key : commonPrefix(prefix, key);
+        }
+    }
+
+    /** Does not end inside a UTF-8 character, so that text stays readable. */
+    private static ByteString commonPrefix(ByteString known, ByteString key) {
+        if (key.startsWith(known)) {
+            return known;
+        }
+        int length = Arrays.mismatch(known.toByteArray(), key.toByteArray());
+        while (length > 0 && (known.byteAt(length) & 0xC0) == 0x80) {
+            length--;
+        }
+        return known.substring(0, length);
+    }
+
+    private long revisionIfRecorded(KeyRange key) {
+        long revision = -1;
+        try {
+            revision = client.currentRevision(key);
+            // Only whether a node serves this request matters.
+            var unused = client.history(key).after(revision - 1).until(revision).withValueBytesMax(0).stream()
+                    .findAny();
+            return revision;
+        } catch (InvalidRequestException oldNodesOrNoRightToRead) {
+            return oldNodesOrNoRightToRead instanceof HistoryUnavailableException ? revision : -1;
+        } catch (NotDoneException e) {
+            if (revision < 0) {
+                throw e;
+            }
+            return -1;
+        }
+    }
+
+    /** Prints the command, unless the nodes or the user's rights rule it out. */
+    public void print() {
+        if (before < 0) {
+            return;
+        }
+        OptionalLong until = OptionalLong.empty();
+        ClientOptions options = client.options()
+                .withTimeout(Collections.min(List.of(client.options().timeout(), CHECK_MAX)));
+        try (TenureClient impatient = client.connectAnother(
+                client.clusterId().map(options::withClusterId).orElse(options))) {
+            until = OptionalLong.of(impatient.currentRevision(KeyRange.prefix(prefix.toByteArray())));
+            impatient.at(before).checkReadable(prefix.toByteArray());
+            kv.err().println(text(until));
+        } catch (InvalidRequestException e) {
+            kv.err().println("kv: one 'kv revert' cannot undo this: " + e.getMessage());
+        } catch (NotDoneException clusterIsDownOrBusy) {
+            kv.err().println(text(until));
+        }
+    }
+
+    /** Returns what to append to the notice of an interrupt. Any thread may call it. */
+    public synchronized String afterInterrupt() {
+        return before < 0 ? "" : System.lineSeparator() + text(OptionalLong.empty());
+    }
+
+    private String text(OptionalLong until) {
+        String options = "--to " + before + (until.isPresent() ? " --until " + until.getAsLong() : "")
+                + (recreatesTtls ? " --with-ttl" : "") + " --yes";
+        return "kv: to undo what any client has changed " + (prefix.isEmpty() ? "" : "under this prefix ")
+                + (until.isPresent() ? "while this command ran" : "since this command began")
+                + (recreatesTtls ? "" : ", except keys with a TTL") + " (omit --yes for a preview):"
+                + System.lineSeparator() + "  "
+                + PrintedCommand.revert(kv, PrintedCommand.selection(Map.of("", prefix.toByteArray())), options);
+    }
+}

@@ -1,0 +1,77 @@
+package io.tenure.cli.history;
+
+import io.tenure.client.KeyChange;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Changes of one kind that probably came from one command. The log does not record commands, so this is a guess from sizes, keys and times. */
+final class ChangeGroup {
+    /** Fewer changes are listed one by one. */
+    private static final int BULK_CHANGES_MIN = 10;
+
+    /** The longest pause between two batches of a command. It allows for a change of leader. */
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
+
+    /** The same, where the node knows no times. */
+    private static final long PAUSE_REVISIONS_MAX = 1000;
+
+    final KeyChange newest;
+    KeyChange oldest;
+    long count = 1;
+    byte[] lowestKey;
+    byte[] highestKey;
+
+    /** All changes, unless it is a bulk change. */
+    final List<KeyChange> changes = new ArrayList<>();
+
+    ChangeGroup(KeyChange change) {
+        newest = change;
+        oldest = change;
+        lowestKey = change.keyBytes();
+        highestKey = lowestKey;
+        changes.add(change);
+    }
+
+    KeyChange.Kind kind() {
+        return newest.kind();
+    }
+
+    boolean isBulk() {
+        return count >= BULK_CHANGES_MIN;
+    }
+
+    /** Adds older changes, and returns this group. */
+    ChangeGroup add(ChangeGroup older) {
+        oldest = older.oldest;
+        count += older.count;
+        lowestKey = Arrays.compareUnsigned(older.lowestKey, lowestKey) < 0 ? older.lowestKey : lowestKey;
+        highestKey = Arrays.compareUnsigned(older.highestKey, highestKey) > 0 ? older.highestKey : highestKey;
+        if (!isBulk()) {
+            changes.addAll(older.changes);
+        }
+        return this;
+    }
+
+    /** Whether a change that is older than this group is too old to belong to it. */
+    boolean beganAfter(KeyChange older) {
+        return (oldest.time().isPresent() && older.time().isPresent())
+                ? older.time().get().plus(PAUSE_MAX).isBefore(oldest.time().get())
+                : oldest.revision() - older.revision() > PAUSE_REVISIONS_MAX;
+    }
+
+    /** Whether this group can be the rest of the command that wrote an older transaction. */
+    boolean continues(ChangeGroup transaction) {
+        if (transaction.kind() != kind() || beganAfter(transaction.newest)) {
+            return false;
+        }
+        if (kind() != KeyChange.Kind.DELETED) {
+            return isBulk() && transaction.isBulk();
+        }
+        // A range is deleted in key order, and only its last batch is small. A script may also delete its keys one at a
+        // time.
+        boolean isOneAtATime = transaction.count == 1 && count == newest.revision() - transaction.newest.revision();
+        return Arrays.compareUnsigned(transaction.highestKey, lowestKey) < 0 && (transaction.isBulk() || isOneAtATime);
+    }
+}

@@ -1,0 +1,182 @@
+package io.tenure.cli.history;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tenure.cli.common.Answers;
+import io.tenure.cli.common.ExitCode;
+import io.tenure.cli.common.Format;
+import io.tenure.cli.common.PrintedCommand;
+import io.tenure.cli.common.Subcommand;
+import io.tenure.cli.common.WhenConverter;
+import io.tenure.cli.keys.RangeOptions;
+import io.tenure.cli.keys.Spelling;
+import io.tenure.cli.terminal.Progress;
+import io.tenure.client.HistoryUnavailableException;
+import io.tenure.client.KeyChange;
+import io.tenure.client.KeyHistory;
+import io.tenure.client.KeyRange;
+import io.tenure.protocol.When;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Iterator;
+import java.util.Locale;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code kv history}. */
+@Command(
+        name = "history",
+        description = {
+            "List what has changed and when, newest first.",
+            "A bulk change, such as FLUSHDB or an import, is one row. BEFORE is the revision just before a change, and"
+                    + " REVISION is the one at its end: pass them to 'kv revert' as --to and --until. With -o json, each"
+                    + " line is one change of one key, with its complete value."
+        },
+        footerHeading = Subcommand.EXAMPLES,
+        footer = {"  kv history app/", "  kv history app/ --deleted", "  kv history --key app/limit --until 1h"})
+public final class HistoryCommand extends Subcommand {
+    /** The widths are fixed, because rows are printed while the search continues. */
+    private static final String ROW = "%-20s  %-10s  %-10s  %-7s  %s";
+
+    @Mixin
+    private RangeOptions keys;
+
+    @Mixin
+    private Spelling spelling;
+
+    @Option(names = "--limit", paramLabel = "N", description = "Print at most N rows (default: 20).")
+    private long limit = 20;
+
+    @Option(
+            names = "--until",
+            paramLabel = "WHEN",
+            converter = WhenConverter.class,
+            description = "Leave out later changes: " + When.FORMS + ".")
+    private When until = new When.Now();
+
+    @Option(names = "--deleted", description = "List only deletions by clients.")
+    private boolean isDeletedOnly;
+
+    @Option(names = "--each", description = "List each key of a bulk change.")
+    private boolean listsEach;
+
+    private long rows;
+
+    /** The newest bulk deletion that was listed, or otherwise the newest deletion; null if there is none. */
+    private ChangeGroup suspect;
+
+    @Override
+    public Integer call() throws IOException {
+        if (limit < 1) {
+            throw new IOException("--limit is " + limit + "; it must be at least 1");
+        }
+        KeyRange range = keys.range(spelling);
+        long revision = WhenConverter.resolve(kv.client(), until, range).revision();
+        KeyHistory history = kv.client().history(range).after(0).until(revision);
+        boolean isText = kv.format() == Format.TEXT;
+        Iterator<KeyChange> changes = (isText ? history.withValueBytesMax(Spelling.PREVIEW_BYTES + 1) : history)
+                .stream().iterator();
+        Optional<String> end = list(changes, isText && !listsEach && !keys.isSingleKey());
+        if (rows == 0) {
+            kv.err()
+                    .println("kv: no " + (isDeletedOnly ? "deletion" : "change") + " was found up to revision "
+                            + revision);
+        }
+        end.ifPresent(note -> kv.err().println("kv: " + note));
+        if (suspect != null && !listsEach) {
+            long last = suspect.newest.revision();
+            String options = "--to " + (suspect.oldest.revision() - 1) + " --until " + last;
+            kv.err().println("kv: to preview undoing the deletion at revision " + last + ", run:");
+            kv.err().println("  " + PrintedCommand.revert(kv, keys.words(spelling), options));
+        }
+        return ExitCode.DONE;
+    }
+
+    /** Returns why the list ends, unless it has reached the cluster's first write. */
+    private Optional<String> list(Iterator<KeyChange> changes, boolean isGrouped) {
+        Progress progress = Progress.onStandardError(kv.err());
+        ChangeGroups groups = new ChangeGroups(limit, row -> {
+            progress.erase();
+            print(row);
+        });
+        try (progress) {
+            for (long seen = 1;
+                    !groups.isFull() && (seen % 1000 != 0 || kv.out().isWritable()) && changes.hasNext();
+                    seen++) {
+                KeyChange change = changes.next();
+                groups.add(change, !isDeletedOnly || change.kind() == KeyChange.Kind.DELETED);
+                if (!isGrouped) {
+                    groups.flush();
+                }
+                progress.show("searched the changes of", seen, Progress.TOTAL_UNKNOWN);
+            }
+            groups.flush();
+        } catch (HistoryUnavailableException e) {
+            groups.flush();
+            return Optional.of(e.getMessage()
+                    + (isGrouped && rows > 0 ? "; a bulk change may have begun earlier than shown" : ""));
+        }
+        return groups.isFull() && kv.format() == Format.TEXT
+                ? Optional.of("for older changes, raise --limit or use --until")
+                : Optional.empty();
+    }
+
+    private void print(ChangeGroup row) {
+        rows++;
+        if (kv.format() == Format.JSON) {
+            Answers.printJson(kv.out(), json -> write(json, row.newest));
+            return;
+        }
+        if (rows == 1) {
+            kv.out().println(String.format(ROW, "TIME", "BEFORE", "REVISION", "CHANGE", "KEY"));
+        }
+        String time = row.oldest
+                .time()
+                .map(instant -> instant.truncatedTo(ChronoUnit.SECONDS).toString())
+                .orElse("-");
+        kv.out()
+                .println(String.format(
+                        ROW,
+                        time,
+                        row.oldest.revision() - 1,
+                        row.newest.revision(),
+                        nameOf(row.kind()),
+                        describe(row)));
+        kv.out().flush();
+        if (row.kind() == KeyChange.Kind.DELETED && (suspect == null || (row.isBulk() && !suspect.isBulk()))) {
+            suspect = row;
+        }
+    }
+
+    private String describe(ChangeGroup row) {
+        String key = spelling.field(row.lowestKey);
+        if (row.isBulk()) {
+            return String.format(Locale.ROOT, "%,d keys from %s to %s", row.count, key, spelling.field(row.highestKey));
+        }
+        KeyChange change = row.newest;
+        return switch (change.kind()) {
+            case SET ->
+                key + " = " + spelling.preview(change.valueBytes(), change.valueLength())
+                        + (change.hasTimeToLive() ? " (with a TTL)" : "");
+            case TTL_CHANGED -> key + (change.hasTimeToLive() ? " (new TTL)" : " (TTL removed)");
+            case DELETED, EXPIRED -> key;
+        };
+    }
+
+    private void write(JsonGenerator json, KeyChange change) throws IOException {
+        json.writeNumberField("revision", change.revision());
+        json.writeStringField("time", change.time().map(Instant::toString).orElse(null));
+        json.writeStringField("change", nameOf(change.kind()));
+        spelling.write(json, "key", change.keyBytes());
+        if (change.kind() == KeyChange.Kind.SET) {
+            spelling.write(json, "value", change.valueBytes());
+        }
+        json.writeBooleanField("hasTtl", change.hasTimeToLive());
+    }
+
+    private static String nameOf(KeyChange.Kind kind) {
+        return kind == KeyChange.Kind.TTL_CHANGED ? "ttl" : kind.name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,81 @@
+package io.tenure.cli.history;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/** A private temporary file of keys, which is written once and then read once. On Unix it has no name, so even a killed process leaves nothing. */
+final class SavedKeys implements AutoCloseable {
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private final FileChannel file;
+    private final DataOutputStream out;
+
+    /** Null until the reading begins. */
+    private DataInputStream in;
+
+    private long remaining;
+
+    SavedKeys(Path directory) throws IOException {
+        file = FileChannel.open(
+                Files.createTempFile(directory, "kv-revert-", null),
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE);
+        out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES));
+    }
+
+    void add(SavedKey saved) throws IOException {
+        write(saved.key());
+        write(saved.value());
+        out.writeLong(saved.revision());
+        out.writeLong(saved.ttlMillis());
+        remaining++;
+    }
+
+    private void write(byte[] bytes) throws IOException {
+        out.writeInt(bytes == null ? -1 : bytes.length);
+        if (bytes != null) {
+            out.write(bytes);
+        }
+    }
+
+    long remaining() {
+        return remaining;
+    }
+
+    /** Returns the next key in the order in which they were added, or null after the last one. */
+    SavedKey next() throws IOException {
+        if (in == null) {
+            out.flush();
+            in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0)), BUFFER_BYTES));
+        }
+        if (remaining == 0) {
+            return null;
+        }
+        remaining--;
+        return new SavedKey(read(), read(), in.readLong(), in.readLong());
+    }
+
+    private byte[] read() throws IOException {
+        int length = in.readInt();
+        if (length < 0) {
+            return null;
+        }
+        byte[] bytes = new byte[length];
+        in.readFully(bytes);
+        return bytes;
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

@@ -1,0 +1,297 @@
+package io.tenure.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.cli.shell.Words;
+import io.tenure.client.HistoryUnavailableException;
+import io.tenure.client.KeyRange;
+import io.tenure.client.Step;
+import io.tenure.client.TenureClient;
+import io.tenure.client.Transaction;
+import io.tenure.command.CommandOutput;
+import io.tenure.manual.Repository;
+import io.tenure.server.ClusterWithPorts;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code kv history}, {@code kv revert} and {@code --at}, with whole nodes. */
+@Timeout(120)
+@Tag("full")
+final class RevertTest {
+    @TempDir
+    private Path directory;
+
+    private ClusterWithPorts cluster;
+    private TenureClient client;
+    private String input = "";
+
+    /** Runs inside the next command, when it first prints a result. With {@code --each}, that is after a revert's first batch. */
+    private Runnable atFirstOutput = () -> {};
+
+    private void start(int nodes, String settings) throws IOException {
+        cluster = new ClusterWithPorts(directory, nodes, settings);
+        client = cluster.client();
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void theManualsThreeCommandsUndoAFlushOfAnyBytesThroughAChangeOfLeader() throws IOException {
+        start(3, "profile: lan");
+        fill("app/db2/", 4003);
+        client.setBytes("app/db2/\u00ff\0\n".getBytes(StandardCharsets.ISO_8859_1), new byte[1 << 20]);
+        client.set("app/db2/empty", "");
+        String exported = kv(0, "export app/db2/").out();
+        try (Socket redis = new Socket(InetAddress.getLoopbackAddress(), cluster.redisPort(0))) {
+            redis.getOutputStream().write("SELECT 2\r\nFLUSHDB\r\n".getBytes(StandardCharsets.UTF_8));
+            assertThat(redis.getInputStream().readNBytes(10)).asString().isEqualTo("+OK\r\n+OK\r\n");
+        }
+        client.set("app/later", "stays");
+
+        List<String> manual = Repository.read("docs/history.md")
+                .lines()
+                .filter(line -> line.startsWith("   kv "))
+                .map(line -> line.substring(6))
+                .toList();
+        String row = kv(0, manual.get(0)).out().lines().toList().get(1);
+        assertThat(row).contains("4,005 keys");
+        String[] columns = row.split(" +", -1);
+        UnaryOperator<String> filledIn =
+                command -> command.replace("5120", columns[1]).replace("9133", columns[2]);
+        assertThat(kv(0, filledIn.apply(manual.get(1))).out()).contains("would revert 4,005 keys");
+        assertThat(client.count(KeyRange.all())).isOne();
+        atFirstOutput = () -> cluster.stop(cluster.leader());
+        assertThat(kv(0, filledIn.apply(manual.get(2)) + " --each").out()).contains("reverted 4,005 keys");
+
+        assertThat(kv(0, "export app/db2/").out().equals(exported))
+                .as("the keys are identical")
+                .isTrue();
+        assertThat(kv(0, "export --at " + columns[1]).out().equals(exported))
+                .as("the past export is identical")
+                .isTrue();
+        assertThat(client.get("app/later")).contains("stays");
+    }
+
+    @Test
+    void laterWritesAreConflictsAndRepeatingIsSafe() throws IOException {
+        start(1, "");
+        long to = client.setAll(Map.of(
+                        "changed",
+                        "1",
+                        "corrected",
+                        "1",
+                        "deleted",
+                        "1",
+                        "recreated",
+                        "1",
+                        "leased",
+                        "1",
+                        "repaired",
+                        "1"))
+                .index();
+        kv(0, "mset changed 2 corrected 2 leased 2 repaired 2 created 2");
+        kv(0, "delete deleted recreated");
+        String revert = "revert --to " + to + " --until " + now();
+        kv(0, "mset corrected 3 recreated 3 repaired 1");
+        kv(0, "expire leased 1h");
+
+        String counts =
+                "\"created\":1,\"restored\":1,\"deleted\":1,\"alreadyReverted\":1,\"skippedTtl\":0,\"conflicts\":3";
+        assertThat(kv(0, revert + " -o json").out()).contains(counts);
+        assertThat(kv(6, revert + " -o json --yes").out()).contains(counts);
+        assertThat(kv(0, "scan").out())
+                .isEqualTo("changed\t1\ncorrected\t3\ndeleted\t1\nleased\t2\nrecreated\t3\nrepaired\t1\n");
+        assertThat(kv(6, revert + " --yes").out())
+                .contains("reverted 0 keys", "already reverted: 4 keys", "conflict  leased");
+    }
+
+    @Test
+    void keysWithoutRevisionsAreRevertedUnlessTheyChangedBeforeTheUpgrade() throws IOException {
+        start(1, "");
+        client.set("a", "good");
+        long to = client.set("b", "good").index();
+        client.set("a", "bad");
+        String revert =
+                "revert --to " + to + " --until " + client.set("b", "bad").index();
+        client.set("b", "corrected");
+        assertThat(kv(0, revert).out()).contains("restore   a = good", "conflict  b");
+        assertThat(cluster.log(0)).noneMatch(line -> line.startsWith("FORMAT"));
+        kv(6, revert + " --yes");
+        assertThat(kv(0, "scan").out()).isEqualTo("a\tgood\nb\tcorrected\n");
+    }
+
+    @Test
+    void keysWithATtlAreSkippedAndOnlyAbsentOnesAreRecreated() throws IOException {
+        start(1, "");
+        Duration hour = Duration.ofHours(1);
+        client.setExpiring("session", "s", hour);
+        long to = client.setExpiring("passed", "ann", hour).index();
+        client.delete("session");
+        client.setExpiring("passed", "bob", hour);
+        client.setExpiring("taken", "eve", hour);
+        assertThat(kv(0, "revert --yes --to " + to).out()).contains("reverted 0 keys", "skipped: 3 keys");
+        assertThat(kv(0, "revert --yes --with-ttl --to " + to).out()).contains("reverted 1 key", "skipped: 2 keys");
+        assertThat(kv(0, "scan").out()).isEqualTo("passed\tbob\nsession\ts\ntaken\teve\n");
+        assertThat(client.timeToLive("session").orElseThrow()).isBetween(hour.minusMinutes(2), hour.plusMinutes(2));
+        assertThat(kv(0, "export session --at " + to).out()).containsPattern("\"ttlMillis\":3\\d{6}}");
+    }
+
+    @Test
+    void aRevertFinishesAlthoughItsStatesLeaveTheHistory() throws IOException {
+        start(
+                1,
+                "history: {bytesMax: 0}\nlimits: {segmentBytes: 64KiB}\nsnapshots: {everyLogBytes: 1MiB, keepLogBytes: 0KiB}");
+        fill("a/", 6000);
+        long to = now();
+        String undo = printedCommand(kv(0, "delete-prefix a/").err());
+        atFirstOutput = () -> ClusterWithPorts.await("the state to be deleted", () -> {
+            client.set("filler", "x".repeat(300_000));
+            return KvRun.of(client, "get", "a/0", "--at=" + to).exitCode() == 1;
+        });
+        kv(0, undo + " --each");
+        assertThat(client.count(KeyRange.prefix("a/"))).isEqualTo(6000);
+        assertThat(kv(1, undo).err()).contains("the nearest later state is revision", "nothing was reverted");
+        assertThat(client.history(KeyRange.key("a/0")).until(to).stream()).isEmpty();
+        assertThatThrownBy(() -> client.at(to).get("a/0"))
+                .isInstanceOfSatisfying(
+                        HistoryUnavailableException.class,
+                        e -> assertThat(e.laterRevision().orElseThrow()).isGreaterThan(to));
+    }
+
+    @Test
+    void aRevertThatStopsHalfwayPrintsTheCommandThatFinishesIt() throws IOException {
+        start(1, "");
+        fill("a/", 4000);
+        atFirstOutput = cluster::stopAll;
+        String finish = printedCommand(
+                kv(3, "revert a/ --to 0 --yes --each --timeout 3s").err());
+        cluster.startAll();
+        assertThat(client.count(KeyRange.all())).isBetween(1L, 3999L);
+        kv(0, finish);
+        assertThat(client.count(KeyRange.all())).isZero();
+    }
+
+    @Test
+    void thePrintedUndoCommandsWorkForAnyPrefixAlsoInTheShell() throws IOException {
+        start(1, "");
+        for (String prefix : List.of("it's $HOME `x` \\ é", "-dash", "line\nbreak", "")) {
+            client.set(prefix + "k", "v");
+            String err = run(0, List.of("delete-prefix", "--all", "--", prefix)).err();
+            assertThat(err).hasLineCount(2).contains("--cluster " + cluster.addresses());
+            input = "kv " + printedCommand(err) + "\n";
+            kv(0, "shell");
+            assertThat(client.get(prefix + "k")).contains("v");
+        }
+        client.set("p/é", "old");
+        input = "{\"key\":\"p/é\",\"value\":\"new\"}\n{\"key\":\"p/è\",\"value\":\"new\"}\nbroken";
+        String undo = printedCommand(kv(1, "import -").err());
+        assertThat(undo).contains("revert p/ --to");
+        kv(0, undo);
+        assertThat(kv(0, "scan p/").out()).isEqualTo("p/é\told\n");
+        assertThat(kv(0, "delete-prefix nothing/").err()).isEmpty();
+    }
+
+    @Test
+    void theListShowsABulkDeletionAsOneRowAndPastReadsAreExact() throws IOException {
+        start(1, "");
+        fill("a/", 100);
+        long before = client.delete("a/0").index();
+        long last = 0;
+        for (int from = 10; from < 53; from += 20) {
+            last = client.execute(Transaction.of(IntStream.range(from, Math.min(53, from + 20))
+                            .mapToObj(i -> Step.delete("a/" + i))
+                            .toList()))
+                    .index();
+            client.set("a/other", "x" + "é".repeat(from));
+        }
+        KvRun listed = kv(0, "history a/");
+        assertThat(listed.out())
+                .hasLineCount(7)
+                .contains("43 keys from a/10 to a/52", "deleted  a/0", "100 keys", "é... (101 bytes)");
+        assertThat(listed.err()).endsWith("revert a/ --to " + before + " --until " + last + "\n");
+        assertThat(kv(0, "history a/ --limit 2").out()).hasLineCount(3).contains("43 keys");
+        assertThat(kv(0, "history a/ -o json --limit 1000").out()).hasLineCount(147);
+
+        assertThat(kv(0, "get a/10 --at " + before).out()).isEqualTo("v10\n");
+        kv(4, "get a/0 --require --at " + before);
+        assertThat(kv(0, "scan --count --at " + before).out()).isEqualTo("99\n");
+        assertThat(kv(0, "scan a/1 --reverse --limit 2 --keys-only --at " + before)
+                        .out())
+                .isEqualTo("a/19\na/18\n");
+        ClusterWithPorts.await(
+                "a time to be readable",
+                () -> KvRun.of(client, "get", "a/1", "--at=1ms").out().equals("v1\n"));
+        assertThat(kv(0, "status").out()).contains("history: reaches back to revision");
+
+        assertThat(kv(1, "get a --at 99999").err()).contains("is in the future");
+        assertThat(kv(1, "get a --at 99999999d").err()).contains("the nearest later state");
+        assertThat(kv(1, "get a --at 2026-03-01T14:30").err()).contains("a time with a zone");
+        assertThat(kv(1, "scan --at 1 --read quorum").err()).contains("cannot be combined");
+        assertThat(kv(1, "revert --to 3 --until 2").err()).contains("must not be after");
+    }
+
+    private long now() {
+        return client.currentRevision(KeyRange.all());
+    }
+
+    private void fill(String prefix, int count) {
+        for (int from = 0; from < count; from += 1000) {
+            client.execute(Transaction.of(IntStream.range(from, Math.min(count, from + 1000))
+                    .mapToObj(i -> Step.set(prefix + i, "v" + i))
+                    .toList()));
+        }
+    }
+
+    private static String printedCommand(String output) {
+        assertThat(output).contains("\n  kv ");
+        return output.substring(output.lastIndexOf("\n  kv ") + 6).strip();
+    }
+
+    private KvRun kv(int exitCode, String line) {
+        return run(exitCode, Words.of(line));
+    }
+
+    private KvRun run(int exitCode, List<String> words) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                Runnable action = atFirstOutput;
+                atFirstOutput = () -> {};
+                action.run();
+                super.write(bytes, offset, length);
+            }
+        };
+        StringWriter err = new StringWriter();
+        int code = Kv.run(
+                Map.of("TENURE_CLUSTER", cluster.addresses()),
+                new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
+                new CommandOutput(out),
+                new PrintWriter(err, true),
+                Stream.concat(words.contains("--timeout") ? Stream.empty() : Stream.of("--timeout=60s"), words.stream())
+                        .toArray(String[]::new));
+        assertThat(code).as("%s printed %s", words, err).isEqualTo(exitCode);
+        return new KvRun(code, out.toString(StandardCharsets.UTF_8), err.toString());
+    }
+}
