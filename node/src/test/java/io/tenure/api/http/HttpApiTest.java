@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpMethod;
 import io.tenure.api.http.connection.Request;
-import io.tenure.api.http.route.HistorySearch;
+import io.tenure.api.http.route.ChangeListing;
 import io.tenure.api.http.route.KeyListing;
 import io.tenure.api.http.route.Route;
 import io.tenure.protocol.proto.ClientReply;
@@ -248,7 +248,7 @@ final class HttpApiTest {
         ask(200, "DELETE /keys/h");
         ask(200, "PUT /keys/h", "", "v".repeat(5000));
         JsonNode page = ask(200, "GET /history?key=h&limit=2");
-        assertThat(page.at("/changes/0/value").asText()).hasSize(HistorySearch.VALUE_BYTES_MAX);
+        assertThat(page.at("/changes/0/value").asText()).hasSize(ChangeListing.VALUE_BYTES_MAX);
         assertThat(page.at("/changes/1/deleted").asBoolean()).isTrue();
         List<String> older = new ArrayList<>();
         while (page.has("next")) {
@@ -256,6 +256,33 @@ final class HttpApiTest {
             older.addAll(page.findValuesAsText("value"));
         }
         assertThat(older).containsExactly("old");
+    }
+
+    @Test
+    void aPastStateIsReadExactlyOrRefused() throws IOException {
+        cluster.client().setAll(Map.of("past/a", "1", "past/b", "2"));
+        JsonNode forward = ask(200, "GET /keys?prefix=past/&limit=1&at=now");
+        JsonNode backward = ask(200, "GET /keys?prefix=past/&limit=1&reverse&at=now");
+        cluster.client().setAll(Map.of("past/a", "new", "past/b", "new", "past/c", "new"));
+        assertThat(ask(200, "GET " + forward.get("next").asText()).findValuesAsText("value"))
+                .containsExactly("2");
+        assertThat(ask(200, "GET " + backward.get("next").asText()).findValuesAsText("value"))
+                .containsExactly("1");
+        assertThat(ask(200, "GET /keys/past/a?at=" + forward.get("at"))
+                        .get("value")
+                        .asText())
+                .isEqualTo("1");
+        ask(404, "GET /keys/past/c?at=" + forward.get("at"));
+        ClusterWithPorts.await(
+                "the time of a change",
+                () -> ask(200, "GET /history?key=past/c").at("/changes/0").has("time"));
+        assertThat(ask(410, "GET /keys/past/a?at=2001-01-01T00:00:00+01:00").has("laterRevision"))
+                .isTrue();
+        for (String query : List.of(
+                "at=999999999", "at=2999-01-01T00:00:00Z", "at=yesterday", "at=1&delimiters=/", "at=1&limit=0")) {
+            ask(400, "GET /keys?" + query);
+        }
+        ask(400, "DELETE /keys/past/a?at=1");
     }
 
     @Test

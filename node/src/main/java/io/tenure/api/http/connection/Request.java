@@ -172,9 +172,14 @@ public record Request(
 
     /** This request's path and query, with one parameter replaced. */
     public String targetWith(String name, String value) {
+        return targetWith(Map.of(name, value));
+    }
+
+    /** The same, with several parameters. */
+    public String targetWith(Map<String, String> replaced) {
         Map<String, String> all = new TreeMap<>();
         parameters.forEach((each, values) -> all.put(each, values.get(0)));
-        all.put(name, value);
+        all.putAll(replaced);
         return all.entrySet().stream()
                 .map(each -> each.getKey() + "=" + URLEncoder.encode(each.getValue(), StandardCharsets.ISO_8859_1))
                 .collect(Collectors.joining("&", path + "?", ""));

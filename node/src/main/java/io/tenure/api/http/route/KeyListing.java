@@ -29,13 +29,13 @@ import java.util.concurrent.CompletableFuture;
 
 /** Serves {@code GET /keys}: one page of keys and folders. It is linearizable, on any node. */
 public final class KeyListing {
-    private static final long LIMIT_DEFAULT = 250;
+    static final long LIMIT_DEFAULT = 250;
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
     private KeyListing() {}
 
     static CompletableFuture<Response> serve(ReplicaBridge node, Request request, NodeCalls calls) {
-        request.allow("prefix", "start", "end", "limit", "reverse", "keysOnly", "delimiters");
+        request.allow("prefix", "start", "end", "limit", "reverse", "keysOnly", "delimiters", "at");
         ScanRequest.Builder scan = ScanRequest.newBuilder()
                 .setSpan(request.span())
                 .setLimit(request.number("limit", 0, Limits.KEYS_A_REQUEST_MAX)

@@ -35,7 +35,7 @@ final class Keys {
     private Keys() {}
 
     static CompletableFuture<Response> get(ReplicaBridge node, Request request, ByteString key, NodeCalls calls) {
-        request.allow("raw");
+        request.allow("raw", "at");
         boolean isRaw = request.flag("raw");
         Preconditions preconditions = new Preconditions(request);
         return calls.read(node, forwarder -> forwarder.read(List.of(key), TIMEOUT_MILLIS))
@@ -43,7 +43,7 @@ final class Keys {
                 .thenApply(found -> found(preconditions, key, found.versions().get(0), isRaw));
     }
 
-    private static Response found(Preconditions preconditions, ByteString key, KeyVersion version, boolean isRaw) {
+    static Response found(Preconditions preconditions, ByteString key, KeyVersion version, boolean isRaw) {
         if (!version.hasValue()) {
             return absent(key);
         }

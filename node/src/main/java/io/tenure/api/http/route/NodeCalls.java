@@ -67,7 +67,7 @@ public final class NodeCalls {
         });
     }
 
-    /** As {@link #read}, for a watch that may wait for changes and must not hold back other reads meanwhile. */
+    /** As {@link #read}, for a watch or a read of the past, which may wait and must not hold back other reads meanwhile. */
     CompletableFuture<Result> poll(ReplicaBridge node, Function<Forwarder.Proxy, CompletableFuture<Result>> poll) {
         return deliver(node.forward(caller, poll), quotas.results(0).take(0), () -> node.forward(caller, poll));
     }
@@ -146,7 +146,10 @@ public final class NodeCalls {
                     + (long) KEY_BYTES * evaluated.reply().getStepsCount();
         } else if (result instanceof Result.RangeRead spanned) {
             ClientReply reply = spanned.reply();
-            long keys = (long) reply.getScan().getKeysCount() + reply.getWatch().getChangesCount();
+            long keys = (long) reply.getScan().getKeysCount()
+                    + reply.getWatch().getChangesCount()
+                    + reply.getHistory().getScan().getKeysCount()
+                    + reply.getHistory().getChanges().getChangesCount();
             bytes += reply.getSerializedSize() + KEY_BYTES * keys;
         }
         return bytes;

@@ -103,14 +103,17 @@ public final class Routes {
             case READY -> health.ready(request);
             case LEADER -> health.leader(request);
             case STATUS -> status();
-            case LIST -> KeyListing.serve(servingKeys(request, calls), request, calls);
+            case LIST ->
+                PastKeys.isRequested(request)
+                        ? past(request, calls).list()
+                        : KeyListing.serve(servingKeys(request, calls), request, calls);
             case KEY -> key(request, Route.keyOf(request), calls);
             case WATCH -> {
                 checkHost(request, calls);
                 yield EventStream.open(observed, health, request, client);
             }
             case TTL -> Ttls.serve(servingKeys(request, calls), request, calls);
-            case HISTORY -> HistorySearch.run(servingKeys(request, calls), request, client, searches, network.clock());
+            case HISTORY -> ChangeListing.run(servingKeys(request, calls), request, client, searches, network.clock());
             case TRANSACTION -> Transactions.run(servingKeys(request, calls), request, calls);
             case CLUSTER -> cluster(request, calls).members();
             case TRAFFIC -> cluster(request, calls).traffic();
@@ -140,9 +143,14 @@ public final class Routes {
         if (request.method().equals(HttpMethod.PUT)) {
             return Keys.put(node, request, key, calls);
         }
-        return request.method().equals(HttpMethod.DELETE)
-                ? Keys.delete(node, request, key, calls)
-                : Keys.get(node, request, key, calls);
+        if (request.method().equals(HttpMethod.DELETE)) {
+            return Keys.delete(node, request, key, calls);
+        }
+        return PastKeys.isRequested(request) ? past(request, calls).get(key) : Keys.get(node, request, key, calls);
+    }
+
+    private PastKeys past(Request request, NodeCalls calls) {
+        return new PastKeys(request, new HistoryCalls(servingKeys(request, calls), calls, network.clock()));
     }
 
     private ClusterRoutes cluster(Request request, NodeCalls calls) {

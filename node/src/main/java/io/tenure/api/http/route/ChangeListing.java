@@ -1,0 +1,157 @@
+package io.tenure.api.http.route;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.tenure.api.http.connection.Json;
+import io.tenure.api.http.connection.Quota;
+import io.tenure.api.http.connection.Request;
+import io.tenure.api.http.connection.Response;
+import io.tenure.protocol.Spans;
+import io.tenure.protocol.proto.ChangesRequest;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.HistoryRequest;
+import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.PastChange;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.stage.Clock;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Serves one request for {@code /history}. Confined to the HTTP thread. */
+public final class ChangeListing {
+    public static final int VALUE_BYTES_MAX = 4 << 10;
+
+    private static final int LIMIT_DEFAULT = 20;
+    private static final int LIMIT_MAX = 100;
+    private static final long SEARCH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Request request;
+    private final int limit;
+    private final long before;
+
+    /** The newest comes first. */
+    private final List<PastChange> changes = new ArrayList<>();
+
+    private ChangeListing(Request request) {
+        request.allow("key", "limit", "before");
+        this.request = request;
+        limit = request.number("limit", 1, LIMIT_MAX).map(Long::intValue).orElse(LIMIT_DEFAULT);
+        before = request.number("before", 1, Long.MAX_VALUE).orElse(Long.MAX_VALUE);
+    }
+
+    /** Waits for its slot in {@code searches}, which bounds the memory of the changes that are collected. */
+    static CompletableFuture<Response> run(
+            ReplicaBridge node, Request request, Client client, Quota searches, Clock clock) {
+        ChangeListing listing = new ChangeListing(request);
+        KeySpan span = KeySpan.newBuilder()
+                .setStart(request.key())
+                .setEnd(Spans.behind(request.key()))
+                .build();
+        return client.memory()
+                .reserve(searches, 1)
+                .thenCompose(slot -> listing.begin(new HistoryCalls(node, client.calls(), clock), span)
+                        .whenComplete((response, thrown) -> slot.release()));
+    }
+
+    /** The revision of an existing key is its last change, so newer entries need no search. */
+    private CompletableFuture<Response> begin(HistoryCalls history, KeySpan span) {
+        ScanRequest.Builder scan = ScanRequest.newBuilder()
+                .setSpan(span)
+                .setLimit(1)
+                .setKeysOnly(true)
+                .setMode(ReadMode.FOLLOWER);
+        return history.send(ClientRequest.newBuilder().setScan(scan).build()).thenCompose(reply -> {
+            long revision = reply.getScan().getKeysCount() == 0
+                    ? 0
+                    : reply.getScan().getKeys(0).getVersion().getRevision();
+            ChangesRequest first = ChangesRequest.newBuilder()
+                    .setSpan(span)
+                    .setUntilRevision(Math.min(before - 1, revision > 0 ? revision : reply.getIndex()))
+                    .setLimit(LIMIT_MAX)
+                    .setValueBytesMax(VALUE_BYTES_MAX + 1)
+                    .build();
+            return first.getUntilRevision() == 0 ? respond(1, false) : search(history, first);
+        });
+    }
+
+    private CompletableFuture<Response> search(HistoryCalls history, ChangesRequest query) {
+        return history.read(HistoryRequest.newBuilder().setChanges(query).build())
+                .thenCompose(reply -> {
+                    if (reply.hasGap()) {
+                        return respond(query.getUntilRevision() + 1, true);
+                    }
+                    reply.getChanges().getChangesList().stream()
+                            .filter(change -> change.getKind() != PastChange.Kind.TTL_CHANGED)
+                            .limit(limit - changes.size())
+                            .forEach(change -> changes.add(change.toBuilder()
+                                    .setValue(beginningOf(change.getValue()))
+                                    .build()));
+                    if (changes.size() == limit) {
+                        return respond(changes.get(limit - 1).getRevision(), false);
+                    }
+                    if (!reply.getChanges().hasNext()) {
+                        return respond(1, false);
+                    }
+                    ChangesRequest next = reply.getChanges().getNext();
+                    // A transaction changes a key once, so a revision of which anything is skipped is complete.
+                    long searchedFrom = next.getUntilRevision() + (next.getSkip() == 0 ? 1 : 0);
+                    return history.elapsedNanos() > SEARCH_NANOS ? respond(searchedFrom, false) : search(history, next);
+                });
+    }
+
+    /** Text is not cut inside a character. */
+    private static ByteString beginningOf(ByteString value) {
+        int end = Math.min(value.size(), VALUE_BYTES_MAX);
+        for (int back = 0; back < 3 && end < value.size() && (value.byteAt(end) & 0xC0) == 0x80; back++) {
+            end--;
+        }
+        return value.substring(0, end);
+    }
+
+    private CompletableFuture<Response> respond(long searchedFrom, boolean isCompacted) {
+        return CompletableFuture.completedFuture(Response.json(HttpResponseStatus.OK, json -> {
+            Json.writeBytes(json, "key", request.key());
+            json.writeArrayFieldStart("changes");
+            for (PastChange change : changes) {
+                write(json, change);
+            }
+            json.writeEndArray();
+            json.writeNumberField("searchedFrom", searchedFrom);
+            json.writeBooleanField("compacted", isCompacted);
+            if (!isCompacted && searchedFrom > 1) {
+                json.writeStringField("next", request.targetWith("before", Long.toString(searchedFrom)));
+            }
+        }));
+    }
+
+    private static void write(JsonGenerator json, PastChange change) throws IOException {
+        json.writeStartObject();
+        json.writeNumberField("revision", change.getRevision());
+        if (change.getTimeMillis() > 0) {
+            json.writeStringField(
+                    "time", Instant.ofEpochMilli(change.getTimeMillis()).toString());
+        }
+        if (change.getKind() == PastChange.Kind.WRITTEN) {
+            Json.writeBytes(json, "value", change.getValue());
+            json.writeNumberField("valueBytes", change.getValueBytes());
+            writeIfTrue(json, "truncated", change.getValue().size() < change.getValueBytes());
+            writeIfTrue(json, "hasTtl", change.getDeadlineMillis() > 0);
+        } else {
+            json.writeBooleanField("deleted", true);
+            writeIfTrue(json, "expired", change.getKind() == PastChange.Kind.EXPIRED);
+        }
+        json.writeEndObject();
+    }
+
+    private static void writeIfTrue(JsonGenerator json, String name, boolean value) throws IOException {
+        if (value) {
+            json.writeBooleanField(name, true);
+        }
+    }
+}

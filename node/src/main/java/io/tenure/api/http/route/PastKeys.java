@@ -1,0 +1,157 @@
+package io.tenure.api.http.route;
+
+import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.tenure.api.http.connection.HttpException;
+import io.tenure.api.http.connection.Json;
+import io.tenure.api.http.connection.Request;
+import io.tenure.api.http.connection.Response;
+import io.tenure.client.logic.HistoryGaps;
+import io.tenure.client.logic.PositionToken;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.Spans;
+import io.tenure.protocol.When;
+import io.tenure.protocol.proto.HistoryGap;
+import io.tenure.protocol.proto.HistoryReply;
+import io.tenure.protocol.proto.HistoryRequest;
+import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.KeyState;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.PastScanReply;
+import io.tenure.protocol.proto.PastScanRequest;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Serves one {@code GET} of {@code /keys} or {@code /keys/KEY} that has the parameter {@code at}. Confined to the HTTP thread. */
+record PastKeys(Request request, HistoryCalls history) {
+    private static final String REVISION_HEADER = "tenure-revision";
+
+    static boolean isRequested(Request request) {
+        return request.text("at").isPresent();
+    }
+
+    CompletableFuture<Response> get(ByteString key) {
+        request.allow("raw", "at");
+        boolean isRaw = request.flag("raw");
+        Preconditions preconditions = new Preconditions(request);
+        KeySpan.Builder span = KeySpan.newBuilder().setStart(key).setEnd(Spans.behind(key));
+        return serve(
+                PastScanRequest.newBuilder().setSpan(span).setLimit(1),
+                page -> Keys.found(
+                        preconditions,
+                        key,
+                        page.getKeysCount() == 0
+                                ? KeyVersion.getDefaultInstance()
+                                : page.getKeys(0).getVersion(),
+                        isRaw));
+    }
+
+    CompletableFuture<Response> list() {
+        if (request.text("delimiters").isPresent()) {
+            throw HttpException.badRequest(
+                    "delimiters cannot be combined with at, because past states have no folders");
+        }
+        request.allow("prefix", "start", "end", "limit", "reverse", "keysOnly", "at");
+        PastScanRequest.Builder scan = PastScanRequest.newBuilder()
+                .setSpan(request.span())
+                .setLimit(request.number("limit", 1, Limits.KEYS_A_REQUEST_MAX)
+                        .orElse(KeyListing.LIMIT_DEFAULT)
+                        .intValue())
+                .setReverse(request.flag("reverse"))
+                .setKeysOnly(request.flag("keysOnly"));
+        return serve(scan, page -> listing(scan.build(), page));
+    }
+
+    /** Sets the revision of {@code scan}. */
+    private CompletableFuture<Response> serve(
+            PastScanRequest.Builder scan, Function<PastScanReply, Response> toResponse) {
+        return revision(scan.getSpan())
+                .thenCompose(revision -> firstKeys(scan.setRevision(revision)))
+                .thenApply(page -> toResponse.apply(page).with(REVISION_HEADER, Long.toString(scan.getRevision())));
+    }
+
+    private CompletableFuture<Long> revision(KeySpan span) {
+        When when;
+        try {
+            // A plus sign that is not percent-encoded, as in the zone +01:00, arrives as a space.
+            when = When.parse(request.text("at").orElseThrow().replaceFirst(" (?=\\d\\d:\\d\\d$)", "+"), Instant.now());
+        } catch (IllegalArgumentException e) {
+            throw HttpException.badRequest("at: " + e.getMessage());
+        }
+        if (when instanceof When.Time time) {
+            return read(HistoryRequest.newBuilder()
+                            .setTimeMillis(When.epochMillis(time.instant()))
+                            .build())
+                    .thenApply(reply -> reply.getMoment().getRevision());
+        }
+        return history.currentRevision(span).thenApply(current -> {
+            long revision = when instanceof When.Revision given ? given.index() : current;
+            if (revision > current) {
+                throw HttpException.badRequest(HistoryGaps.explainFuture(revision, current));
+            }
+            return revision;
+        });
+    }
+
+    /** Skips empty pages, which a client could take for the end. */
+    private CompletableFuture<PastScanReply> firstKeys(PastScanRequest.Builder scan) {
+        return read(HistoryRequest.newBuilder().setScan(scan).build())
+                .thenApply(HistoryReply::getScan)
+                .thenCompose(page -> page.getKeysCount() == 0 && page.hasRest()
+                        ? firstKeys(scan.setSpan(page.getRest()))
+                        : CompletableFuture.completedFuture(page));
+    }
+
+    private CompletableFuture<HistoryReply> read(HistoryRequest query) {
+        return history.read(query).thenApply(reply -> {
+            if (reply.hasGap()) {
+                throw refusal(HistoryGaps.explain(query, reply.getGap()), reply.getGap());
+            }
+            return reply;
+        });
+    }
+
+    private static HttpException refusal(String message, HistoryGap gap) {
+        if (gap.getCause() == HistoryGap.Cause.NOT_REACHED) {
+            return HttpException.badRequest(message);
+        }
+        return new HttpException(Response.json(HttpResponseStatus.GONE, json -> {
+            json.writeStringField("error", message);
+            if (gap.hasBefore()) {
+                json.writeNumberField("earlierRevision", gap.getBefore().getRevision());
+            }
+            if (gap.hasAfter()) {
+                json.writeNumberField("laterRevision", gap.getAfter().getRevision());
+            }
+        }));
+    }
+
+    private Response listing(PastScanRequest scan, PastScanReply page) {
+        return Response.json(HttpResponseStatus.OK, json -> {
+            json.writeArrayFieldStart("keys");
+            for (KeyState each : page.getKeysList()) {
+                json.writeStartObject();
+                Json.writeKey(json, each.getKey(), each.getVersion(), !scan.getKeysOnly());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            json.writeNumberField("at", scan.getRevision());
+            json.writeStringField("position", PositionToken.of(scan.getRevision()));
+            if (page.hasRest()) {
+                ByteString bound = scan.getReverse()
+                        ? page.getRest().getEnd()
+                        : page.getRest().getStart();
+                json.writeStringField(
+                        "next",
+                        request.targetWith(Map.of(
+                                "at",
+                                Long.toString(scan.getRevision()),
+                                scan.getReverse() ? "end" : "start",
+                                bound.toString(StandardCharsets.ISO_8859_1))));
+            }
+        });
+    }
+}
