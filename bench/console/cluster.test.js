@@ -104,6 +104,37 @@ describe("an open cluster", () => {
     }, CONFLICT);
   });
 
+  test("the history compares complete versions, and restores one of a deleted key unless it has changed", async () => {
+    const settings = (limit, owner) => JSON.stringify({ padding: "x".repeat(5000), a: 1, b: 2, c: 3, limit, unit: "ms", owner });
+    await cluster.set("undo/a", settings(10, "ann"));
+    await cluster.set("undo/a", settings(99, "<b>bob</b>"));
+    await cluster.transact({ op: "delete", key: "undo/a" });
+    await atKeys({ prefix: "undo/a" }, async (page) => {
+      await page.getByRole("link", { name: "Open the key" }).click();
+      await click(page, "History");
+      const versions = details(page).getByRole("article");
+      await click(versions.nth(1), "Compare");
+      await sees(versions.nth(1).locator("ins"), "99");
+      assert.deepEqual(await page.locator("del").allTextContents(), ['  "limit": 10,', '  "owner": "ann"']);
+      assert.deepEqual(await page.locator("ins").allTextContents(), ['  "limit": 99,', '  "owner": "<b>bob</b>"']);
+
+      await click(versions.last(), "Restore");
+      await confirm(page, "Restore");
+      assert.equal(await valueOf("undo/a"), settings(10, "ann"));
+
+      await until("the new version", async () => (await versions.count()) === 4);
+      await click(versions.nth(2), "Restore");
+      await sees(dialog(page).locator("ins"), "99");
+      await cluster.set("undo/a", "theirs");
+      await click(dialog(page), "Restore");
+      await sees(dialog(page), "this key has changed meanwhile");
+      assert.equal(await valueOf("undo/a"), "theirs");
+      await acceptConflict(page);
+      await confirm(page, "Restore anyway");
+      assert.equal(await valueOf("undo/a"), settings(99, "<b>bob</b>"));
+    }, CONFLICT);
+  });
+
   test("creating, changing the TTL and deleting check the revision too", async () => {
     await cluster.set("new/taken", "old");
     await atKeys({ prefix: "new/" }, async (page) => {

@@ -72,8 +72,8 @@ async function callAsUser(path, options) {
 }
 
 /** @template T @param {string} path with its query @param {AbortSignal} [signal] @returns {Promise<T>} */
-export function get(path, signal) {
-  const timeout = AbortSignal.timeout(READ_TIMEOUT_MILLIS);
+export function get(path, signal, timeoutMillis = READ_TIMEOUT_MILLIS) {
+  const timeout = AbortSignal.timeout(timeoutMillis);
   return callAsUser(path, { signal: signal ? AbortSignal.any([signal, timeout]) : timeout });
 }
 

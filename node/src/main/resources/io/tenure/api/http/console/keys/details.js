@@ -7,6 +7,7 @@ import { usePoll } from "../poll.js";
 import { DeleteDialog, TtlDialog } from "./changes.js";
 import { Editor } from "./editor.js";
 import { KeyHistory } from "./history.js";
+import { RestoreDialog } from "./restore.js";
 import { NO_REVISION, RELOAD_MILLIS, keyLoader } from "./store.js";
 import { KeyName, Value, download } from "./value.js";
 
@@ -27,6 +28,7 @@ export function KeyDetails({ name, mayWrite, closeLink }) {
   const [tab, setTab] = useState("value");
   // A dialog keeps the state that the user saw when opening it, which is what the revision check compares.
   const [dialog, setDialog] = useState(/** @type {{Form: Function, seen: KeyState} | undefined} */ (undefined));
+  const [restored, setRestored] = useState(/** @type {import("./store.js").Change | undefined} */ (undefined));
   const panel = useRef(/** @type {HTMLElement | null} */ (null));
   useEffect(() => panel.current?.focus({ preventScroll: true }), []);
 
@@ -43,20 +45,21 @@ export function KeyDetails({ name, mayWrite, closeLink }) {
       <div class="padded stack">
         <${Choice} label="Show" choices=${TABS} value=${tab} onChange=${setTab} />
         ${tab === "history"
-          ? html`<${KeyHistory} name=${name} />`
+          ? html`<${KeyHistory} key=${saves} name=${name} onRestore=${mayWrite && setRestored} />`
           : html`<${Loaded} polled=${state}>
               ${(/** @type {KeyState} */ seen) =>
                 html`<${Current} name=${name} state=${seen} onOpen=${mayWrite && ((/** @type {Function} */ Form) => setDialog({ Form, seen }))} />`}
             <//>`}
       </div>
       ${dialog && html`<${dialog.Form} name=${name} seen=${dialog.seen} onSaved=${onSaved} onClose=${() => setDialog(undefined)} />`}
+      ${restored && html`<${RestoreDialog} name=${name} past=${restored} onSaved=${onSaved} onClose=${() => setRestored(undefined)} />`}
     </section>
   `;
 }
 
 /** @param {{name: Bytes, state: KeyState, onOpen: false | ((Form: Function) => void)}} props */
 function Current({ name, state: { version, revision, ttlMillis }, onOpen }) {
-  if (!version) return html`<${Empty} icon="keys" title="This key does not exist">It was deleted, has expired, or was never written.<//>`;
+  if (!version) return html`<${Empty} icon="keys" title="This key does not exist">It was deleted, has expired, or was never written. History has its earlier values.<//>`;
   return html`
     <dl class="figures">
       <div><dt>Revision</dt><dd>${count(version.revision === NO_REVISION ? null : version.revision)}</dd></div>

@@ -1,43 +1,84 @@
-import { count, size } from "../format.js";
+import { clockTime, count, size } from "../format.js";
 import { html, useState } from "../libraries.js";
 import { Badge } from "../parts/basics.js";
 import { Loaded } from "../parts/loaded.js";
 import { usePoll } from "../poll.js";
 import { fromJson } from "./bytes.js";
-import { readHistory } from "./store.js";
+import { Difference } from "./difference.js";
+import { readFullValue, readHistory } from "./store.js";
 import { Value } from "./value.js";
 
+/** @typedef {import("./bytes.js").Bytes} Bytes */
+/** @typedef {import("./store.js").Change} Change */
+/** @typedef {false | ((change: Change) => void)} OnRestore It is false if the user may not write the key. */
+
 /**
- * The changes of a key below a revision. The node searches its log for them, so they are loaded only on request.
- * @param {{name: import("./bytes.js").Bytes, before?: number}} props
+ * The changes of a key below a revision. The node searches its files for them, so they are loaded only on request.
+ * @param {{name: Bytes, before?: number, newer?: Change[], onRestore: OnRestore}} props `newer` has the changes that are shown above
  */
-export function KeyHistory({ name, before }) {
+export function KeyHistory({ name, before, newer = [], onRestore }) {
   const history = usePoll((signal) => readHistory(name, before, signal), Infinity);
   const [isContinued, setContinued] = useState(false);
 
   /** @param {Api.History} data */
   function rest({ changes, next, compacted, searchedFrom }) {
     if (!next) {
-      const end = compacted ? "A snapshot has replaced the older part of the log." : "The search has reached the start of the log.";
+      const end = compacted ? "Older changes are no longer kept." : "The search has reached the start of the log.";
       return html`<p class="hint">${changes.length === 0 && !before && "No change of this key was found. "}${end}</p>`;
     }
     return isContinued
-      ? html`<${KeyHistory} name=${name} before=${searchedFrom} />`
+      ? html`<${KeyHistory} name=${name} before=${searchedFrom} newer=${[...newer, ...changes]} onRestore=${onRestore} />`
       : html`<div class="actions">
           <button class="small" onClick=${() => setContinued(true)}>Search further back</button>
           <span class="hint">The search has reached revision ${count(searchedFrom)}.</span>
         </div>`;
   }
-  return html`<${Loaded} polled=${history}>${(/** @type {Api.History} */ data) => html`${data.changes.map(change)}${rest(data)}`}<//>`;
+  /** @param {Api.History} data */
+  const versions = ({ changes }) =>
+    changes.map((change) => html`<${Version} key=${change.revision} name=${name} change=${change} all=${[...newer, ...changes]} onRestore=${onRestore} />`);
+  return html`<${Loaded} polled=${history}>${(/** @type {Api.History} */ data) => html`${versions(data)}${rest(data)}`}<//>`;
 }
 
-/** @param {Api.History["changes"][number]} change */
-const change = ({ revision, deleted, value, valueBase64, valueBytes, truncated }) => html`
-  <article class="change">
-    <header>
-      <strong>Revision ${count(revision)}</strong>
-      ${deleted ? html`<${Badge} tone="warn">Deleted or expired<//>` : html`<span class="hint">${truncated && "The start of "}${size(valueBytes)}</span>`}
-    </header>
-    ${!deleted && html`<${Value} value=${fromJson(value, valueBase64)} />`}
-  </article>
-`;
+/**
+ * One change, with its value or its difference from another change.
+ * @param {{name: Bytes, change: Change, all: Change[], onRestore: OnRestore}} props `all` has the newest first
+ */
+function Version({ name, change, all, onRestore }) {
+  const { revision, time, deleted, expired, value, valueBase64, valueBytes, truncated } = change;
+  const [otherRevision, setOtherRevision] = useState(0);
+  const others = all.filter((each) => each !== change);
+  const other = others.find((each) => each.revision === otherRevision);
+  const neighbor = others.find((each) => each.revision < revision) ?? others.at(-1);
+  return html`
+    <article class="change" aria-label=${`Revision ${revision}`}>
+      <header>
+        <strong>Revision ${count(revision)}</strong>
+        ${time && html`<time class="hint" datetime=${time}>${clockTime(Date.parse(time))}</time>`}
+        ${deleted ? html`<${Badge} tone="warn">${expired ? "Expired" : "Deleted"}<//>` : html`<span class="hint">${truncated && !other && "The start of "}${size(valueBytes)}</span>`}
+        <span class="actions">
+          ${neighbor && html`<button class="small" onClick=${() => setOtherRevision(other ? 0 : neighbor.revision)}>${other ? "Stop comparing" : "Compare"}</button>`}
+          ${onRestore && !deleted && html`<button class="small" onClick=${() => onRestore(change)}>Restore</button>`}
+        </span>
+      </header>
+      ${other
+        ? html`<label class="actions hint">
+              Compare with
+              <select value=${otherRevision} onChange=${(/** @type {{target: HTMLSelectElement}} */ event) => setOtherRevision(Number(event.target.value))}>
+                ${others.map((each) => html`<option value=${each.revision}>Revision ${count(each.revision)}</option>`)}
+              </select>
+            </label>
+            <${Comparison} key=${otherRevision} name=${name} pair=${otherRevision < revision ? [other, change] : [change, other]} />`
+        : !deleted && html`<${Value} value=${fromJson(value, valueBase64)} />`}
+    </article>
+  `;
+}
+
+/** @param {{name: Bytes, pair: [Change, Change]}} props */
+function Comparison({ name, pair: [older, newer] }) {
+  const read = (/** @type {Change} */ change, /** @type {AbortSignal} */ signal) => (change.deleted ? undefined : readFullValue(name, change, signal));
+  const values = usePoll(async (signal) => ({ before: await read(older, signal), after: await read(newer, signal) }), Infinity);
+  return html`
+    <${Loaded} polled=${values}>${(/** @type {{before?: Bytes, after?: Bytes}} */ both) => html`<${Difference} ...${both} />`}<//>
+    <p class="hint">From revision ${count(older.revision)} to revision ${count(newer.revision)}.</p>
+  `;
+}

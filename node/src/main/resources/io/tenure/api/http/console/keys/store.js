@@ -4,6 +4,7 @@ import { fromJson, toUrl } from "./bytes.js";
 
 /** @typedef {import("./bytes.js").Bytes} Bytes */
 /** @typedef {{value: Bytes, revision: number}} Version */
+/** @typedef {Api.History["changes"][number]} Change */
 /** @typedef {{prefix: Bytes, start?: Bytes, isFlat: boolean}} Listing A flat listing has no folders. */
 /** @typedef {{key: Bytes, revision: number, preview?: Version}} KeyRow The preview has the start of the value, and may be older than the row. */
 /** @typedef {{key: Bytes, keyCount?: number}} FolderRow Its `key` is the prefix of its keys. */
@@ -15,6 +16,9 @@ export const DELIMITERS = "/:";
 
 /** The pause between two loads of a page or a key. Each load reads through the leader, which slows its writes a little. */
 export const RELOAD_MILLIS = 2000;
+
+/** A node may need this long to rebuild a past state. */
+const PAST_TIMEOUT_MILLIS = 60_000;
 
 const PAGE_ROWS = 50;
 const PREVIEW_BYTES = 200;
@@ -39,7 +43,7 @@ async function scan(parameters, signal) {
     revision: each.revision,
   }));
   const folders = (page.prefixes ?? []).map((each) => ({ key: fromJson(each.prefix, each.prefixBase64), keyCount: each.count }));
-  return { entries, folders, count: page.count, hasMore: page.next !== undefined };
+  return { entries, folders, count: page.count ?? 0, hasMore: page.next !== undefined };
 }
 
 /** @param {Listing} listing */
@@ -103,6 +107,15 @@ export function keyLoader(key) {
 
 /** @param {Bytes} key @param {number} [before] @param {AbortSignal} [signal] @returns {Promise<Api.History>} */
 export const readHistory = (key, before, signal) => get(`/history?key=${toUrl(key)}${before ? `&before=${before}` : ""}`, signal);
+
+/** The complete value of a change, of which the history may have only the start. @param {Bytes} key @param {Change} change @param {AbortSignal} [signal] */
+export async function readFullValue(key, { revision, value, valueBase64, truncated }, signal) {
+  if (!truncated) return fromJson(value, valueBase64);
+  /** @type {Api.Page} */
+  const { keys: [found] } = await get(`/keys?start=${toUrl(key)}&end=${toUrl(key)}%00&at=${revision}`, signal, PAST_TIMEOUT_MILLIS);
+  if (!found) throw new Error(`the key was absent at revision ${revision}`);
+  return fromJson(found.value, found.valueBase64);
+}
 
 /**
  * Runs one step if the key is still as the user saw it.

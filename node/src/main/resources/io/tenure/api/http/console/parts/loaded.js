@@ -27,6 +27,7 @@ function explain(error) {
  */
 export function Loaded({ polled: { data, error, receivedAt }, isSecondary, children }) {
   if (hasStatus(error, 403)) return html`<${Empty} icon="lock" title="Access denied">${sentence(error.message)}<//>`;
+  if (hasStatus(error, 410)) return html`<${Empty} icon="warning" title="This version is no longer kept">${sentence(error.message)}<//>`;
   const problem = error && explain(error);
   if (data === undefined) {
     return problem
