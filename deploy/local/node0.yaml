@@ -14,6 +14,7 @@ clusterId: local
 # A member may also have a `region`, such as us-east1, and a `priority` from 0 (the default) to 100.
 # Leadership returns to the healthy member with the highest priority.
 # With `readLease: true`, a member serves linearizable reads while it follows, and every write waits for it.
+# With `readLeasePrefixes: [config/]`, that holds only for keys with these prefixes. It implies `dataFormat: 4`.
 members:
   - {id: 0, peer: "127.0.0.1:7100", client: "127.0.0.1:7200"}
   - {id: 1, peer: "127.0.0.1:7101", client: "127.0.0.1:7201"}
@@ -90,8 +91,8 @@ profile: lan
 # formatMax: 4
 
 # For a new cluster, `dataFormat: 4` does what `kv upgrade-format --yes` does: binary values become faster, and read leases can cover
-# prefixes. Version 0.2.0 cannot read that format. By default, no cluster enters it.
-# dataFormat: 4
+# prefixes. Version 0.2.0 cannot read that format. With `auto`, requests upgrade the cluster only as far as format 3.
+# dataFormat: auto
 
 # The largest error in the rate of this machine's clock, up to 0.2. The default of 10% covers the 8.33% by which chrony may slew a clock.
 # The usable lease shrinks by about twice this fraction. Each node may have its own value.

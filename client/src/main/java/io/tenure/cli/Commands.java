@@ -124,7 +124,7 @@ final class Commands {
             for (Entry entry : group.entries()) {
                 CommandLine command = help.commandSpec().subcommands().get(entry.name());
                 String summary = command.getCommandSpec().usageMessage().description()[0];
-                list.append(String.format("  %-15s%s%n", entry.name(), summary));
+                list.append(String.format("  %-16s%s%n", entry.name(), summary));
             }
         }
         return list.toString();

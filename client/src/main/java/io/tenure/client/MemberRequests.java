@@ -1,5 +1,6 @@
 package io.tenure.client;
 
+import com.google.protobuf.ByteString;
 import io.tenure.client.logic.MemberChangeLogic;
 import io.tenure.client.members.ChangeOptions;
 import io.tenure.client.members.ConsistencyReport;
@@ -148,7 +149,11 @@ final class MemberRequests {
         update.clientAddress().ifPresent(wire::setClientAddress);
         update.region().ifPresent(wire::setRegion);
         update.priority().ifPresent(wire::setPriority);
-        update.readLease().ifPresent(wire::setReadLease);
+        update.readLeasePrefixes().forEach(prefix -> wire.addReadLeasePrefixes(ByteString.copyFromUtf8(prefix)));
+        if (update.readLeasePrefixes().isEmpty()) {
+            // Never both, because an older leader would ignore the prefixes and give a lease for all keys.
+            update.readLease().ifPresent(wire::setReadLease);
+        }
         return MembersRequest.newBuilder().setUpdate(wire);
     }
 
@@ -183,7 +188,10 @@ final class MemberRequests {
                         .map(MemberHealth::getReadLeaseEffect)
                         .map(effect -> new Member.ReadLeaseEffect(
                                 Duration.of(effect.getReadGainMicros(), ChronoUnit.MICROS),
-                                Duration.of(effect.getWriteCostMicros(), ChronoUnit.MICROS))));
+                                Duration.of(effect.getWriteCostMicros(), ChronoUnit.MICROS))),
+                member.getReadLeasePrefixesList().stream()
+                        .map(ByteString::toStringUtf8)
+                        .toList());
     }
 
     private static Member.Role role(MemberRole role) {

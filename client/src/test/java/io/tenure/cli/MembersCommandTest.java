@@ -99,7 +99,7 @@ class MembersCommandTest {
                 .endsWith(
                         "{\"id\":9999,\"role\":\"LEARNER\",\"peer\":\"h9999:1\",\"client\":\"h9999:2\",\"region\":null,"
                                 + "\"priority\":0,\"lagEntries\":900,\"promiseLeftMillis\":null,\"lastHeardMillis\":12,"
-                                + "\"snapshotStoredBytes\":50,\"snapshotTotalBytes\":200,\"readLease\":false,\"readLeaseLeftMillis\":null}]}\n");
+                                + "\"snapshotStoredBytes\":50,\"snapshotTotalBytes\":200,\"readLease\":false,\"readLeaseLeftMillis\":null,\"readLeasePrefixes\":[]}]}\n");
     }
 
     @Test
@@ -235,7 +235,7 @@ class MembersCommandTest {
                 "members remove -1|'-1' is not a node ID",
                 "members replace 1 1|node 1 is given twice",
                 "members replace 1 2 3|unexpected argument '3'",
-                "members update 3|give at least one of --peer, --client, --region, --priority and --read-lease",
+                "members update 3|give at least one of --peer, --client, --region, --priority, --read-lease and --read-lease-prefix",
                 "members update 3 --peer h5|the peer address \"h5\" has no port",
                 "members update 3 --client h5:0|the client address \"h5:0\" has port 0",
                 "members add 3 --wait 0|must be from 1 ms to 1 day"
@@ -252,5 +252,15 @@ class MembersCommandTest {
         assertThat(kv(words)).isZero();
         assertThat(out.toString()).contains("Usage: kv members remove", "--yes", "Exit codes:", "Examples:");
         assertThat(cluster.requests).hasValue(0);
+    }
+
+    @Test
+    void anOlderLeaderThatIgnoresTheRequestIsNotTakenForSuccess() {
+        leaderResponds(number -> done());
+        for (String command : List.of("upgrade-format --yes", "members update 1 --read-lease-prefix a/")) {
+            assertThat(kv(command)).isEqualTo(1);
+            assertThat(err.toString()).contains("node 0, runs a version that does not know storage format 4");
+        }
+        assertThat(requests).noneMatch(request -> request.getUpdate().hasReadLease());
     }
 }

@@ -1,5 +1,6 @@
 package io.tenure.cluster;
 
+import com.google.protobuf.ByteString;
 import io.tenure.protocol.proto.MemberRole;
 import java.util.concurrent.TimeUnit;
 
@@ -15,7 +16,10 @@ public final class MemberCodec {
                 .setPeerAddress(member.peerAddress())
                 .setRegion(member.region())
                 .setPriority(member.priority())
-                .setReadLease(member.holdsReadLease());
+                .setReadLease(member.holdsReadLease())
+                .addAllReadLeasePrefixes(member.readLeasePrefixes().list().stream()
+                        .map(ByteString::copyFrom)
+                        .toList());
     }
 
     public static io.tenure.protocol.proto.MemberHealth encode(io.tenure.raft.MemberHealth health) {

@@ -4,7 +4,9 @@ import io.tenure.protocol.HostPort;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Parameters;
 import io.tenure.raft.lease.ClockDrift;
+import io.tenure.raft.lease.KeyPrefixes;
 import io.tenure.storage.entry.Format;
+import io.tenure.storage.entry.PrefixText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -72,8 +74,16 @@ public record Settings(
      * @param region null if it is not set
      * @param priority among the members that could lead, one with the highest priority is preferred
      * @param readLease whether the first leader switches its read lease on
+     * @param readLeasePrefixes the keys that this read lease covers
      */
-    public record Member(int id, HostPort peer, HostPort client, String region, int priority, boolean readLease) {
+    public record Member(
+            int id,
+            HostPort peer,
+            HostPort client,
+            String region,
+            int priority,
+            boolean readLease,
+            KeyPrefixes readLeasePrefixes) {
         /** The same member as the founding configuration lists it. It has no read lease, because only the log can give one. */
         public io.tenure.raft.Member asVoter() {
             return new io.tenure.raft.Member(
@@ -87,10 +97,16 @@ public record Settings(
                     false);
         }
 
+        /** The same member once the log has given it the read lease that the settings ask for, if any. */
+        public io.tenure.raft.Member asVoterWithReadLease() {
+            return readLease ? asVoter().withReadLease(readLeasePrefixes) : asVoter();
+        }
+
         private String summary() {
             String place = region == null ? "" : " (" + region + ")";
             return "  node " + id + place + ": peers " + peer + ", clients " + client
-                    + (priority == 0 ? "" : ", priority " + priority) + (readLease ? ", read lease" : "") + "\n";
+                    + (priority == 0 ? "" : ", priority " + priority) + (readLease ? ", read lease" : "")
+                    + (readLeasePrefixes.isAll() ? "" : " for " + PrefixText.of(readLeasePrefixes)) + "\n";
         }
     }
 

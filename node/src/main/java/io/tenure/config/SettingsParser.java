@@ -8,7 +8,9 @@ import io.tenure.config.Settings.Threading;
 import io.tenure.config.Settings.Timing;
 import io.tenure.protocol.HostPort;
 import io.tenure.raft.Configuration;
+import io.tenure.raft.lease.KeyPrefixes;
 import io.tenure.storage.entry.Format;
+import io.tenure.storage.entry.PrefixText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,6 +27,8 @@ final class SettingsParser {
     private static final double CLOCK_DRIFT_MAX = 0.1;
 
     private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+
+    private static final Pattern DATA_FORMAT = Pattern.compile("(?i)auto|4");
 
     private final SettingsSection top;
 
@@ -65,14 +69,15 @@ final class SettingsParser {
         Member listed = members.stream()
                 .filter(each -> each.id() == nodeId)
                 .findAny()
-                .orElse(new Member(nodeId, null, null, null, 0, false));
+                .orElse(new Member(nodeId, null, null, null, 0, false, KeyPrefixes.ALL));
         Member self = new Member(
                 nodeId,
                 flags.peer() == null ? listed.peer() : flags.peer(),
                 flags.client() == null ? listed.client() : flags.client(),
                 flags.region() == null ? listed.region() : flags.region().isEmpty() ? null : flags.region(),
                 flags.priority() == null ? listed.priority() : flags.priority(),
-                listed.readLease());
+                listed.readLease(),
+                listed.readLeasePrefixes());
         if (self.peer() == null || self.client() == null) {
             throw top.refuse(
                     "members",
@@ -118,7 +123,7 @@ final class SettingsParser {
                 earlyCommit(strictLease),
                 clockDriftMax,
                 formatMax,
-                dataFormat(formatMax),
+                dataFormat(formatMax, members),
                 top.choice("threading", Threading.SHARED),
                 SettingsLimits.read(top.section("limits", SettingsKeys.LIMITS)),
                 SettingsSnapshots.read(top.section("snapshots", SettingsKeys.SNAPSHOTS)),
@@ -138,13 +143,16 @@ final class SettingsParser {
                 top.choice("logLevel", LogLevel.INFO));
     }
 
-    private int dataFormat(int formatMax) {
-        int format = top.whole("dataFormat", Format.FIRST, Format.FOURTH, Format.LATEST);
+    private int dataFormat(int formatMax, List<Member> members) {
+        boolean hasPrefixes =
+                members.stream().anyMatch(member -> !member.readLeasePrefixes().isAll());
+        String asked = top.matching("dataFormat", false, DATA_FORMAT, "auto, 4");
+        int format = hasPrefixes || "4".equals(asked) ? Format.FOURTH : Format.FIRST;
         if (format > formatMax) {
             throw top.refuse(
                     "formatMax",
                     Integer.toString(formatMax),
-                    "dataFormat needs format " + format,
+                    (hasPrefixes ? "readLeasePrefixes" : "dataFormat") + " needs format " + format,
                     "only one of the two");
         }
         return format;
@@ -155,8 +163,8 @@ final class SettingsParser {
             throw top.refuse(
                     "strictLease",
                     "true",
-                    "it lets only the leader serve, but a member has readLease: true",
-                    "false, or no readLease");
+                    "it lets only the leader serve, but a member has readLease: true or readLeasePrefixes",
+                    "false, or no read lease");
         }
         if (formatMax < Format.THIRD) {
             throw top.refuse(
@@ -191,13 +199,27 @@ final class SettingsParser {
                     item.address("client"),
                     item.matching("region", false, SettingsPlacement.REGION, SettingsPlacement.REGION_ALLOWED),
                     item.whole("priority", 0, 0, SettingsPlacement.PRIORITY_MAX),
-                    item.bool("readLease", false));
+                    item.bool("readLease", item.has("readLeasePrefixes")),
+                    readLeasePrefixes(item));
             refuseRepeat(item, "id", member.id(), ids);
             refuseRepeat(item, "peer", member.peer(), addresses);
             refuseRepeat(item, "client", member.client(), addresses);
             members.add(member);
         }
         return members;
+    }
+
+    private static KeyPrefixes readLeasePrefixes(SettingsSection item) {
+        String allowed = "a list of 1.." + KeyPrefixes.COUNT_MAX + " prefixes, such as [config/]";
+        List<String> texts = item.texts("readLeasePrefixes", allowed);
+        if (!texts.isEmpty() && !item.bool("readLease", true)) {
+            throw item.refuse("readLease", "false", "the member has readLeasePrefixes", "true, or no readLease");
+        }
+        try {
+            return PrefixText.parse(texts);
+        } catch (IllegalArgumentException e) {
+            throw item.refuse("readLeasePrefixes", texts.toString(), e.getMessage(), allowed);
+        }
     }
 
     private List<Member> members(int nodeId) {

@@ -126,6 +126,28 @@ final class SettingsSection {
         return sections;
     }
 
+    /** A list of at least one text; empty if the key is not there. */
+    List<String> texts(String key, String allowed) {
+        if (!has(key)) {
+            return List.of();
+        }
+        Field field = need(key, allowed);
+        if (!(field.value() instanceof Sequence sequence)) {
+            throw refuse(key, shown(field), "not a list", allowed);
+        }
+        List<String> texts = new ArrayList<>();
+        for (var item : sequence.items()) {
+            if (!(item instanceof Scalar scalar)) {
+                throw refuse(key, shown(field), "an item is not a text; quote it if it ends in a colon", allowed);
+            }
+            texts.add(scalar.text());
+        }
+        if (texts.isEmpty()) {
+            throw refuse(key, "an empty list", null, allowed);
+        }
+        return texts;
+    }
+
     /** A whole number that must be there. */
     int whole(String key, int min, int max) {
         need(key, min + ".." + max);

@@ -11,7 +11,8 @@ import java.util.function.ToLongFunction;
  * 8.1). Each step reads shared state once, so that a test can change that state between any two steps:
  *
  * <ol>
- *   <li>Load the published lease. It must exist, and the key must not be in limbo (written by an entry not yet known to be committed).
+ *   <li>Load the published lease. It must exist and have a prefix of the key, if it has prefixes.
+ *       The key must not be in limbo (written by an entry not yet known to be committed).
  *   <li>Check that the applied index has reached the lease's minimum index, and the last offered entry for the key.
  *   <li>Read the map, while no transaction is half applied.
  *   <li>Read the clock itself, not a cached time. It must be before the lease's end.
@@ -84,7 +85,7 @@ public final class LeaseRead {
 
     private Step loadLease() {
         lease = published.get();
-        if (lease == null) {
+        if (lease == null || !lease.prefixes().covers(key)) {
             return Step.NOT_COVERED;
         }
         Lease.Limbo limbo = lease.limbo();

@@ -15,6 +15,7 @@ import io.tenure.security.SessionIds;
 import io.tenure.security.User;
 import io.tenure.security.UserText;
 import io.tenure.security.Users;
+import java.util.stream.Collectors;
 
 /**
  * Authorizes one request at a time. It remembers which version of the user table it used, so that later stages can detect a
@@ -152,7 +153,10 @@ final class RequestGate {
                 + (update.hasClientAddress() ? " client=" + update.getClientAddress() : "")
                 + (update.hasRegion() ? " region=" + update.getRegion() : "")
                 + (update.hasPriority() ? " priority=" + update.getPriority() : "")
-                + (update.hasReadLease() ? " readLease=" + update.getReadLease() : "");
+                + (update.hasReadLease() ? " readLease=" + update.getReadLease() : "")
+                + update.getReadLeasePrefixesList().stream()
+                        .map(prefix -> " readLeasePrefix=" + prefix.toStringUtf8())
+                        .collect(Collectors.joining());
     }
 
     private static String describe(UsersRequest request) {

@@ -124,9 +124,15 @@ public final class Configuration {
         return withMembers(staying);
     }
 
-    /** Whether {@code next} may directly follow this configuration, which requires that any two of their quorums share a node. */
+    /**
+     * Whether {@code next} may directly follow this configuration. Any two of their quorums must share a node. A read lease must be off
+     * before it covers other keys, or the holder could serve by the new prefixes while the next leader waits by the old ones.
+     */
     boolean mayPrecede(Configuration next) {
-        return next.idsOf(Member::isInOldHalf).equals(idsOf(Member::isInNewHalf)) && !(isJoint && next.isJoint);
+        return next.idsOf(Member::isInOldHalf).equals(idsOf(Member::isInNewHalf))
+                && !(isJoint && next.isJoint)
+                && idsOf(member -> next.has(member.id()) && member.holdsOtherKeysThan(next.member(member.id())))
+                        .isEmpty();
     }
 
     /** Returns the position of this configuration's log entry, or {@link EntryId#NONE} for a founding configuration. */
@@ -198,7 +204,7 @@ public final class Configuration {
 
     /** Whether this configuration lets the node hold a read lease. A joint configuration lets no node hold one. */
     public boolean isHolder(int id) {
-        return !isJoint && isVoter(id) && member(id).holdsReadLease();
+        return !isJoint && has(id) && member(id).holdsReadLease();
     }
 
     /** Whether the node is not a member and can never become one. That is final only if this configuration is committed. */

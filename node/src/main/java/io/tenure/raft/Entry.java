@@ -1,5 +1,7 @@
 package io.tenure.raft;
 
+import io.tenure.raft.lease.KeyPrefixes;
+
 /**
  * One log entry. The core carries {@link #bytes}, the entry's line in {@code logs.txt}, without parsing it: it is encoded once, on the
  * leader, and the same bytes travel and are stored everywhere. It is an immutable view of one slot of an {@link EntryBatch}, and is
@@ -68,6 +70,14 @@ public record Entry(EntryBatch batch, int slot) {
     /** Returns the key hashes of a {@link #MANY_KEYS} entry, or none if the entry concerns all keys. */
     public long[] keyHashes() {
         return batch.keyHashes(slot);
+    }
+
+    /** Whether the holder of a read lease for these prefixes must have the entry before it commits. It scans all of a transaction. */
+    public boolean concerns(KeyPrefixes prefixes) {
+        if (keyHash() == MANY_KEYS && batch.isAdministrative(slot)) {
+            return true;
+        }
+        return keyHash() != NO_KEY && batch.changesKeyUnder(slot, prefixes);
     }
 
     /** The configuration that this entry puts in force, without its position; null for any other entry. */

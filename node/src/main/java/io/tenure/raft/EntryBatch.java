@@ -1,5 +1,7 @@
 package io.tenure.raft;
 
+import io.tenure.raft.lease.KeyPrefixes;
+
 /**
  * Storage shared by entries of one term that arrived together, so that an entry uses little memory beyond the received bytes. An entry is
  * identified by its slot, and consecutive slots have adjacent lines. See {@link Entry} for the accessors. Immutable.
@@ -23,6 +25,9 @@ public interface EntryBatch {
     long number(int slot);
 
     long[] keyHashes(int slot);
+
+    /** Whether the entry changes a key under the prefixes, or its TTL. It must be an entry that changes keys. */
+    boolean changesKeyUnder(int slot, KeyPrefixes prefixes);
 
     /** Counts the keys changed by an entry whose key hash is {@link Entry#MANY_KEYS}. The first call scans the whole line. */
     int changeCount(int slot);

@@ -1,5 +1,6 @@
 package io.tenure.raft;
 
+import io.tenure.raft.lease.KeyPrefixes;
 import io.tenure.raft.lease.Lease;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ final class FollowerReads {
     }
 
     /** A read that came while this node held a read lease. */
-    private record Leased(long ticket, long keyHash, long askedNanos) {}
+    private record Leased(long ticket, long keyHash, KeyPrefixes within, long askedNanos) {}
 
     private final NodeState node;
     private final ArrayDeque<Leased> leased = new ArrayDeque<>();
@@ -71,7 +72,7 @@ final class FollowerReads {
         boolean newest = read.index() == Input.ReadHere.NEWEST;
         if (newest && node.readLease.isValid(node.now) && hasRoom()) {
             size++;
-            leased.add(new Leased(read.ticket(), read.keyHash(), node.now));
+            leased.add(new Leased(read.ticket(), read.keyHash(), read.within(), node.now));
         } else if (newest && node.leader == NodeState.NO_LEADER) {
             node.refuse(read.ticket(), Outcome.LEADER_SILENT);
         } else if (!hasRoom()) {
@@ -142,6 +143,7 @@ final class FollowerReads {
             Leased read = leased.remove();
             Lease lease = node.currentReadLease();
             if (lease != null
+                    && lease.prefixes().equals(read.within)
                     && (read.keyHash == Entry.NO_KEY
                             ? lease.limbo().isEmpty()
                             : !lease.limbo().contains(read.keyHash))) {

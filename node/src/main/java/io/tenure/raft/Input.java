@@ -1,5 +1,6 @@
 package io.tenure.raft;
 
+import io.tenure.raft.lease.KeyPrefixes;
 import java.util.List;
 
 /** Everything that can happen to the core. */
@@ -74,8 +75,14 @@ public sealed interface Input {
      *
      * @param index the index that must be committed first, or {@link #NEWEST}
      * @param keyHash the key's hash, to check whether a lease covers a linearizable read
+     * @param within prefixes that cover all keys of the read. A read lease serves it only if these are still its prefixes.
      */
-    record ReadHere(long ticket, long index, long keyHash) implements Input {
+    record ReadHere(long ticket, long index, long keyHash, KeyPrefixes within) implements Input {
+        /** A read that can have any keys. */
+        public ReadHere(long ticket, long index, long keyHash) {
+            this(ticket, index, keyHash, KeyPrefixes.ALL);
+        }
+
         /** Requests a linearizable read, which sees everything that was committed when it arrived. */
         public static final long NEWEST = -1;
     }

@@ -5,7 +5,6 @@ import io.tenure.raft.lease.LongestPromise;
 import io.tenure.raft.lease.Promises;
 import io.tenure.raft.lease.Release;
 import io.tenure.raft.lease.Releases;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
@@ -14,9 +13,6 @@ import java.util.random.RandomGenerator;
 final class NodeState {
     /** The most bytes of uncommitted transactions that a new leader parses to find their keys. More would delay its first heartbeat. */
     private static final long LIMBO_PARSED_BYTES_MAX = 256 << 10;
-
-    /** The most bytes of uncommitted transactions that a follower with a read lease parses, which it does whenever its log changes. */
-    private static final long HOLDER_PARSED_BYTES_MAX = 32 << 10;
 
     /** A node with a full disk multiplies its election timeout by this factor. */
     private static final int FULL_DISK_TIMEOUTS = 3;
@@ -107,7 +103,7 @@ final class NodeState {
         this.adaptiveTiming = new AdaptiveTiming(parameters);
         this.quickElection = new QuickElection(parameters.nodeId(), members, adaptiveTiming, random);
         this.stamps = new Stamps(random);
-        this.readLease = new HeldLease(parameters, members, stamps);
+        this.readLease = new HeldLease(parameters, members, stamps, log);
         this.memory = new MemoryLimits(parameters.nodeId(), members);
         this.time = new ClusterTime(recovered.time());
         this.entries = entries;
@@ -393,47 +389,12 @@ final class NodeState {
 
     /** Returns the keys of all entries after the commit index, which an earlier leader may have committed; all keys if they are too many. */
     Lease.Limbo limboOfUncommitted() {
-        return limboOfUncommitted(LIMBO_PARSED_BYTES_MAX);
+        return new LimboKeys(log, parameters.limboKeysMax(), LIMBO_PARSED_BYTES_MAX).after(commitIndex);
     }
 
     /** The read lease that readers may use from now on, or null. */
     Lease currentReadLease() {
-        return readLease.isValid(now)
-                ? readLease.forReaders(
-                        term(), commitIndex, log.last(), () -> limboOfUncommitted(HOLDER_PARSED_BYTES_MAX))
-                : null;
-    }
-
-    /** The keys of all entries after the commit index; all keys if they are too many, or need over {@code parsedBytesMax} of parsing. */
-    private Lease.Limbo limboOfUncommitted(long parsedBytesMax) {
-        long first = commitIndex + 1;
-        long last = log.lastIndex();
-        if (last - first + 1 > parameters.limboKeysMax()) {
-            return Lease.Limbo.ALL;
-        }
-        long[] hashes = new long[(int) (last - first + 1)];
-        int count = 0;
-        long parsedBytes = 0;
-        for (long index = first; index <= last; index++) {
-            Entry entry = log.entry(index);
-            if (entry.keyHash() == Entry.MANY_KEYS) {
-                parsedBytes += entry.length();
-                if (parsedBytes > parsedBytesMax) {
-                    return Lease.Limbo.ALL;
-                }
-                long[] own = entry.keyHashes();
-                int needed = (int) (count + own.length + last - index);
-                if (own.length == 0 || needed > parameters.limboKeysMax()) {
-                    return Lease.Limbo.ALL;
-                }
-                hashes = needed > hashes.length ? Arrays.copyOf(hashes, 2 * needed) : hashes;
-                System.arraycopy(own, 0, hashes, count, own.length);
-                count += own.length;
-            } else if (entry.kind() == Entry.Kind.WRITE) {
-                hashes[count++] = entry.keyHash();
-            }
-        }
-        return Lease.Limbo.of(Arrays.copyOf(hashes, count));
+        return readLease.isValid(now) ? readLease.forReaders(term(), commitIndex, log.last()) : null;
     }
 
     /**

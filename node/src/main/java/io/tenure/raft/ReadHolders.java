@@ -1,6 +1,9 @@
 package io.tenure.raft;
 
+import io.tenure.raft.lease.KeyPrefixes;
 import io.tenure.raft.lease.ReadGrants;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -10,17 +13,53 @@ final class ReadHolders {
     private final Followers followers;
     private final ReadGrants grants;
 
+    /** For each holder of prefixes, by node ID. A grant keeps the prefixes of the configuration that named it, even after a removal. */
+    private final Map<Integer, ConcerningEntries> concerning = new HashMap<>();
+
     ReadHolders(NodeState node, Followers followers) {
         this.node = node;
         this.followers = followers;
         // Until the newest configuration is committed, a follower may still use a read lease under the previous one.
         SortedSet<Integer> presumed = new TreeSet<>();
-        node.members.inForce().forEach(each -> presumed.addAll(each.idsOf(member -> each.isHolder(member.id()))));
-        presumed.remove(node.self());
-        grants = new ReadGrants(node.parameters.clockDrift(), node.now, presumed, this::matchIndexOf);
+        for (Configuration each : node.members.inForce()) {
+            for (int holder : each.idsOf(member -> member.id() != node.self() && each.isHolder(member.id()))) {
+                presumed.add(holder);
+                recordPrefixes(each.member(holder));
+            }
+        }
+        grants = new ReadGrants(node.parameters.clockDrift(), node.now, presumed, this::matchIndexOf, this::allowedBy);
     }
 
-    /** Returns the follower's match index, or 0 if it was removed, in which case its read lease has already ended. */
+    private void recordPrefixes(Member holder) {
+        KeyPrefixes prefixes = holder.readLeasePrefixes();
+        if (prefixes.isAll()) {
+            concerning.remove(holder.id());
+        } else {
+            concerning.put(holder.id(), entriesFor(prefixes));
+        }
+    }
+
+    /** Holders usually have the same prefixes, and then share the work. */
+    private ConcerningEntries entriesFor(KeyPrefixes prefixes) {
+        for (ConcerningEntries known : concerning.values()) {
+            if (known.prefixes().equals(prefixes)) {
+                return known;
+            }
+        }
+        return new ConcerningEntries(node.log, prefixes);
+    }
+
+    /** Returns the index before the first entry that concerns the holder and that it lacks. */
+    private long allowedBy(int holder) {
+        ConcerningEntries entries = concerning.get(holder);
+        if (entries == null) {
+            return matchIndexOf(holder);
+        }
+        Long lacking = entries.after(node.commitIndex()).higher(matchIndexOf(holder));
+        return lacking == null ? node.log.lastIndex() : lacking - 1;
+    }
+
+    /** Returns the follower's match index, or 0 if it was removed. A removed learner is not told, so its grant must run out. */
     private long matchIndexOf(int holder) {
         Progress follower = followers.of(holder);
         return follower == null ? 0 : follower.matchIndex();
@@ -28,11 +67,15 @@ final class ReadHolders {
 
     /** Returns whether a read lease was granted. Call it only under a leader lease, for a message that ends at the log's last index. */
     boolean grant(Progress follower) {
-        return node.members.isHolderInAll(follower.peer)
+        boolean isGranted = node.members.isHolderInAll(follower.peer)
                 && !follower.isLagging()
                 && !follower.isDiskFull()
                 && !follower.isProbing()
                 && grants.grant(follower.peer, node.now, follower.stampReceivedNanos());
+        if (isGranted) {
+            recordPrefixes(node.configuration().member(follower.peer));
+        }
+        return isGranted;
     }
 
     /** Returns the highest index that read leases allow to commit. Call it only once no earlier leader's lease can be valid. */
@@ -43,6 +86,7 @@ final class ReadHolders {
                     node.now,
                     newest::isHolder,
                     holder -> matchIndexOf(holder) >= newest.position().index());
+            concerning.keySet().removeIf(holder -> !grants.has(holder));
         }
         return grants.committable(node.now, majorityIndex, node.commitIndex(), this::onSuspended);
     }
@@ -53,7 +97,9 @@ final class ReadHolders {
     }
 
     private void onSuspended(int holder) {
-        node.event(Event.Kind.HOLDER_SUSPENDED, holder, node.term());
+        if (node.configuration().has(holder)) {
+            node.event(Event.Kind.HOLDER_SUSPENDED, holder, node.term());
+        }
     }
 
     ReadGrants grants() {

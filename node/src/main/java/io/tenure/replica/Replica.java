@@ -142,12 +142,7 @@ public final class Replica {
                 new RaftAgent.Members(
                         newAdminRequests(settings, dependencies, raft, lines, upgrade),
                         new MemberPublisher(
-                                settings.self()
-                                        .asVoter()
-                                        .withReadLease(settings.self().readLease()),
-                                published,
-                                queues.sender(),
-                                wakeups.log),
+                                settings.self().asVoterWithReadLease(), published, queues.sender(), wakeups.log),
                         new LeaderPlacement(settings, published.placement),
                         new ConfirmingNodes(settings, dependencies.bounds().offersAtAnyDistance(), published)),
                 new RaftAgent.Observers(storage.schedule, published, storage.dump),

@@ -121,7 +121,7 @@ public final class BadSettings {
         replaced(
                 "{id: 0, ",
                 "{id: 0, port: 1, ",
-                ":4: members[0].port is not a setting; allowed: id, peer, client, region, priority, readLease");
+                ":4: members[0].port is not a setting; allowed: id, peer, client, region, priority, readLease, readLeasePrefixes");
     }
 
     private static void identity() {
@@ -156,7 +156,8 @@ public final class BadSettings {
     }
 
     private static void members() {
-        String list = "; allowed: a list of 1..31 groups of id, peer, client, region, priority, readLease";
+        String list =
+                "; allowed: a list of 1..31 groups of id, peer, client, region, priority, readLease, readLeasePrefixes";
         whole("nodeId: 0\nclusterId: a\n", ":1: members is missing" + list);
         whole("nodeId: 0\nclusterId: a\nmembers:\n", ":3: members: \"\" is not allowed: not a list" + list);
         whole("nodeId: 0\nclusterId: a\nmembers: 3\n", ":3: members: 3 is not allowed: not a list" + list);
@@ -169,7 +170,7 @@ public final class BadSettings {
                 ":3: members: a list of 32 is not allowed" + list);
         whole(
                 "nodeId: 0\nclusterId: a\nmembers:\n  - 127.0.0.1:7100\n",
-                ":4: members[0]: 127.0.0.1:7100 is not allowed: not a group of settings; allowed: id, peer, client, region, priority, readLease");
+                ":4: members[0]: 127.0.0.1:7100 is not allowed: not a group of settings; allowed: id, peer, client, region, priority, readLease, readLeasePrefixes");
         replaced("{id: 1, ", "{", ":5: members[1].id is missing; allowed: 0..9999");
         replaced(
                 "{id: 1, ",

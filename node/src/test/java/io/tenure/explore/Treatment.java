@@ -81,6 +81,12 @@ enum Treatment {
                 "ReadHolders.node",
                 "ReadHolders.followers",
                 "ReadGrants.matchIndexOf",
+                "ReadGrants.allowedBy",
+                "HeldLease.log",
+                "HeldLease.keys",
+                "HeldLease.concerning", // this and the next two: no scope has prefixes
+                "ReadHolders.concerning",
+                "Lease.prefixes",
                 "Echo.commitIndex", // only for bounded reads and rejoining, which are out of scope
                 "LeaderReads.node",
                 "LeaderReads.offers", // as the leader's own

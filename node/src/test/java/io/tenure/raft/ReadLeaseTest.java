@@ -3,9 +3,11 @@ package io.tenure.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.config.Settings;
+import io.tenure.raft.lease.KeyPrefixes;
 import io.tenure.raft.lease.Lease;
 import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.LineEncoder;
+import io.tenure.storage.entry.PrefixText;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
@@ -119,6 +121,53 @@ final class ReadLeaseTest {
         now = holder.readLease().endNanos();
         turn();
         assertThat(output.ready()).isEmpty();
+    }
+
+    @Test
+    void onlyEntriesUnderThePrefixesEnterTheLimbo() {
+        KeyPrefixes prefixes = holdPrefix("a");
+        append(null, 4, set("b"));
+        turn(new Input.ReadHere(1, Input.ReadHere.NEWEST, Entry.NO_KEY, prefixes));
+        assertThat(readsAfterNextTurn()).containsExactly(1L);
+
+        append(null, 4, set("a1"), set("b"));
+        assertThat(holder.readLease().limbo().size()).isEqualTo(1);
+        assertThat(holder.readLease().limbo().contains(KeyHash.of("a1"))).isTrue();
+        append(null, 6);
+        assertThat(holder.readLease().limbo().isEmpty()).isTrue();
+        append(null, 6, LineEncoder.user("alice", TERM));
+        assertThat(holder.readLease().limbo().contains(KeyHash.of("a2"))).isTrue();
+    }
+
+    @Test
+    void anEntryThatReplacesOneOutsideThePrefixesEntersTheLimbo() {
+        holdPrefix("a");
+        append(null, 4, set("b"));
+        assertThat(holder.readLease().limbo().isEmpty()).isTrue();
+        List<Entry> other = List.of(LineEncoder.set("a", "1", 0, 0, TERM + 1));
+        turn(new Input.Receive(2, new Message.AppendEntry(TERM + 1, new EntryId(4, TERM), other, 4, 0, 0, 1, null)));
+        assertThat(holder.readLease().limbo().contains(KeyHash.of("a"))).isTrue();
+    }
+
+    @Test
+    void aReadThatWasCheckedAgainstOtherPrefixesAsksTheLeader() {
+        holdPrefix("a");
+        turn(new Input.ReadHere(1, Input.ReadHere.NEWEST, KeyHash.of("b"), PrefixText.parse(List.of("b"))));
+        assertThat(readsAfterNextTurn()).isEmpty();
+        assertThat(output.messages()).anyMatch(send -> send.message() instanceof Message.ReadIndex);
+    }
+
+    private KeyPrefixes holdPrefix(String prefix) {
+        KeyPrefixes prefixes = PrefixText.parse(List.of(prefix));
+        Configuration off = NAMED.withMembers(List.of(member(0, false), member(1, false), member(2, false)));
+        Configuration on =
+                NAMED.withMembers(List.of(member(0, false), member(1, true).withReadLease(prefixes), member(2, false)));
+        assertThat(NAMED.mayPrecede(on)).isFalse();
+        append(null, 4, LineEncoder.members(off, TERM), LineEncoder.members(on, TERM));
+        now += MILLI;
+        append(null, 4);
+        append(grant(stamp), 4);
+        return prefixes;
     }
 
     private List<Long> readsAfterNextTurn() {

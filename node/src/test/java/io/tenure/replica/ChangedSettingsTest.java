@@ -36,6 +36,7 @@ import org.junit.jupiter.api.TestFactory;
 final class ChangedSettingsTest {
     private static final Path TABLE = Path.of("..", "docs", "configuration.md");
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([A-Za-z.\\[\\]]+)` \\|");
+
     private static final int WRITES = 20;
     private static final String LONG_KEY = "k".repeat(300);
     private static final String LARGE_VALUE = "v".repeat(3000);
@@ -51,6 +52,8 @@ final class ChangedSettingsTest {
             Map.entry("strictLease", List.of("false", "true")),
             Map.entry("earlyCommit", List.of("false", "true")),
             Map.entry("clockDriftMax", List.of("0.001", "0.2")),
+            Map.entry("dataFormat", List.of("auto", "4")),
+            Map.entry("members[].readLeasePrefixes", List.of("[na]", "[k, large]")),
             Map.entry("formatMax", List.of("1", "2")),
             Map.entry("threading", List.of("shared", "dedicated")),
             Map.entry("logLevel", List.of("error", "info")),

@@ -29,7 +29,6 @@ import io.tenure.stage.Clock;
 import io.tenure.stage.Stage;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.ForwardingDisk;
-import io.tenure.storage.entry.Format;
 import io.tenure.transport.client.MemoryClient;
 import io.tenure.transport.peer.MalformedFrameException;
 import io.tenure.transport.peer.PeerCodec;
@@ -140,12 +139,13 @@ final class ClusterInMemory {
         receive(started, HelloReply.parser());
     }
 
-    /** Announces to each running node that its peers allow the latest format, as a handshake would. */
+    /** Announces to each running node which formats its peers allow, as a handshake would. */
     void shakeHands() {
         running.values()
                 .forEach(node -> running.keySet().stream()
                         .filter(peer -> peer != node.id)
-                        .forEach(peer -> node.formats.onHandshake(peer, Format.LATEST)));
+                        .forEach(peer -> node.formats.onHandshake(
+                                peer, running.get(peer).formats.own())));
     }
 
     /** Stops a node without transferring its leadership. */

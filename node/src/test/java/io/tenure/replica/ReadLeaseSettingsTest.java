@@ -9,19 +9,26 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.MemberUpdate;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.raft.Member;
+import io.tenure.storage.entry.PrefixText;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ReadLeaseSettingsTest {
     private final ClusterInMemory cluster = new ClusterInMemory();
 
     private static Settings settings(int id, boolean readLease, String more) {
+        return settings(id, "readLease: " + readLease, more);
+    }
+
+    private static Settings settings(int id, String readLease, String more) {
         return Settings.parse("node.yaml", """
                 nodeId: %d
                 clusterId: test
                 members:
-                  - {id: 0, peer: "h:1", client: "h:2", readLease: %s}
-                  - {id: 1, peer: "h:3", client: "h:4", readLease: %s}
+                  - {id: 0, peer: "h:1", client: "h:2", %s}
+                  - {id: 1, peer: "h:3", client: "h:4", %s}
                   - {id: 2, peer: "h:5", client: "h:6"}
                 %s
                 """.formatted(id, readLease, readLease, more));
@@ -57,6 +64,34 @@ final class ReadLeaseSettingsTest {
         assertThatThrownBy(() -> settings(0, true, "strictLease: true"))
                 .hasMessageContainingAll("strictLease", "readLease");
         assertThatThrownBy(() -> settings(0, true, "formatMax: 2")).hasMessageContainingAll("formatMax", "format 3");
+    }
+
+    @Test
+    void prefixesInTheSettingsBringFormat4AndAReadLease() {
+        IntStream.range(0, 3).forEach(id -> cluster.start(settings(id, "readLeasePrefixes: [b/, 'a:']", "")));
+        cluster.shakeHands();
+        int holder = cluster.leader() == 0 ? 1 : 0;
+        cluster.await(() -> cluster.node(holder).published().readLease.get() != null);
+        assertThat(PrefixText.of(
+                        cluster.node(holder).published().readLease.get().prefixes()))
+                .containsExactly("a:", "b/");
+        assertThat(cluster.node(holder).store().format()).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            a/                    | ""                | not a list
+            []                    | ""                | an empty list
+            ['']                  | ""                | 1 to 64 bytes, not 0
+            [a: ]                 | ""                | quote it
+            [a,b,c,d,e,f,g,h,i]   | ""                | at most 8 prefixes, not 9
+            [a], readLease: false | ""                | the member has readLeasePrefixes
+            [a]                   | formatMax: 3      | readLeasePrefixes needs format 4
+            [a]                   | strictLease: true | lets only the leader serve
+            """)
+    void wrongPrefixesAreRefused(String prefixes, String more, String reason) {
+        assertThatThrownBy(() -> settings(0, "readLeasePrefixes: " + prefixes, more))
+                .hasMessageContaining(reason);
     }
 
     private ClientReply update(long basedOn, int member, boolean isOn) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.api.redis.RespClient;
 import io.tenure.cli.KvRun;
+import io.tenure.client.TenureClient;
 import io.tenure.client.members.Member;
+import io.tenure.client.members.MemberChange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -56,6 +58,45 @@ final class ReadLeasesTest {
                     "the end of the read lease",
                     () -> get(cluster.httpPort(holder), "/metrics")
                             .contains("\ntenure_read_lease_remaining_seconds 0\n"));
+        }
+    }
+
+    @Test
+    void afterTheFormatUpgradeAHolderServesOnlyItsPrefixes(@TempDir Path folder) throws Exception {
+        try (ClusterWithPorts cluster = new ClusterWithPorts(folder, 3, "", "databases: {1: 'config/'}")) {
+            TenureClient client = cluster.client();
+            int holder = cluster.follower();
+            String[] update = {
+                "members", "update", "" + holder, "--read-lease-prefix", "config/", "--read-lease-prefix", "a b"
+            };
+            assertThat(KvRun.of(client, update).err()).contains("kv upgrade-format");
+            KvRun unconfirmed = KvRun.of(client, "upgrade-format");
+            assertThat(unconfirmed.exitCode()).isEqualTo(1);
+            assertThat(unconfirmed.out()).contains("has storage format 1", "cannot be undone");
+            assertThat(KvRun.of(client, "upgrade-format", "--yes").out()).contains("from storage format 1 to 4");
+            assertThat(KvRun.of(client, "upgrade-format", "--yes").out()).contains("already has storage format 4");
+
+            client.changeMembers(MemberChange.update(holder).withReadLease(true));
+            assertThat(KvRun.of(client, update).out()).contains("read lease for a b, config/");
+            client.set("config/k", "inside");
+            client.set("k", "outside");
+            try (RespClient redis = new RespClient(cluster.redisPort(holder))) {
+                String none = "\ntenure_read_lease_reads_total 0\n";
+                ClusterWithPorts.await(
+                        "a read lease",
+                        () -> !get(cluster.httpPort(holder), "/metrics")
+                                .contains("\ntenure_read_lease_remaining_seconds 0\n"));
+                assertThat(redis.call("GET", "k")).contains("outside");
+                assertThat(redis.call("GET", "k")).contains("outside");
+                assertThat(get(cluster.httpPort(holder), "/metrics")).contains(none);
+                redis.call("SELECT", "1");
+                ClusterWithPorts.await("a read under the read lease", () -> {
+                    assertThat(redis.call("GET", "k")).contains("inside");
+                    return !get(cluster.httpPort(holder), "/metrics").contains(none);
+                });
+            }
+            assertThat(get(cluster.httpPort(holder), "/cluster"))
+                    .contains("\"readLeasePrefixes\":[\"a b\",\"config/\"]");
         }
     }
 

@@ -131,8 +131,9 @@ final class AnswersFitTheLog extends Invariant {
 
     /** A page is the state at the very index that it tells. */
     void onScanned(ScanRequest request, long askedFloor, long index, ScanReply told) {
-        boolean mayTrail =
-                mayTrail(askedFloor) && request.getMode() != ReadMode.QUORUM && request.getMode() != ReadMode.SESSION;
+        boolean mayTrail = (mayTrail(askedFloor) || committed.hasHadPrefixes())
+                && request.getMode() != ReadMode.QUORUM
+                && request.getMode() != ReadMode.SESSION;
         boolean isCurrent = index >= askedFloor
                 || (mayTrail && model.scan(request.getSpan(), index).equals(model.scan(request.getSpan(), askedFloor)));
         require(isCurrent && index <= committed.lastIndex(), "a page of index {}, asked at {}", index, askedFloor);
@@ -166,9 +167,11 @@ final class AnswersFitTheLog extends Invariant {
     }
 
     void onRead(List<ByteString> keys, long askedFloor, long index, List<KeyVersion> told) {
+        // The holder of a prefix may lack entries for other keys. What it returns must still be the state at the floor
+        // or later.
         explain(
                 askedFloor,
-                Math.min(index, committed.lastIndex()),
+                Math.min(committed.hasHadPrefixes() ? Math.max(index, askedFloor) : index, committed.lastIndex()),
                 at -> keys.stream().map(key -> model.at(key, at)).toList().equals(told),
                 () -> keys + " -> " + told);
     }

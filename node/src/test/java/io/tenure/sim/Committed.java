@@ -1,6 +1,7 @@
 package io.tenure.sim;
 
 import io.tenure.raft.Entry;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineParser;
 import io.tenure.storage.entry.SessionTag;
 import java.util.ArrayList;
@@ -17,6 +18,8 @@ final class Committed {
     private final Map<String, Long> indexByValue = new HashMap<>();
     private final Map<Long, Long> offeredByTerm = new HashMap<>();
     private long highestOffer;
+    private boolean isFourthFormat;
+    private boolean hasHadPrefixes;
     private final Rosters rosters;
     private final KeyModel model = new KeyModel();
     private final LineParser parser = new LineParser();
@@ -69,6 +72,15 @@ final class Committed {
         return highestOffer;
     }
 
+    boolean isFourthFormat() {
+        return isFourthFormat;
+    }
+
+    /** Whether any read lease has been limited to prefixes. */
+    boolean hasHadPrefixes() {
+        return hasHadPrefixes;
+    }
+
     KeyModel model() {
         return model;
     }
@@ -81,6 +93,11 @@ final class Committed {
             if (!SessionTag.isTransactional(entry.session()) && parser.hasChange()) {
                 indexByValue.putIfAbsent(parser.value(), lastIndex());
             }
+            isFourthFormat |= Format.upgradeOf(entry) == Format.FOURTH;
+            if (parser.format() == Format.FOURTH && !isFourthFormat) {
+                throw new Violation("SwitchIsSafe", "entry " + lastIndex() + " needs format 4 before the upgrade");
+            }
+            hasHadPrefixes |= entry.configuration() != null && parser.text().contains(",prefixes=");
             model.add(lastIndex(), entry);
         }
     }

@@ -18,6 +18,7 @@ import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -77,7 +78,10 @@ final class KeyModel {
                     .setDeadlineMillis(Long.parseLong(words.remove()))
                     .build();
         }
-        ByteString value = unescape(words.remove());
+        String field = words.remove();
+        ByteString value = field.startsWith("\\b")
+                ? ByteString.copyFrom(Base64.getDecoder().decode(field.substring(2)))
+                : unescape(field);
         long deadline = 0;
         if (words.element().equals("UNTIL")) {
             words.remove();

@@ -1,5 +1,7 @@
 package io.tenure.sim;
 
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.MemberUpdate;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Member;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** The rules for changing members (docs/internals/membership.md). */
 final class MemberInvariants {
@@ -202,12 +205,26 @@ final class MemberInvariants {
                 Configuration next = node.log.entry(node.roster().index()).configuration();
                 require(
                         byBasis.getOrDefault(node.rosterBeforeTurn.index(), Set.of()).stream()
-                                .anyMatch(request -> fits(request, next)),
+                                .anyMatch(request -> fits(request, next) || isFirstStep(request, next)),
                         "{} appends {}, which nobody asked for after {}",
                         node,
                         node.roster(),
                         node.rosterBeforeTurn);
             }
+        }
+
+        /** A read lease is switched off on its way to other keys. */
+        private boolean isFirstStep(MembersRequest request, Configuration next) {
+            if (!request.hasUpdate() || request.getBasedOn() <= 0) {
+                return false;
+            }
+            MemberUpdate update = request.getUpdate();
+            Configuration before = committed.get(request.getBasedOn()).entry().configuration();
+            return (update.getReadLease() || update.getReadLeasePrefixesCount() > 0)
+                    && before.isHolder(update.getNodeId())
+                    && !fits(request, before)
+                    && next.has(update.getNodeId())
+                    && !next.member(update.getNodeId()).holdsReadLease();
         }
 
         private static boolean fits(MembersRequest request, Configuration configuration) {
@@ -218,8 +235,12 @@ final class MemberInvariants {
             }
             if (request.hasUpdate()) {
                 Member member = configuration.member(request.getUpdate().getNodeId());
-                if (member != null && request.getUpdate().hasReadLease()) {
-                    return member.holdsReadLease() == request.getUpdate().getReadLease();
+                Set<ByteString> prefixes = Set.copyOf(request.getUpdate().getReadLeasePrefixesList());
+                if (member != null && (request.getUpdate().hasReadLease() || !prefixes.isEmpty())) {
+                    return member.holdsReadLease() == (request.getUpdate().getReadLease() || !prefixes.isEmpty())
+                            && prefixes.equals(member.readLeasePrefixes().list().stream()
+                                    .map(ByteString::copyFrom)
+                                    .collect(Collectors.toSet()));
                 }
                 return member != null
                         && member.region().equals(request.getUpdate().getRegion())

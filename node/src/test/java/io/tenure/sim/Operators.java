@@ -32,6 +32,9 @@ final class Operators {
         UPDATE,
         READ_LEASE_ON,
         READ_LEASE_OFF,
+        READ_LEASE_FOR_PREFIXES,
+        READ_LEASE_ON_LEARNER,
+        TO_FORMAT_4,
         REFUSED,
         COMPETING,
         LATE_REQUEST,
@@ -42,15 +45,21 @@ final class Operators {
     }
 
     private static final long MILLI = 1_000_000;
+    private static final long UPGRADE_NANOS_MAX = 60_000 * MILLI;
     private static final int NOBODY = -1;
     private static final int COMMANDS_MAX = 3;
     private static final int SAFE_VOTERS = 3;
     private static final int[] GOALS = {1, 1, 2, 3, 3, 3, 4, 5, 5, 6};
 
+    /** They cover some of the keys of {@link SimClient} and {@link SimTransactions}, including keys with escapes. */
+    private static final List<List<String>> PREFIXES = List.of(
+            List.of("k0"), List.of("k"), List.of("t", "UNTIL"), List.of("key t", "t0"), List.of("sch\u00fc", "t"));
+
     private final World world;
     private final Scenario scenario;
     private final RandomGenerator random;
     private final RandomGenerator forHolders;
+    private final RandomGenerator forFormat;
     private final List<SimChange> running = new ArrayList<>();
     private final List<MembersRequest> past = new ArrayList<>();
     private final Map<Deed, Long> tally = new EnumMap<>(Deed.class);
@@ -72,12 +81,18 @@ final class Operators {
         this.scenario = world.scenario();
         this.random = random;
         this.forHolders = new SplittableRandom(scenario.seed ^ 0x484f_4c44);
+        this.forFormat = new SplittableRandom(scenario.seed ^ 0x464f_524d);
         nextSpare = scenario.nodes;
         doomed = scenario.oldRelease;
         goal = GOALS[random.nextInt(GOALS.length)];
     }
 
     void begin() {
+        // Worlds without transactions and changes stay in format 1.
+        long fromNanos = scenario.changesMembers() ? scenario.changesFromNanos / 4 : scenario.transactionsFromNanos;
+        if (fromNanos < UPGRADE_NANOS_MAX && (scenario.geoWrites || forFormat.nextBoolean())) {
+            world.timeline().in(fromNanos + forFormat.nextLong(300 * MILLI), this::upgradeFormat);
+        }
         if (scenario.changesMembers()) {
             world.timeline().in(scenario.changesFromNanos, this::act);
             if (forHolders.nextBoolean() || scenario.geoWrites) {
@@ -261,6 +276,22 @@ final class Operators {
         run(MembersRequest.newBuilder().setUpdate(update), List.of(Deed.UPDATE), change -> {});
     }
 
+    private void upgradeFormat() {
+        if (ended) {
+            return;
+        }
+        MembersRequest request =
+                MembersRequest.newBuilder().setUpgradeFormat(Format.FOURTH).build();
+        running.add(new SimChange(world, world.clients().get(0), request, change -> {
+            running.remove(change);
+            if (change.isDone()) {
+                count(Deed.TO_FORMAT_4);
+            } else {
+                world.timeline().in(300 * MILLI, this::upgradeFormat);
+            }
+        }));
+    }
+
     private void switchReadLease() {
         if (ended) {
             return;
@@ -271,10 +302,16 @@ final class Operators {
             MemberUpdate.Builder update = MemberUpdate.newBuilder()
                     .setNodeId(anyOf(Roster.ids(roster().members())))
                     .setReadLease(isOn);
-            run(
-                    MembersRequest.newBuilder().setUpdate(update),
-                    List.of(isOn ? Deed.READ_LEASE_ON : Deed.READ_LEASE_OFF),
-                    change -> {});
+            List<Deed> deeds = new ArrayList<>(List.of(isOn ? Deed.READ_LEASE_ON : Deed.READ_LEASE_OFF));
+            if (isOn && world.witness().committed().isFourthFormat() && forFormat.nextInt(4) > 0) {
+                update.clearReadLease();
+                anyOf(PREFIXES).forEach(prefix -> update.addReadLeasePrefixes(SimTransactions.text(prefix)));
+                deeds.add(Deed.READ_LEASE_FOR_PREFIXES);
+            }
+            if (isOn && !roster().votes(update.getNodeId())) {
+                deeds.add(Deed.READ_LEASE_ON_LEARNER);
+            }
+            run(MembersRequest.newBuilder().setUpdate(update), deeds, change -> {});
         }
     }
 

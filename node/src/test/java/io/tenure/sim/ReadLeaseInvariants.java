@@ -1,35 +1,64 @@
 package io.tenure.sim;
 
+import com.google.protobuf.ByteString;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Message;
 import io.tenure.raft.RaftLog;
 import io.tenure.raft.Role;
+import io.tenure.raft.lease.KeyPrefixes;
 import io.tenure.raft.lease.Lease;
 import io.tenure.raft.lease.ReadLease;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.LongStream;
 
 /** What the argument for read leases promises (docs/internals/lease.md, "Read leases"). */
 final class ReadLeaseInvariants {
     private ReadLeaseInvariants() {}
 
-    /** A follower with a valid read lease has every committed entry in its log. */
+    /** Decides without the product's code whether a holder needs the entry. */
+    private static boolean concerns(Entry entry, KeyPrefixes prefixes) {
+        if (prefixes.isAll() || entry == null) {
+            return prefixes.isAll();
+        }
+        Set<ByteString> keys = KeyModel.keysOf(entry);
+        return keys.isEmpty()
+                ? entry.keyHash() == Entry.MANY_KEYS
+                : prefixes.list().stream()
+                        .map(ByteString::copyFrom)
+                        .anyMatch(prefix -> keys.stream().anyMatch(key -> key.startsWith(prefix)));
+    }
+
+    /** A follower with a valid read lease has every committed entry that concerns it. */
     static final class HolderHasAllCommitted extends Invariant {
         private final List<SimNode> nodes;
         private final Committed committed;
+        private final Map<KeyPrefixes, Long> examined = new HashMap<>();
+        private final Map<KeyPrefixes, Long> lastConcerning = new HashMap<>();
 
         HolderHasAllCommitted(List<SimNode> nodes, Committed committed) {
             this.nodes = nodes;
             this.committed = committed;
         }
 
+        private long lastFor(KeyPrefixes prefixes) {
+            for (long index = examined.getOrDefault(prefixes, 0L) + 1; index <= committed.lastIndex(); index++) {
+                examined.put(prefixes, index);
+                if (concerns(committed.get(index).entry(), prefixes)) {
+                    lastConcerning.put(prefixes, index);
+                }
+            }
+            return lastConcerning.getOrDefault(prefixes, 0L);
+        }
+
         @Override
         void onTurn(SimNode turned, long firstChanged) {
-            long last = committed.lastIndex();
             for (SimNode node : nodes) {
-                if (last > 0
-                        && node.validReadLease() != null
-                        && (node.log.lastIndex() < last || committed.contradicts(node.log, last))) {
+                Lease lease = node.validReadLease();
+                long last = lease == null ? 0 : lastFor(lease.prefixes());
+                if (last > 0 && (node.log.lastIndex() < last || committed.contradicts(node.log, last))) {
                     throw broken(node + " has a read lease, but not the committed entry " + last);
                 }
             }
@@ -53,7 +82,7 @@ final class ReadLeaseInvariants {
                                 && LongStream.of(entry.keyHashes()).allMatch(lease.limbo()::contains)
                         : entry.kind() != Entry.Kind.WRITE || lease.limbo().contains(entry.keyHash());
                 require(
-                        isCovered,
+                        isCovered || !concerns(entry, lease.prefixes()),
                         "{} acknowledges entry {}, whose keys its readers do not treat as in limbo",
                         from,
                         index);
@@ -101,7 +130,7 @@ final class ReadLeaseInvariants {
         @Override
         void onTurn(SimNode node, long firstChanged) {
             if (node.validReadLease() != null) {
-                boolean isNamed = node.roster().votes(node.id)
+                boolean isNamed = node.roster().has(node.id)
                         && !node.roster().isJoint()
                         && node.raft.configuration().member(node.id).holdsReadLease();
                 require(

@@ -590,6 +590,24 @@ enum Script {
             () -> Scenario.calm(3, 300, Scenario.SMALL).dedicated().patient(), ReadLeaseScripts::readsAtAHolder),
     /** A holder that stores nothing delays one write. */
     HOLDER_STORES_NOTHING(() -> Scenario.calm(3, 300, Scenario.SMALL).patient(), ReadLeaseScripts::holderStoresNothing),
+    /** A holder neither delays nor serves keys outside its prefixes. */
+    OTHER_KEY_IS_WRITTEN_AND_READ(
+            () -> PrefixLeaseScripts.scenario(3, 0), PrefixLeaseScripts::otherKeyIsWrittenAndRead),
+    /** Only entries that concern a holder get it suspended. */
+    SLOW_WITH_OTHER_KEYS(() -> PrefixLeaseScripts.scenario(3, 0), PrefixLeaseScripts::slowWithOtherKeys),
+    /** Every key of a transaction counts. */
+    SECOND_KEY_IS_UNDER_THE_PREFIX(
+            () -> PrefixLeaseScripts.scenario(3, 0), PrefixLeaseScripts::secondKeyIsUnderThePrefix),
+    /** A change of members concerns every holder. */
+    SWITCHED_OFF_WHILE_CUT_OFF(() -> PrefixLeaseScripts.scenario(3, 0), PrefixLeaseScripts::switchedOffWhileCutOff),
+    /** Prefixes change only while the lease is off. */
+    ONLY_THE_HOLDER_LEARNS_OF_NEW_PREFIXES(
+            () -> PrefixLeaseScripts.scenario(5, 0), PrefixLeaseScripts::onlyTheHolderLearnsOfNewPrefixes),
+    /** Grants are presumed for learners too. */
+    SUCCESSOR_CANNOT_REACH_THE_LEARNER(
+            () -> PrefixLeaseScripts.scenario(3, 1), PrefixLeaseScripts::successorCannotReachTheLearner),
+    /** The grant of a removed learner must run out. */
+    LEARNER_IS_REMOVED(() -> PrefixLeaseScripts.scenario(3, 1), PrefixLeaseScripts::learnerIsRemoved),
     /** A slow holder is suspended. */
     SLOW_HOLDER_IS_SUSPENDED(
             () -> Scenario.calm(3, 300, Scenario.SMALL).patient(), ReadLeaseScripts::slowHolderIsSuspended),

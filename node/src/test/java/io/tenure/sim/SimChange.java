@@ -63,7 +63,8 @@ final class SimChange {
     private void ask(long pauseNanos) {
         MembersRequest request =
                 change.toBuilder().setBasedOn(reply.getConfigurationIndex()).build();
-        if (!sent.contains(request)) {
+        boolean changesMembers = change.getUpgradeFormat() == 0;
+        if (changesMembers && !sent.contains(request)) {
             sent.add(request);
             world.witness().changes().onRequest(request);
         }
@@ -77,7 +78,7 @@ final class SimChange {
         } else if (result instanceof Result.Failed failed && failed.failure() == Result.Failure.INVALID) {
             refusal = failed.reason();
         }
-        if (isDone()) {
+        if (isDone() && change.getUpgradeFormat() == 0) {
             world.witness().changes().onDone(change, reply.getConfigurationIndex());
         }
         if (isDone() || refusal != null) {
@@ -93,6 +94,9 @@ final class SimChange {
     }
 
     private String words() {
+        if (change.getUpgradeFormat() != 0) {
+            return "upgrade-format";
+        }
         if (change.hasUpdate()) {
             return "update " + change.getUpdate().getNodeId();
         }

@@ -43,8 +43,8 @@ final class SwitchIsSafe extends Invariant {
                 switchIndex[node.id] = index;
             }
             require(
-                    entry == null || Format.upgradeOf(entry) != Format.THIRD || isAllowed(Format.THIRD),
-                    "{} has an upgrade to format 3 that a member does not allow",
+                    entry == null || Format.upgradeOf(entry) < Format.THIRD || isAllowed(Format.upgradeOf(entry)),
+                    "{} has a format upgrade that a member does not allow",
                     node);
             require(
                     entry == null || switchIndex[node.id] > 0 || Format.of(entry) == Format.FIRST,

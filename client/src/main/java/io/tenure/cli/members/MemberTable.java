@@ -2,6 +2,7 @@ package io.tenure.cli.members;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.client.members.Member;
+import io.tenure.protocol.OneLine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -47,12 +48,15 @@ public final class MemberTable {
         if (member.snapshotTotalBytes() > 0) {
             return "receiving a snapshot: " + 100 * member.snapshotStoredBytes() / member.snapshotTotalBytes() + "%";
         }
+        String lease = member.readLeasePrefixes().isEmpty()
+                ? "read lease"
+                : OneLine.of("read lease for " + String.join(", ", member.readLeasePrefixes()), Integer.MAX_VALUE);
         if (member.isLeader()) {
-            return member.readLease() ? "leader; holds a read lease when it follows" : "leader";
+            return member.readLease() ? "leader; holds a " + lease + " when it follows" : "leader";
         }
         return member.readLeaseLeft()
-                .map(left -> "read lease: " + text(left) + " left")
-                .orElse(member.readLease() ? "read lease: none at the moment" : "");
+                .map(left -> lease + ": " + text(left) + " left")
+                .orElse(member.readLease() ? lease + ": none at the moment" : "");
     }
 
     /** Writes the fields {@code leader} and {@code members} of a JSON object. */
@@ -77,6 +81,11 @@ public final class MemberTable {
             json.writeNumberField("snapshotTotalBytes", member.snapshotTotalBytes());
             json.writeBooleanField("readLease", member.readLease());
             writeNumber(json, "readLeaseLeftMillis", member.readLeaseLeft().map(Duration::toMillis));
+            json.writeArrayFieldStart("readLeasePrefixes");
+            for (String prefix : member.readLeasePrefixes()) {
+                json.writeString(prefix);
+            }
+            json.writeEndArray();
             json.writeEndObject();
         }
         json.writeEndArray();

@@ -190,7 +190,8 @@ public final class MembersCommand extends Subcommand {
             footer = {
                 "  kv members update 3 --peer db5:7100 --client db5:7200",
                 "  kv members update 3 --priority 10",
-                "  kv members update 3 --read-lease on"
+                "  kv members update 3 --read-lease on",
+                "  kv members update 3 --read-lease-prefix config/"
             })
     static final class Update extends Change {
         @Parameters(paramLabel = "NODE", description = "ID of the member.")
@@ -215,25 +216,41 @@ public final class MembersCommand extends Subcommand {
                 names = "--read-lease",
                 paramLabel = "on|off",
                 description =
-                        "Whether it serves linearizable reads by itself. Every write then waits for it; see 'kv placement'.")
+                        "Whether it serves linearizable reads of all keys by itself. Every write then waits for it; see 'kv placement'.")
         private String readLease;
+
+        @Option(
+                names = "--read-lease-prefix",
+                paramLabel = "PREFIX",
+                description =
+                        "Give it a read lease only for keys with this prefix, so that other writes do not wait for it. Repeat the option for up to 8 prefixes, which replace the earlier ones. It needs 'kv upgrade-format'.")
+        private List<String> prefixes;
 
         @Override
         MemberChange change() {
-            if (peer == null && client == null && region == null && priority == null && readLease == null) {
+            if (peer == null
+                    && client == null
+                    && region == null
+                    && priority == null
+                    && readLease == null
+                    && prefixes == null) {
                 throw new IllegalArgumentException(
-                        "give at least one of --peer, --client, --region, --priority and --read-lease");
+                        "give at least one of --peer, --client, --region, --priority, --read-lease and --read-lease-prefix");
             }
             if (readLease != null && !List.of("on", "off").contains(readLease)) {
                 throw new IllegalArgumentException("--read-lease must be on or off");
             }
-            return new MemberChange.Update(
+            if (prefixes != null && "off".equals(readLease)) {
+                throw new IllegalArgumentException("--read-lease-prefix cannot be combined with --read-lease off");
+            }
+            MemberChange.Update update = new MemberChange.Update(
                     nodeId(member),
                     Optional.ofNullable(peer),
                     Optional.ofNullable(client),
                     Optional.ofNullable(region),
                     priority == null ? OptionalInt.empty() : OptionalInt.of(priority),
                     Optional.ofNullable(readLease).map("on"::equals));
+            return prefixes == null ? update : update.withReadLeasePrefixes(prefixes);
         }
     }
 

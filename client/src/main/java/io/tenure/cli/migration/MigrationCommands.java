@@ -113,7 +113,7 @@ public final class MigrationCommands {
     @Command(
             name = "import",
             description = {
-                "Write the keys of an export, or those of etcd, Consul or Redis.",
+                "Write the keys of an export, or of etcd, Consul or Redis.",
                 "FILE has the output of 'kv export', 'etcdctl get --prefix -w json' or 'consul kv export'. A regular"
                         + " file is checked before anything is written. Existing keys are overwritten, and other keys"
                         + " remain. An import is not atomic, but it is safe to repeat. The command that undoes it is"

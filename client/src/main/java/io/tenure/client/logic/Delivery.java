@@ -95,7 +95,7 @@ final class Delivery {
         if (operation.isRead()
                 && operation.mode == ReadMode.LEASE
                 && !known.holders().isEmpty()) {
-            operation.holder = nearest.holder(now, known.holders(), known.leader());
+            operation.holder = nearest.holder(now, known.holders(), operation, known.leader());
             operation.mode = operation.holder == null ? ReadMode.LEASE : ReadMode.FOLLOWER;
         }
     }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * The addresses that the client knows: those that the user gave, those from leader hints, and those from the newest member list.
@@ -29,8 +28,7 @@ final class KnownNodes {
     /** The client addresses of the members, by ID. It is empty while the members have never changed. */
     private Map<Integer, String> members = Map.of();
 
-    /** The IDs of the members that are granted read leases. */
-    private Set<Integer> holders = Set.of();
+    private LeaseHolders holders = LeaseHolders.NONE;
 
     private int leader = -1;
     private long configurationIndex;
@@ -60,7 +58,7 @@ final class KnownNodes {
         return version;
     }
 
-    Set<Integer> holders() {
+    LeaseHolders holders() {
         return holders;
     }
 
@@ -92,10 +90,7 @@ final class KnownNodes {
         if (isNewest) {
             configurationIndex = status.getConfigurationIndex();
             nextNodeId = status.getNextNodeId();
-            holders = status.getMembersList().stream()
-                    .filter(Member::getReadLease)
-                    .map(Member::getNodeId)
-                    .collect(Collectors.toSet());
+            holders = new LeaseHolders(status.getMembersList());
             members = new TreeMap<>();
             for (Member member : status.getMembersList()) {
                 members.put(member.getNodeId(), member.getClientAddress());
@@ -119,7 +114,7 @@ final class KnownNodes {
         selfReported.clear();
         reported = List.of();
         members = Map.of();
-        holders = Set.of();
+        holders = LeaseHolders.NONE;
         configurationIndex = 0;
         nextNodeId = 0;
         nodes.forEach(node -> setRetired(node, !node.isGiven));

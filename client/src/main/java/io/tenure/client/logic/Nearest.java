@@ -2,7 +2,6 @@ package io.tenure.client.logic;
 
 import io.tenure.protocol.proto.RoundTrip;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Picks the nearest node by round-trip time, for reads that any node may serve. It measures when such reads begin, and occasionally while
@@ -84,15 +83,15 @@ final class Nearest {
         return best;
     }
 
-    /** Returns the nearest follower with a read lease, if it is connected and clearly nearer than the leader; otherwise null. */
-    Node holder(long now, Set<Integer> holders, int leader) {
+    /** Returns the nearest follower whose read lease covers the read, if it is connected and clearly nearer than the leader; otherwise null. */
+    Node holder(long now, LeaseHolders holders, Operation read, int leader) {
         Node best = null;
         long leaderNanos = Long.MAX_VALUE;
         for (Node node : nodes) {
             boolean isMeasured = node.state == Node.State.CONNECTED && node.roundTripNanos() > 0;
             if (node.id == leader && node.state == Node.State.CONNECTED) {
                 leaderNanos = Math.min(leaderNanos, node.roundTripNanos());
-            } else if (isMeasured && node.availableAtNanos() <= now && holders.contains(node.id)) {
+            } else if (isMeasured && node.availableAtNanos() <= now && holders.covers(node.id, read)) {
                 best = best == null || rank(node) < rank(best) ? node : best;
             }
         }

@@ -1,6 +1,7 @@
 package io.tenure.client.members;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -21,6 +22,7 @@ import java.util.Optional;
  * @param readLease whether its read lease is switched on
  * @param readLeaseLeft for how long writes would still wait for it, or empty if it has no valid read lease
  * @param readLeaseEffect what its read lease changes or would change; empty for a learner, and until round trips are measured
+ * @param readLeasePrefixes the key prefixes that its read lease covers; empty if that covers all keys, or is off
  */
 public record Member(
         int id,
@@ -37,7 +39,49 @@ public record Member(
         long snapshotTotalBytes,
         boolean readLease,
         Optional<Duration> readLeaseLeft,
-        Optional<ReadLeaseEffect> readLeaseEffect) {
+        Optional<ReadLeaseEffect> readLeaseEffect,
+        List<String> readLeasePrefixes) {
+    /** Copies the prefixes. */
+    public Member {
+        readLeasePrefixes = List.copyOf(readLeasePrefixes);
+    }
+
+    /** Creates a member without {@link #readLeasePrefixes}. */
+    public Member(
+            int id,
+            Role role,
+            boolean isLeader,
+            String peerAddress,
+            String clientAddress,
+            String region,
+            int priority,
+            long lagEntries,
+            Optional<Duration> promiseLeft,
+            Optional<Duration> lastHeard,
+            long snapshotStoredBytes,
+            long snapshotTotalBytes,
+            boolean readLease,
+            Optional<Duration> readLeaseLeft,
+            Optional<ReadLeaseEffect> readLeaseEffect) {
+        this(
+                id,
+                role,
+                isLeader,
+                peerAddress,
+                clientAddress,
+                region,
+                priority,
+                lagEntries,
+                promiseLeft,
+                lastHeard,
+                snapshotStoredBytes,
+                snapshotTotalBytes,
+                readLease,
+                readLeaseLeft,
+                readLeaseEffect,
+                List.of());
+    }
+
     /**
      * What a read lease of one voter changes, by distance alone, with the present leader and the other present holders.
      *

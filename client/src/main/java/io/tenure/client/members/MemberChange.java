@@ -1,6 +1,7 @@
 package io.tenure.client.members;
 
 import io.tenure.protocol.HostPort;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -69,7 +70,8 @@ public sealed interface MemberChange {
      * @param clientAddress the {@code host:port} at which clients reach it
      * @param region its region; an empty string removes the region
      * @param priority how strongly it is preferred as the leader, from 0 to 100
-     * @param readLease whether it serves linearizable reads by itself while it follows. Every write then waits for it.
+     * @param readLease whether it serves linearizable reads by itself while it follows. Writes of the keys that the lease covers then wait for it.
+     * @param readLeasePrefixes if {@code readLease} is true, the key prefixes that the lease covers; empty for all keys
      */
     record Update(
             int id,
@@ -77,7 +79,8 @@ public sealed interface MemberChange {
             Optional<String> clientAddress,
             Optional<String> region,
             OptionalInt priority,
-            Optional<Boolean> readLease)
+            Optional<Boolean> readLease,
+            List<String> readLeasePrefixes)
             implements MemberChange {
         /** Validates the ID and the addresses. */
         public Update {
@@ -87,31 +90,65 @@ public sealed interface MemberChange {
             Objects.requireNonNull(region, "region is null");
             Objects.requireNonNull(priority, "priority is null");
             Objects.requireNonNull(readLease, "readLease is null");
+            readLeasePrefixes = List.copyOf(readLeasePrefixes);
+            if (!readLeasePrefixes.isEmpty() && !readLease.orElse(false)) {
+                throw new IllegalArgumentException("a read lease that is not switched on cannot have prefixes");
+            }
+            if (!readLeasePrefixes.stream().allMatch(StandardCharsets.UTF_8.newEncoder()::canEncode)) {
+                throw new IllegalArgumentException("a prefix of a read lease must be valid Unicode text");
+            }
+        }
+
+        /** Creates an update without {@link #readLeasePrefixes}. */
+        public Update(
+                int id,
+                Optional<String> peerAddress,
+                Optional<String> clientAddress,
+                Optional<String> region,
+                OptionalInt priority,
+                Optional<Boolean> readLease) {
+            this(id, peerAddress, clientAddress, region, priority, readLease, List.of());
         }
 
         /** Returns a copy that sets the {@link #peerAddress}. */
         public Update withPeerAddress(String address) {
-            return new Update(id, Optional.of(address), clientAddress, region, priority, readLease);
+            return new Update(id, Optional.of(address), clientAddress, region, priority, readLease, readLeasePrefixes);
         }
 
         /** Returns a copy that sets the {@link #clientAddress}. */
         public Update withClientAddress(String address) {
-            return new Update(id, peerAddress, Optional.of(address), region, priority, readLease);
+            return new Update(id, peerAddress, Optional.of(address), region, priority, readLease, readLeasePrefixes);
         }
 
         /** Returns a copy that sets the {@link #region}. */
         public Update withRegion(String newRegion) {
-            return new Update(id, peerAddress, clientAddress, Optional.of(newRegion), priority, readLease);
+            return new Update(
+                    id, peerAddress, clientAddress, Optional.of(newRegion), priority, readLease, readLeasePrefixes);
         }
 
         /** Returns a copy that sets the {@link #priority}. */
         public Update withPriority(int newPriority) {
-            return new Update(id, peerAddress, clientAddress, region, OptionalInt.of(newPriority), readLease);
+            return new Update(
+                    id, peerAddress, clientAddress, region, OptionalInt.of(newPriority), readLease, readLeasePrefixes);
         }
 
-        /** Returns a copy that switches the {@link #readLease} on or off. */
+        /** Returns a copy that switches the {@link #readLease} on for all keys, or off. A learner needs storage format 4 to hold one. */
         public Update withReadLease(boolean isOn) {
             return new Update(id, peerAddress, clientAddress, region, priority, Optional.of(isOn));
+        }
+
+        /**
+         * Returns a copy that switches the read lease on for these key prefixes, instead of any that it had. This needs storage format 4.
+         * A lease that covered other keys is first switched off, and stays off if the change is abandoned at that point.
+         *
+         * @param prefixes 1 to 8 prefixes, each of 1 to 64 bytes in UTF-8
+         * @throws IllegalArgumentException if the list is empty
+         */
+        public Update withReadLeasePrefixes(List<String> prefixes) {
+            if (prefixes.isEmpty()) {
+                throw new IllegalArgumentException("no prefix is given; use withReadLease(true) for all keys");
+            }
+            return new Update(id, peerAddress, clientAddress, region, priority, Optional.of(true), prefixes);
         }
     }
 

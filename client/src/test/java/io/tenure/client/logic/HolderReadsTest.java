@@ -11,10 +11,28 @@ import io.tenure.protocol.proto.ReadMode;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Where default reads go. Node 0 leads. */
 final class HolderReadsTest {
     private final LogicScript script = new LogicScript(1);
+    private List<ByteString> prefixes = List.of();
+
+    @ParameterizedTest
+    @CsvSource({"config/a, FOLLOWER", "config, LEASE", "other, LEASE"})
+    void onlyAReadUnderItsPrefixesGoesToAHolder(String key, ReadMode mode) {
+        prefixes = List.of(ByteString.copyFromUtf8("config/"));
+        learn(Set.of(2), 90, 150, 1);
+        script.get(key);
+        LogicScript.Sent get = script.next();
+        assertThat(get.request().getGet().getMode()).isEqualTo(mode);
+        script.done(get);
+        script.logic.getMany(
+                script.now, List.of(prefixes.get(0), ByteString.copyFromUtf8(key)), ReadMode.LEASE, Long.MAX_VALUE);
+        script.pass(0);
+        assertThat(script.next().request().getGetMany().getMode()).isEqualTo(mode);
+    }
 
     @Test
     void aDefaultReadGoesToTheNearestHolderAndNotToANearerNodeWithoutAReadLease() {
@@ -73,7 +91,7 @@ final class HolderReadsTest {
         script.sent.clear();
     }
 
-    private static ClientReply.Builder status(int node, Set<Integer> holders) {
+    private ClientReply.Builder status(int node, Set<Integer> holders) {
         NodeStatus.Builder status = NodeStatus.newBuilder()
                 .setNodeId(node)
                 .setLeaderId(0)
@@ -83,6 +101,7 @@ final class HolderReadsTest {
             status.addMembers(Member.newBuilder()
                     .setNodeId(id)
                     .setClientAddress(LogicScript.ADDRESSES.get(id))
+                    .addAllReadLeasePrefixes(prefixes)
                     .setReadLease(holders.contains(id)));
         }
         return LogicScript.reply(node, Outcome.DONE).setStatus(status);

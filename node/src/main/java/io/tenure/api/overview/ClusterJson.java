@@ -8,6 +8,7 @@ import io.tenure.protocol.proto.NodeReport;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.raft.Member;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -86,6 +87,11 @@ final class ClusterJson {
         Fields.text(json, "peerAddress", member.peerAddress());
         json.writeStringField("membership", member.role().name().toLowerCase(Locale.ROOT));
         json.writeBooleanField("readLease", member.holdsReadLease());
+        json.writeArrayFieldStart("readLeasePrefixes");
+        for (byte[] prefix : member.readLeasePrefixes().list()) {
+            json.writeString(new String(prefix, StandardCharsets.UTF_8));
+        }
+        json.writeEndArray();
     }
 
     private static void writeStatus(JsonGenerator json, Optional<NodeStatus> status) throws IOException {

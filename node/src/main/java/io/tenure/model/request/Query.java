@@ -1,5 +1,6 @@
 package io.tenure.model.request;
 
+import io.tenure.raft.lease.KeyPrefixes;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -11,8 +12,16 @@ public sealed interface Query extends PendingRequest {
     /** What it takes of memory while it waits. */
     long bytes();
 
+    /** Whether it reads only keys under these prefixes. A read of no keys asks for the index, which no prefix covers. */
+    boolean isWithin(KeyPrefixes prefixes);
+
     /** A read of specific keys. */
     record Keys(List<byte[]> keys) implements Query {
+        @Override
+        public boolean isWithin(KeyPrefixes prefixes) {
+            return !keys.isEmpty() && keys.stream().allMatch(prefixes::covers);
+        }
+
         @Override
         public long bytes() {
             long bytes = 0;
@@ -28,6 +37,11 @@ public sealed interface Query extends PendingRequest {
             implements Query {
         public Scan(KeyInterval span, int limit, boolean reverse, boolean keysOnly) {
             this(span, limit, reverse, keysOnly, null);
+        }
+
+        @Override
+        public boolean isWithin(KeyPrefixes prefixes) {
+            return prefixes.coversRange(span.start(), span.end());
         }
 
         @Override

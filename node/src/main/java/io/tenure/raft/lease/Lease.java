@@ -11,8 +11,21 @@ import java.util.Arrays;
  * @param readIndexFloor the index that must be applied before a read may use this lease
  * @param limbo keys that the lease does not cover, as hashes (docs/internals/lease.md, 5.2)
  * @param offered the entries that followers may commit before this leader; it is the only part that changes, and it only grows
+ * @param prefixes the keys that the lease covers at all; only a read lease can have fewer than all
  */
-public record Lease(long term, long epoch, long endNanos, long readIndexFloor, Limbo limbo, OfferedKeys offered) {
+public record Lease(
+        long term,
+        long epoch,
+        long endNanos,
+        long readIndexFloor,
+        Limbo limbo,
+        OfferedKeys offered,
+        KeyPrefixes prefixes) {
+    /** Creates a lease for all keys. */
+    public Lease(long term, long epoch, long endNanos, long readIndexFloor, Limbo limbo, OfferedKeys offered) {
+        this(term, epoch, endNanos, readIndexFloor, limbo, offered, KeyPrefixes.ALL);
+    }
+
     /** Creates a lease without offers. */
     public Lease(long term, long epoch, long endNanos, long readIndexFloor, Limbo limbo) {
         this(term, epoch, endNanos, readIndexFloor, limbo, OfferedKeys.NONE);

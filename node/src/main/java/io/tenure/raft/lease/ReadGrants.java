@@ -10,7 +10,7 @@ import java.util.function.IntToLongFunction;
 
 /**
  * The read leases that a leader must respect (docs/internals/lease.md, "Read leases"). While a follower's read lease may be valid, no entry
- * is committed until that follower has acknowledged it, whether this leader or an earlier leader granted the lease.
+ * that concerns it is committed until that follower has acknowledged it, whether this leader or an earlier leader granted the lease.
  */
 public final class ReadGrants {
     /** Returned by {@link #awaited()} if no read lease is delaying a commit. */
@@ -41,6 +41,7 @@ public final class ReadGrants {
 
     private final long lengthNanos;
     private final IntToLongFunction matchIndexOf;
+    private final IntToLongFunction allowedBy;
     private final List<Grant> grants = new ArrayList<>();
     private final ArrayDeque<Reached> waiting = new ArrayDeque<>();
 
@@ -57,8 +58,15 @@ public final class ReadGrants {
      *
      * @param presumed the followers that an earlier leader may have granted a lease to
      * @param matchIndexOf returns a follower's match index, given its node ID
+     * @param allowedBy returns the index before the first entry that concerns a follower and that it lacks
      */
-    public ReadGrants(ClockDrift clock, long now, Collection<Integer> presumed, IntToLongFunction matchIndexOf) {
+    public ReadGrants(
+            ClockDrift clock,
+            long now,
+            Collection<Integer> presumed,
+            IntToLongFunction matchIndexOf,
+            IntToLongFunction allowedBy) {
+        this.allowedBy = allowedBy;
         this.lengthNanos = clock.surelyPassedNanos(ReadLease.MILLIS);
         this.matchIndexOf = matchIndexOf;
         presumed.forEach(holder -> grants.add(new Grant(holder, now)));
@@ -89,6 +97,10 @@ public final class ReadGrants {
                 grant -> !isNamed.test(grant.holder) && (!mayBeValid(grant, now) || hasDropped.test(grant.holder)));
     }
 
+    public boolean has(int holder) {
+        return grantOf(holder) != null;
+    }
+
     public boolean isEmpty() {
         return grants.isEmpty();
     }
@@ -111,8 +123,7 @@ public final class ReadGrants {
         recordWaiting(now, majorityIndex);
         long limit = majorityIndex;
         for (Grant grant : grants) {
-            long matchIndex = matchIndexOf.applyAsLong(grant.holder);
-            long neededIndex = Math.max(matchIndex, commitIndex);
+            long neededIndex = Math.max(allowedBy.applyAsLong(grant.holder), commitIndex);
             if (mayBeValid(grant, now) && neededIndex < limit) {
                 limit = neededIndex;
                 awaited = grant.holder;
@@ -130,7 +141,7 @@ public final class ReadGrants {
         long limit = index;
         for (Grant grant : grants) {
             if (grant.holder != recipient && mayBeValid(grant, now)) {
-                limit = Math.min(limit, Math.max(matchIndexOf.applyAsLong(grant.holder), commitIndex));
+                limit = Math.min(limit, Math.max(allowedBy.applyAsLong(grant.holder), commitIndex));
             }
         }
         return limit;

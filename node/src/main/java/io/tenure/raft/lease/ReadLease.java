@@ -1,7 +1,7 @@
 package io.tenure.raft.lease;
 
 /**
- * A follower's read lease (docs/internals/lease.md, "Read leases"). While it is valid, the follower has every committed entry in its log.
+ * A follower's read lease (docs/internals/lease.md, "Read leases"). While it is valid, the follower has every committed entry that concerns it.
  * It counts from when the follower sent the reply that a grant refers to, because the grant may have been delayed for any time.
  */
 public final class ReadLease {

@@ -1,14 +1,18 @@
 package io.tenure.replica.members;
 
+import com.google.protobuf.ByteString;
 import io.tenure.protocol.proto.MemberJoin;
 import io.tenure.protocol.proto.MemberUpdate;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Member;
+import io.tenure.raft.lease.KeyPrefixes;
 import io.tenure.storage.entry.ConfigurationText;
 import io.tenure.storage.entry.Format;
+import io.tenure.storage.entry.PrefixText;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,7 +50,7 @@ final class ChangePlan {
     }
 
     /**
-     * The configuration to append after {@code current}, or empty if the change is complete. {@code current} must not be joint.
+     * The configuration that the request wants after {@code current}, or empty if the change is complete. {@code current} must not be joint.
      *
      * @param hasLeft whether a member no longer uses one of its addresses, so that an update may give it to another member
      */
@@ -57,14 +61,31 @@ final class ChangePlan {
     }
 
     /** The configuration in which these members hold read leases, and no others. */
-    static Configuration withHolders(Configuration current, List<Integer> holders) throws RefusedException {
-        List<Member> members = current.members().stream()
-                .map(member -> member.withReadLease(holders.contains(member.id())))
-                .toList();
-        for (Member member : members) {
+    static Configuration withHolders(Configuration current, Map<Integer, KeyPrefixes> holders) throws RefusedException {
+        return validated(current.withMembers(current.members().stream()
+                .map(member -> holders.containsKey(member.id())
+                        ? member.withReadLease(holders.get(member.id()))
+                        : member.withReadLease(false))
+                .toList()));
+    }
+
+    private static Configuration validated(Configuration next) throws RefusedException {
+        for (Member member : next.members()) {
             requireValid(member);
         }
-        return current.withMembers(members);
+        require(
+                ConfigurationText.fits(next),
+                "the list of members would be too long; give the read leases fewer or shorter prefixes");
+        return next;
+    }
+
+    /** Returns {@code wanted}, or the step before it: a read lease is switched off before it covers other keys. */
+    static Configuration stepToward(Configuration current, Configuration wanted) {
+        return wanted.withMembers(wanted.members().stream()
+                .map(member -> current.has(member.id()) && member.holdsOtherKeysThan(current.member(member.id()))
+                        ? member.withReadLease(false)
+                        : member)
+                .toList());
     }
 
     /** The member that has joined with this data directory. */
@@ -96,10 +117,7 @@ final class ChangePlan {
         if (List.copyOf(members.values()).equals(current.members())) {
             return Optional.empty();
         }
-        for (Member member : members.values()) {
-            requireValid(member);
-        }
-        return Optional.of(current.withMembers(members.values()));
+        return Optional.of(validated(current.withMembers(members.values())));
     }
 
     private void join(MemberJoin join) throws RefusedException {
@@ -141,10 +159,7 @@ final class ChangePlan {
     private void update(MemberUpdate update) throws RefusedException {
         Member old = current.member(update.getNodeId());
         require(old != null, notMember(update.getNodeId()));
-        require(
-                !update.getReadLease() || old.votes(),
-                "node " + old.id() + " is a learner, and only a voter can hold a read lease. Run \"kv members add "
-                        + old.id() + "\" first");
+
         Member updated = new Member(
                 old.id(),
                 old.role(),
@@ -153,13 +168,29 @@ final class ChangePlan {
                 update.hasRegion() ? update.getRegion() : old.region(),
                 update.hasPriority() ? update.getPriority() : old.priority(),
                 old.incarnation(),
-                update.hasReadLease() ? update.getReadLease() : old.holdsReadLease());
+                old.holdsReadLease(),
+                old.readLeasePrefixes());
         if (update.hasPeerAddress() || update.hasClientAddress()) {
             requireOwnAddresses(
                     updated,
                     "; if the nodes exchange addresses, restart them with the new ones first. Otherwise, first give an unused address to node ");
         }
-        members.put(old.id(), updated);
+        members.put(old.id(), withReadLease(updated, update));
+    }
+
+    private static Member withReadLease(Member member, MemberUpdate update) throws RefusedException {
+        List<ByteString> prefixes = update.getReadLeasePrefixesList();
+        if (prefixes.isEmpty()) {
+            return update.hasReadLease() ? member.withReadLease(update.getReadLease()) : member;
+        }
+        require(!update.hasReadLease(), "an update can set the read lease or its prefixes, but not both");
+        require(prefixes.stream().allMatch(ByteString::isValidUtf8), "a prefix of a read lease must be UTF-8 text");
+        try {
+            return member.withReadLease(PrefixText.parse(
+                    prefixes.stream().map(ByteString::toStringUtf8).toList()));
+        } catch (IllegalArgumentException e) {
+            throw new RefusedException(e.getMessage());
+        }
     }
 
     private void addAndRemove() throws RefusedException {
@@ -199,7 +230,8 @@ final class ChangePlan {
             members.values().stream()
                     .filter(member -> member.role() == Member.Role.INCOMING && !member.holdsReadLease())
                     .max(Comparator.comparing(member -> member.region().equals(region)))
-                    .ifPresent(heir -> members.put(heir.id(), heir.withReadLease(true)));
+                    .ifPresent(heir -> members.put(
+                            heir.id(), heir.withReadLease(current.member(id).readLeasePrefixes())));
         }
     }
 

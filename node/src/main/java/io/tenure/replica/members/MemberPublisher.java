@@ -5,6 +5,8 @@ import io.tenure.model.status.Published;
 import io.tenure.raft.Member;
 import io.tenure.raft.MemberView;
 import io.tenure.stage.Wakeable;
+import io.tenure.storage.entry.PrefixText;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +63,7 @@ public final class MemberPublisher {
                 + flag("--client", inSettings.clientAddress(), inLog.clientAddress())
                 + flag("--region", inSettings.region(), inLog.region())
                 + flag("--priority", Integer.toString(inSettings.priority()), Integer.toString(inLog.priority()))
-                + (inSettings.holdsReadLease() && !inLog.holdsReadLease() ? " --read-lease on" : "");
+                + readLeaseFlags(inLog);
         if (!flags.isEmpty()) {
             LOGGER.warn(
                     "the settings of this node differ from the cluster's member list, which clients and leader placement follow."
@@ -69,6 +71,17 @@ public final class MemberPublisher {
                     inLog.id(),
                     flags);
         }
+    }
+
+    private String readLeaseFlags(Member inLog) {
+        if (!inSettings.holdsReadLease() || (inLog.holdsReadLease() && !inLog.holdsOtherKeysThan(inSettings))) {
+            return "";
+        }
+        return inSettings.readLeasePrefixes().isAll()
+                ? " --read-lease on"
+                : PrefixText.of(inSettings.readLeasePrefixes()).stream()
+                        .map(prefix -> " --read-lease-prefix='" + prefix.replace("'", "'\\''") + "'")
+                        .collect(Collectors.joining());
     }
 
     private static String flag(String name, String inSettings, String inLog) {

@@ -17,9 +17,11 @@ import io.tenure.raft.Member;
 import io.tenure.raft.Obstacle;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
+import io.tenure.raft.lease.KeyPrefixes;
 import io.tenure.storage.entry.ConfigurationText;
 import io.tenure.storage.entry.Format;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -48,8 +50,8 @@ public final class MemberRequests {
     private final List<Settings.Member> listed;
     private final IntFunction<String> statedAddress;
 
-    /** The members to which the settings give a read lease. The list is cleared if those leases are refused. */
-    private List<Integer> holdersInSettings;
+    /** The members to which the settings give a read lease. It is cleared if those leases are refused. */
+    private Map<Integer, KeyPrefixes> holdersInSettings;
 
     /** {@code random} draws the cluster UID. {@code statedAddress} returns the peer address in a member's handshake, or the empty string. */
     public MemberRequests(
@@ -66,8 +68,7 @@ public final class MemberRequests {
         formatInSettings = settings.dataFormat();
         holdersInSettings = settings.members().stream()
                 .filter(Settings.Member::readLease)
-                .map(Settings.Member::id)
-                .toList();
+                .collect(Collectors.toMap(Settings.Member::id, Settings.Member::readLeasePrefixes));
         this.raft = raft;
         this.upgrade = upgrade;
         this.random = random;
@@ -160,13 +161,17 @@ public final class MemberRequests {
         }
         try {
             Configuration next = ChangePlan.withHolders(current, holdersInSettings);
-            if (raft.obstacleTo(next) == null) {
+            if (!lacksFourthFor(next) && raft.obstacleTo(next) == null) {
                 append(current, next, step, "the read leases in the settings");
             }
         } catch (ChangePlan.RefusedException e) {
             LOGGER.warn("the read leases in the settings cannot be switched on: {}", e.getMessage());
-            holdersInSettings = List.of();
+            holdersInSettings = Map.of();
         }
+    }
+
+    private boolean lacksFourthFor(Configuration next) {
+        return upgrade.appliedFormat() < Format.FOURTH && ConfigurationText.formatOf(next) >= Format.FOURTH;
     }
 
     private void append(Configuration current, Configuration next, Consumer<Input> step, String cause) {
@@ -180,7 +185,8 @@ public final class MemberRequests {
 
     /** Takes the next step if it can, and returns what the change waits for; empty if it is complete. */
     private Optional<String> proceed(MembersRequest request, Consumer<Input> step) throws ChangePlan.RefusedException {
-        if (strictLease && request.getUpdate().getReadLease()) {
+        if (strictLease
+                && (request.getUpdate().getReadLease() || request.getUpdate().getReadLeasePrefixesCount() > 0)) {
             throw new ChangePlan.RefusedException(
                     "read leases cannot be used with strictLease, which lets only the leader serve; remove that setting first");
         }
@@ -191,10 +197,16 @@ public final class MemberRequests {
         if (current.isJoint() || current.position().index() > raft.commitIndex()) {
             return Optional.of(describeCommit(request, current));
         }
-        Configuration next = ChangePlan.next(current, request, this::hasLeft).orElse(null);
-        if (next == null) {
+        Configuration wanted = ChangePlan.next(current, request, this::hasLeft).orElse(null);
+        if (wanted == null) {
             return Optional.empty();
         }
+        if (lacksFourthFor(wanted)) {
+            throw new ChangePlan.RefusedException("a read lease for prefixes or on a learner needs storage format "
+                    + Format.FOURTH + ", but the cluster has format " + upgrade.appliedFormat()
+                    + ". Run \"kv upgrade-format\" first");
+        }
+        Configuration next = ChangePlan.stepToward(current, wanted);
         if (request.hasJoin() && request.getJoin().getFormatAllowed() < upgrade.formatForNewMembers()) {
             throw new ChangePlan.RefusedException("the cluster has storage format " + upgrade.formatForNewMembers()
                     + ", but the new node allows only format "

@@ -21,7 +21,8 @@ public record Layout(
 
     /** The members whose read leases are not limited to prefixes. */
     public static List<Integer> holdersOfAllKeys(Configuration members) {
-        return members.idsOf(member -> member.holdsReadLease());
+        return members.idsOf(
+                member -> member.holdsReadLease() && member.readLeasePrefixes().isAll());
     }
 
     /** A linearizable read of a key that is not being written. */

@@ -14,6 +14,8 @@ import io.tenure.raft.Input;
 import io.tenure.raft.Outcome;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
+import io.tenure.raft.lease.KeyPrefixes;
+import io.tenure.raft.lease.Lease;
 import io.tenure.replica.users.UserLines;
 import io.tenure.security.SessionIds;
 import io.tenure.stage.Clock;
@@ -228,7 +230,8 @@ public final class ClientRequests implements ClientRing.Handler {
                     case LEASE -> new Input.Read(ticket, keyHash);
                     case SESSION -> new Input.ReadHere(ticket, leastIndex, keyHash);
                     // The local data was not known to be fresh enough, so ask the leader for its commit index.
-                    case FOLLOWER, BOUNDED -> new Input.ReadHere(ticket, Input.ReadHere.NEWEST, keyHash);
+                    case FOLLOWER, BOUNDED ->
+                        new Input.ReadHere(ticket, Input.ReadHere.NEWEST, keyHash, prefixesCovering(query));
                     case QUORUM, UNRECOGNIZED -> new Input.Read(ticket, KeyHash.NONE);
                 });
     }
@@ -251,5 +254,11 @@ public final class ClientRequests implements ClientRing.Handler {
         byte[] bytes = new byte[buffer.capacity()];
         buffer.getBytes(0, bytes);
         return bytes;
+    }
+
+    /** Returns the prefixes of this node's read lease if the query stays within them. The core sees only hashes, so it cannot check that. */
+    private KeyPrefixes prefixesCovering(Query query) {
+        Lease lease = raft.readLease();
+        return lease != null && query.isWithin(lease.prefixes()) ? lease.prefixes() : KeyPrefixes.ALL;
     }
 }

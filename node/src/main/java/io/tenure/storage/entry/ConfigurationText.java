@@ -3,6 +3,8 @@ package io.tenure.storage.entry;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Member;
+import io.tenure.raft.lease.KeyPrefixes;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +20,8 @@ import java.util.stream.Stream;
  * uid=1a2b3c4d5e6f7a8b founders=0,1,2 next=4 id=0,role=voter,peer=h1:7100,client=h1:7200,region=eu,priority=0,incarnation=0,readLease=off id=2,...
  * </pre>
  *
- * Each configuration has exactly one text.
+ * In format 4, a member can end in {@code ,prefixes=612f:622f}: the prefixes of its read lease, in hex. Each configuration has exactly
+ * one text.
  */
 public final class ConfigurationText {
     /** A name, an IPv4 address or an IPv6 address in brackets, and a port. */
@@ -31,12 +34,16 @@ public final class ConfigurationText {
     public static final int PRIORITY_MAX = 100;
 
     private static final int CHARS_MAX = 32 << 10;
+
+    /** Room for an index, a term and the longest role names, so that a change of roles always fits. */
+    private static final int SPARE_CHARS = 512;
+
     private static final Pattern POSITION = Pattern.compile("([1-9]\\d{0,17}) (0|[1-9]\\d{0,17}) (.*)");
     private static final Pattern HEAD =
             Pattern.compile("uid=([0-9a-f]{16}) founders=([\\d,]{1,160}) next=(\\d{1,5}) (.*)");
     private static final Pattern MEMBER = Pattern.compile(
             "id=(\\d{1,4}),role=([a-z]{1,8}),peer=(" + ADDRESS + "),client=(" + ADDRESS + "),region=((?:" + REGION
-                    + ")?),priority=(\\d{1,3}),incarnation=([0-9a-f]{1,16}),readLease=(on|off)");
+                    + ")?),priority=(\\d{1,3}),incarnation=([0-9a-f]{1,16}),readLease=(on|off)(?:,prefixes=([0-9a-f:]+))?");
 
     private ConfigurationText() {}
 
@@ -65,8 +72,29 @@ public final class ConfigurationText {
             text.append(",priority=").append(member.priority());
             text.append(",incarnation=").append(Long.toHexString(member.incarnation()));
             text.append(",readLease=").append(member.holdsReadLease() ? "on" : "off");
+            if (!member.readLeasePrefixes().isAll()) {
+                text.append(member.readLeasePrefixes().list().stream()
+                        .map(HexFormat.of()::formatHex)
+                        .collect(Collectors.joining(":", ",prefixes=", "")));
+            }
         }
         return text.toString();
+    }
+
+    /** Whether the text is short enough to be stored. Only many members with many long prefixes exceed the limit. */
+    public static boolean fits(Configuration configuration) {
+        int roleChars = configuration.members().stream()
+                .mapToInt(member -> member.role().name().length())
+                .sum();
+        return of(configuration).length() - roleChars <= CHARS_MAX - SPARE_CHARS;
+    }
+
+    /** Returns the lowest format that allows the configuration. A leader of format 3 would not wait for a learner's read lease. */
+    public static int formatOf(Configuration configuration) {
+        boolean isFourth = configuration.members().stream()
+                .anyMatch(member -> member.holdsReadLease()
+                        && !(member.votes() && member.readLeasePrefixes().isAll()));
+        return isFourth ? Format.FOURTH : Format.THIRD;
     }
 
     /** Returns the text, preceded by the index and the term of the configuration's log entry. */
@@ -89,7 +117,7 @@ public final class ConfigurationText {
         Configuration parsed = new Configuration(
                 HexFormat.fromHexDigitsToLong(head.group(1)), Integer.parseInt(head.group(3)), founders, members);
         if (!of(parsed).equals(text)) {
-            throw new IllegalArgumentException("a number starts with a zero");
+            throw new IllegalArgumentException("a number starts with a zero, or prefixes are not ascending UTF-8 text");
         }
         return parsed;
     }
@@ -124,7 +152,14 @@ public final class ConfigurationText {
                 fields.group(5),
                 priority,
                 HexFormat.fromHexDigitsToLong(fields.group(7)),
-                fields.group(8).equals("on"));
+                fields.group(8).equals("on"),
+                fields.group(9) == null ? KeyPrefixes.ALL : parsePrefixes(fields.group(9)));
+    }
+
+    private static KeyPrefixes parsePrefixes(String text) {
+        return PrefixText.parse(Stream.of(text.split(":", -1))
+                .map(hex -> new String(HexFormat.of().parseHex(hex), StandardCharsets.UTF_8))
+                .toList());
     }
 
     private static Matcher match(Pattern pattern, String text, String expected) {

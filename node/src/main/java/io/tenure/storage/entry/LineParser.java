@@ -155,7 +155,7 @@ public final class LineParser {
         }
         try {
             if (operation == Operation.MEMBERS) {
-                ConfigurationText.parse(text());
+                format = ConfigurationText.formatOf(ConfigurationText.parse(text()));
             } else {
                 requireEscapedFields(textStart);
             }

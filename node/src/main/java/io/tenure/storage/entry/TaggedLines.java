@@ -5,6 +5,7 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.EntryBatch;
 import io.tenure.raft.EntryList;
 import io.tenure.raft.EntryRange;
+import io.tenure.raft.lease.KeyPrefixes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -142,6 +143,12 @@ public final class TaggedLines implements EntryBatch {
             }
         }
         return hashes.build().toArray();
+    }
+
+    @Override
+    public boolean changesKeyUnder(int position, KeyPrefixes prefixes) {
+        int start = lineOffset(position);
+        return ChangedKeys.areAnyUnder(prefixes, text, start, start + lineLength(position) - 1);
     }
 
     @Override

@@ -8,7 +8,10 @@ import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Member;
+import io.tenure.raft.lease.KeyPrefixes;
+import io.tenure.storage.entry.PrefixText;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,7 +74,8 @@ final class ChangePlanTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
     void aReplacementInheritsTheReadLease(int replaced) throws Exception {
-        Configuration withHolder = ChangePlan.withHolders(CURRENT, List.of(0));
+        KeyPrefixes prefixes = PrefixText.parse(List.of("config/"));
+        Configuration withHolder = ChangePlan.withHolders(CURRENT, Map.of(0, prefixes));
         MembersRequest request =
                 MembersRequest.newBuilder().addAdd(4).addRemove(replaced).build();
 
@@ -80,6 +84,7 @@ final class ChangePlanTest {
                 .leaveJoint();
 
         assertThat(next.idsOf(Member::holdsReadLease)).containsExactly(replaced == 0 ? 4 : 0);
+        assertThat(next.member(replaced == 0 ? 4 : 0).readLeasePrefixes()).isEqualTo(prefixes);
     }
 
     @Test
@@ -108,6 +113,9 @@ final class ChangePlanTest {
             update {node_id: 0 region: 'a,b'}               | not a valid region
             update {node_id: 0 priority: 101}               | priority 101 is not in 0..100
             update {node_id: 0 peer_address: 'h0:2'}        | must differ
+            update {node_id: 0 read_lease_prefixes: ''}     | must have 1 to 64 bytes, not 0
+            update {node_id: 0 read_lease_prefixes: '\\377'} | must be UTF-8 text
+            update {read_lease_prefixes: 'a' read_lease: false} | but not both
             update {node_id: 1 priority: 1}                 | node 1 has been removed
             """)
     void aRefusalSaysWhy(String request, String reason) {

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A peer whose handshake is that of the first release, on a real socket: it is sent all of the first format, and nothing of the second. */
+/** A peer whose handshake is that of an older version, on a real socket. It is sent all of its own format, and nothing of the next. */
 public final class OldPeer {
     private static final int PATIENCE_MILLIS = 20_000;
     private static final EntryId LAST = new EntryId(9, 3);
@@ -35,7 +35,7 @@ public final class OldPeer {
     private OldPeer() {}
 
     /** Returns what was wrong, or null. */
-    static String run() throws IOException {
+    static String run(int format) throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 PeerNode one = new PeerNode(
                         PeerNode.identity(1),
@@ -47,6 +47,7 @@ public final class OldPeer {
             try (Socket socket = server.accept()) {
                 socket.setSoTimeout(PATIENCE_MILLIS);
                 return listen(
+                        format,
                         one,
                         new DataInputStream(socket.getInputStream()),
                         new DataOutputStream(socket.getOutputStream()));
@@ -54,26 +55,30 @@ public final class OldPeer {
         }
     }
 
-    private static String listen(PeerNode one, DataInputStream in, DataOutputStream out) throws IOException {
+    private static String listen(int format, PeerNode one, DataInputStream in, DataOutputStream out)
+            throws IOException {
         in.skipNBytes(in.readInt());
         HelloReply hello = HelloReply.newBuilder()
                 .setAccepted(true)
                 .setProtocolVersion(ProtocolVersion.CURRENT)
                 .setClusterId("test")
                 .setNodeId(2)
+                .setFormatRead(format == Format.FIRST ? 0 : format)
                 .build();
         out.writeInt(hello.getSerializedSize());
         hello.writeTo(out);
         Await.until("the link", () -> one.links.isUp(2));
         List<PeerMessage> old =
-                carrying(1, line("SET a 1 3", 7), line("SET a 1 3", Entry.NO_SESSION), LineEncoder.noOp(3));
-        carrying(
+                carrying(format, line("SET a 1 3", 7), line("SET a 1 3", Entry.NO_SESSION), LineEncoder.noOp(3));
+        List<PeerMessage> tooNew = format > Format.FIRST
+                ? carrying(format + 1, LineEncoder.formatUpgrade(format + 1, 3))
+                : carrying(
                         2,
                         LineEncoder.formatUpgrade(Format.SECOND, 3),
                         line("NO-OP 3", SessionTag.ofTransaction(7, false)),
                         line("DEL a 3", Entry.NO_SESSION),
-                        line("SET a \\xff 3", Entry.NO_SESSION))
-                .forEach(message -> one.links.send(2, message));
+                        line("SET a \\xff 3", Entry.NO_SESSION));
+        tooNew.forEach(message -> one.links.send(2, message));
         old.forEach(message -> one.links.send(2, message));
         one.links.flush();
         for (PeerMessage expected : old) {

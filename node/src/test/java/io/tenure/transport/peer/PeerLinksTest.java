@@ -12,6 +12,7 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
+import io.tenure.storage.entry.Format;
 import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import java.io.DataInputStream;
@@ -379,6 +380,7 @@ class PeerLinksTest {
 
     @Test
     void anOlderProgramGetsNothingThatItCannotRead() throws Exception {
-        assertThat(OldPeer.run()).isNull();
+        assertThat(OldPeer.run(Format.FIRST)).isNull();
+        assertThat(OldPeer.run(Format.THIRD)).isNull();
     }
 }

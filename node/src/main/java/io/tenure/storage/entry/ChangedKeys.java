@@ -1,0 +1,44 @@
+package io.tenure.storage.entry;
+
+import io.tenure.raft.lease.KeyPrefixes;
+
+/** Compares the keys of a log line with prefixes. It skips the values instead of decoding them, because the network thread runs it. */
+final class ChangedKeys {
+    private ChangedKeys() {}
+
+    /** Whether a SET, DEL, EXPIRE or TXN line, whose line feed is at {@code end}, changes a key under the prefixes. */
+    static boolean areAnyUnder(KeyPrefixes prefixes, byte[] line, int start, int end) {
+        int at = nextField(line, start, end);
+        if (line[start] != 'T') {
+            return isUnder(prefixes, line, at, end);
+        }
+        // The next word is SET or EXPIRE with two fields, DEL or UNTIL with one, or the term.
+        while (at < end && line[at] > '9') {
+            byte letter = line[at];
+            at = nextField(line, at, end);
+            if (letter != 'U' && isUnder(prefixes, line, at, end)) {
+                return true;
+            }
+            at = nextField(line, at, end);
+            at = letter == 'S' || letter == 'E' ? nextField(line, at, end) : at;
+        }
+        return false;
+    }
+
+    private static int nextField(byte[] line, int from, int end) {
+        return Math.min(end, LineFormat.endOfField(line, from, end) + 1);
+    }
+
+    private static boolean isUnder(KeyPrefixes prefixes, byte[] line, int keyStart, int end) {
+        int comparedEnd = LineFormat.endOfField(line, keyStart, Math.min(end, keyStart + KeyPrefixes.BYTES_MAX));
+        for (int at = keyStart; at < comparedEnd; at++) {
+            if (line[at] == '\\' && !FieldDecoder.isEmptyField(line, keyStart, end)) {
+                FieldDecoder decoder = new FieldDecoder();
+                decoder.decode(
+                        line, keyStart, Math.min(end, keyStart + KeyPrefixes.BYTES_MAX * Escapes.TEXT_BYTES_MAX), end);
+                return prefixes.covers(decoder.bytes(), 0, decoder.size());
+            }
+        }
+        return !FieldDecoder.isEmptyField(line, keyStart, end) && prefixes.covers(line, keyStart, comparedEnd);
+    }
+}
