@@ -1,5 +1,10 @@
 package io.tenure.replica.dump;
 
+import io.tenure.storage.entry.EncodedField;
+import io.tenure.storage.entry.Format;
+import io.tenure.gateway.RequestListener;
+import java.nio.ByteBuffer;
+import java.io.ByteArrayOutputStream;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Event;
 import io.tenure.storage.entry.LineFormat;
@@ -28,6 +33,8 @@ public final class DumpStatements {
 
     private final int nodeId;
     private final boolean showsValues;
+    private final EncodedField requestField = new EncodedField();
+    private final byte[] received;
     private final byte[] committed;
     private final byte[] committedByLeader;
 
@@ -35,6 +42,7 @@ public final class DumpStatements {
     public DumpStatements(int nodeId, boolean showsValues) {
         this.showsValues = showsValues;
         this.nodeId = nodeId;
+        this.received = bytes("Node " + nodeId + " (leader) received an ");
         this.committed = bytes("Node " + nodeId + " committed the entry ");
         this.committedByLeader = bytes("Node " + nodeId + " (leader) committed the entry ");
     }
@@ -60,13 +68,19 @@ public final class DumpStatements {
         return "Error occurred while sending RPC to Node " + peer + ".";
     }
 
-    String received(String operation, String key, String value) {
-        String request =
-                operation + " " + field(key) + (value == null ? "" : " " + (showsValues ? field(value) : OMITTED));
-        byte[] bytes = request.getBytes(StandardCharsets.UTF_8);
-        int end = endOfShown(bytes, 0, bytes.length, OPERATION_BYTES_MAX);
-        String shown = end == bytes.length ? request : new String(bytes, 0, end, StandardCharsets.UTF_8) + "...";
-        return "Node " + nodeId + " (leader) received an " + shown + " request.";
+    /** Only one thread at a time may call it. */
+    byte[] received(String operation, String key, String value) {
+        ByteArrayOutputStream request = new ByteArrayOutputStream();
+        request.writeBytes(bytes(operation + ' '));
+        request.writeBytes(field(key));
+        if (value != null) {
+            request.write(' ');
+            request.writeBytes(showsValues ? field(value) : bytes(OMITTED));
+        }
+        byte[] whole = request.toByteArray();
+        int end = endOfShown(whole, 0, whole.length, OPERATION_BYTES_MAX);
+        byte[] after = bytes(end == whole.length ? " request." : "... request.");
+        return ByteBuffer.allocate(received.length + end + after.length).put(received).put(whole, 0, end).put(after).array();
     }
 
     /** Writes the {@code dump.txt} line for an applied entry to the start of {@code to} without allocating, and returns its length in bytes. */
@@ -160,12 +174,13 @@ public final class DumpStatements {
     }
 
     /** Escapes the text as in {@code logs.txt}, but only as much of it as a line can show. */
-    private static String field(String text) {
-        int chars = Math.min(text.length(), OPERATION_BYTES_MAX + 1);
-        if (chars < text.length() && Character.isHighSurrogate(text.charAt(chars - 1))) {
-            chars--;
-        }
-        return LineFormat.escape(text.substring(0, chars));
+    private byte[] field(String text) {
+        byte[] raw = bytes(text);
+        // A character that is split here lies beyond the end of the line.
+        int length = Math.min(raw.length, RequestListener.VALUE_BYTES_MAX);
+        byte[] escaped = new byte[requestField.encodeValue(raw, 0, length, Format.FIRST)];
+        requestField.copyTo(escaped, 0);
+        return escaped;
     }
 
     private static byte[] bytes(String text) {

@@ -153,7 +153,10 @@ public final class DumpWriter implements NodeListener, Stage {
 
     @Override
     public void received(String operation, String key, String value) {
-        offerOrDrop(statements.received(operation, key, value));
+        byte[] line = statements.received(operation, key, value);
+        if (!offer(new UnsafeBuffer(line), line.length)) {
+            leaveOut(1);
+        }
     }
 
     @Override

@@ -130,13 +130,16 @@ public final class LineFormat {
     public static boolean isText(byte[] bytes, int from, int to) {
         int at = from;
         while (at < to) {
+            int runStart = at;
             int chunkEnd = at + Math.min(to - at, CHUNK_BYTES);
             at = TextRuns.endOfRaw(bytes, endOfAsciiWords(bytes, at, chunkEnd), chunkEnd);
-            int codePoint = at < to ? codePointAt(bytes, at, to) : 0;
-            if (codePoint == INVALID) {
-                return false;
+            for (int stop = TextRuns.nextStart(runStart, at, to); at < stop; ) {
+                int codePoint = codePointAt(bytes, at, to);
+                if (codePoint == INVALID) {
+                    return false;
+                }
+                at += utf8Length(codePoint);
             }
-            at += utf8Length(codePoint);
         }
         return true;
     }

@@ -173,7 +173,7 @@ public final class TaggedLines implements EntryBatch {
         int count = 0;
         int fieldsLeft = 0;
         int last = lineOffset(position) + lineLength(position) - 1;
-        for (int at = lineOffset(position); at < last; at++) {
+        for (int at = lineOffset(position); at < last; at = LineFormat.endOfField(text, at + 1, last)) {
             if (text[at] == ' ' && fieldsLeft-- == 0) {
                 // The next word is SET or EXPIRE with two fields, DEL or UNTIL with one, or the term.
                 byte letter = text[at + 1];

@@ -9,7 +9,7 @@ package io.tenure.storage.entry;
  * two bytes resemble those of white space. The caller handles that, and then starts another run.
  */
 final class TextRuns {
-    private static final int SKIPPED_BYTES = 256;
+    private static final int SKIPPED_BYTES = 64;
     private static final int STATE_MASK = 63;
 
     /** No byte leaves this state. It shares two bits with the next one, which are 0 because {@link #BETWEEN_CHARACTERS} is 16. */

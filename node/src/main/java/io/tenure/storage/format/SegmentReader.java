@@ -51,12 +51,13 @@ public final class SegmentReader {
 
     /**
      * Verifies up to {@code bytesMax} of entries from {@code firstIndex} on, and at least one. It reuses its buffers.
+     * It parses no line, because a line that matches its checksum is the one that was written.
      *
      * @return the number of entries verified
      * @throws CorruptionException if an entry is corrupt
      */
     public int verify(long firstIndex, int bytesMax) throws IOException {
-        return visit(firstIndex, segment.lastIndex(), bytesMax, (entryIndex, session, line) -> {});
+        return visit(firstIndex, segment.lastIndex(), bytesMax, null);
     }
 
     /** Receives verified entries. The parser describes the entry only during the call. */
@@ -64,15 +65,19 @@ public final class SegmentReader {
         void visit(long index, long session, LineParser line);
     }
 
-    /** Like {@link #verify}, but stops after {@code lastIndex}, and passes each entry to the visitor. */
+    /** Like {@link #verify}, but stops after {@code lastIndex}, and parses each entry for the visitor, unless that is null. */
     public int visit(long firstIndex, long lastIndex, int bytesMax, Visitor visitor) throws IOException {
         try {
             int count = (int) Math.min(load(firstIndex, bytesMax, true), lastIndex - firstIndex + 1);
             int previous = checksumBefore(firstIndex - segment.firstIndex());
             int start = 0;
             for (int i = 0; i < count; i++) {
-                previous = parsedAfter(previous, firstIndex, i, start);
+                if (visitor == null) {
+previous = verifiedAfter(previous, firstIndex, i, start);
+} else {
+previous = parsedAfter(previous, firstIndex, i, start);
                 visitor.visit(firstIndex + i, record.session(), parser);
+}
                 start += record.length();
             }
             return count;
@@ -148,14 +153,19 @@ public final class SegmentReader {
 
     /** Verifies the i-th loaded line and returns its checksum. {@link #record} and {@link #parser} then describe that line. */
     private int parsedAfter(int previous, long firstIndex, int i, int start) throws CorruptionException {
-        record.readFrom(records, i * IndexRecord.LENGTH);
-        if (!record.checksumMatches(previous, lines, start)) {
-            throw corrupt(firstIndex + i, "the line does not match its record in the index");
-        }
+        int checksum = verifiedAfter(previous, firstIndex, i, start);
         try {
             parser.parse(lines, start, record.length());
         } catch (MalformedLineException e) {
             throw corrupt(firstIndex + i, e.getMessage());
+        }
+        return checksum;
+    }
+
+    private int verifiedAfter(int previous, long firstIndex, int i, int start) throws CorruptionException {
+        record.readFrom(records, i * IndexRecord.LENGTH);
+        if (!record.checksumMatches(previous, lines, start)) {
+            throw corrupt(firstIndex + i, "the line does not match its record in the index");
         }
         return record.checksum();
     }

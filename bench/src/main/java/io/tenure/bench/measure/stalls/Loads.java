@@ -43,6 +43,12 @@ final class Loads {
     /** Each zero byte is six bytes in the log, more than any other. */
     private static final ByteString ZEROS = ByteString.copyFrom(new byte[MIB]);
 
+    /** Each of these characters interrupts the fast path for text. */
+    private static final ByteString DASHES = text("—".repeat(MIB / 3));
+
+    /** Only the last byte is not UTF-8, so format 4 escapes the whole value before it starts over in Base64. */
+    private static final ByteString LATE_BINARY = ZEROS.substring(1).concat(ByteString.copyFrom(new byte[] {-1}));
+
     /** So many connections to the leader, or to a follower, that repeat one request. */
     record Group(int connections, boolean isAtFollower, Caller.Source source) {}
 
@@ -82,19 +88,18 @@ final class Loads {
                 .toList();
     }
 
+    private static ClientRequest plainSet(ByteString value) {
+        return ClientRequest.newBuilder().setSet(SetRequest.newBuilder().setKey(text("w")).setValue(value)).build();
+    }
+
     private static List<Load> writes() {
         ClientRequest binary = transaction(1, i -> step(StepKind.SET, "w").setValue(BINARY));
         ByteString huge = text("9".repeat(20) + "e99");
         return List.of(
                 load("set-binary", FEW, binary),
-                load(
-                        "set-zeros",
-                        FEW,
-                        ClientRequest.newBuilder()
-                                .setSet(SetRequest.newBuilder()
-                                        .setKey(text("w"))
-                                        .setValue(ZEROS))
-                                .build()),
+                load("set-zeros", FEW, plainSet(ZEROS)),
+load("set-dashes", FEW, plainSet(DASHES)),
+load("set-late-binary", FEW, transaction(1, i -> step(StepKind.SET, "w").setValue(LATE_BINARY))),
                 load("set-binary-crowd", SOME, binary),
                 load(
                         "set-small-crowd",
