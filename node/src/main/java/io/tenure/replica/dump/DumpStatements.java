@@ -1,14 +1,14 @@
 package io.tenure.replica.dump;
 
-import io.tenure.storage.entry.EncodedField;
-import io.tenure.storage.entry.Format;
 import io.tenure.gateway.RequestListener;
-import java.nio.ByteBuffer;
-import java.io.ByteArrayOutputStream;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Event;
+import io.tenure.storage.entry.EncodedField;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineFormat;
 import io.tenure.storage.entry.Operation;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.agrona.MutableDirectBuffer;
@@ -80,7 +80,11 @@ public final class DumpStatements {
         byte[] whole = request.toByteArray();
         int end = endOfShown(whole, 0, whole.length, OPERATION_BYTES_MAX);
         byte[] after = bytes(end == whole.length ? " request." : "... request.");
-        return ByteBuffer.allocate(received.length + end + after.length).put(received).put(whole, 0, end).put(after).array();
+        return ByteBuffer.allocate(received.length + end + after.length)
+                .put(received)
+                .put(whole, 0, end)
+                .put(after)
+                .array();
     }
 
     /** Writes the {@code dump.txt} line for an applied entry to the start of {@code to} without allocating, and returns its length in bytes. */

@@ -73,11 +73,11 @@ public final class SegmentReader {
             int start = 0;
             for (int i = 0; i < count; i++) {
                 if (visitor == null) {
-previous = verifiedAfter(previous, firstIndex, i, start);
-} else {
-previous = parsedAfter(previous, firstIndex, i, start);
-                visitor.visit(firstIndex + i, record.session(), parser);
-}
+                    previous = verifiedAfter(previous, firstIndex, i, start);
+                } else {
+                    previous = parsedAfter(previous, firstIndex, i, start);
+                    visitor.visit(firstIndex + i, record.session(), parser);
+                }
                 start += record.length();
             }
             return count;

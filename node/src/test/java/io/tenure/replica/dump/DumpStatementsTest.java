@@ -53,8 +53,12 @@ final class DumpStatementsTest {
 
     @Test
     void aRequestStatementShowsTheOperation() {
-        assertThat(STATEMENTS.received("SET", "x", "6")).asString(StandardCharsets.UTF_8).isEqualTo("Node 1 (leader) received an SET x 6 request.");
-        assertThat(STATEMENTS.received("GET", "x", null)).asString(StandardCharsets.UTF_8).isEqualTo("Node 1 (leader) received an GET x request.");
+        assertThat(STATEMENTS.received("SET", "x", "6"))
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo("Node 1 (leader) received an SET x 6 request.");
+        assertThat(STATEMENTS.received("GET", "x", null))
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo("Node 1 (leader) received an GET x request.");
     }
 
     @ParameterizedTest
@@ -76,7 +80,8 @@ final class DumpStatementsTest {
         assertThat(format(statements, "SET k " + "secret".repeat(5000)))
                 .contains("SET k <omitted>...")
                 .doesNotContain("secret");
-        assertThat(statements.received("SET", "k", "secret")).asString(StandardCharsets.UTF_8)
+        assertThat(statements.received("SET", "k", "secret"))
+                .asString(StandardCharsets.UTF_8)
                 .isEqualTo("Node 1 (leader) received an SET k <omitted> request.");
     }
 
@@ -110,9 +115,11 @@ final class DumpStatementsTest {
         Entry set = LineEncoder.set("a b", "", 5, 1, 0);
 
         assertThat(committed(set, false)).isEqualTo("Node 1 committed the entry SET a\\sb \\e to the state machine");
-        assertThat(STATEMENTS.received("SET", "a b", "")).asString(StandardCharsets.UTF_8)
+        assertThat(STATEMENTS.received("SET", "a b", ""))
+                .asString(StandardCharsets.UTF_8)
                 .isEqualTo("Node 1 (leader) received an SET a\\sb \\e request.");
-        assertThat(STATEMENTS.received("GET", "a\nb", null)).asString(StandardCharsets.UTF_8)
+        assertThat(STATEMENTS.received("GET", "a\nb", null))
+                .asString(StandardCharsets.UTF_8)
                 .isEqualTo("Node 1 (leader) received an GET a\\nb request.");
     }
 
@@ -128,12 +135,16 @@ final class DumpStatementsTest {
         String cut = "SET x " + "y".repeat(room - 2) + "\u00e9...";
         assertThat(committed(LineEncoder.set("x", tooLong, 5, 1, 0), false))
                 .isEqualTo("Node 1 committed the entry " + cut + " to the state machine");
-        assertThat(STATEMENTS.received("SET", "x", tooLong)).asString(StandardCharsets.UTF_8)
+        assertThat(STATEMENTS.received("SET", "x", tooLong))
+                .asString(StandardCharsets.UTF_8)
                 .isEqualTo("Node 1 (leader) received an " + cut + " request.");
         String emoji = "SET x " + "\ud83d\ude00".repeat(room / 4) + "...";
-        assertThat(STATEMENTS.received("SET", "x", muchTooLong)).asString(StandardCharsets.UTF_8)
+        assertThat(STATEMENTS.received("SET", "x", muchTooLong))
+                .asString(StandardCharsets.UTF_8)
                 .isEqualTo("Node 1 (leader) received an " + emoji + " request.");
-        assertThat(STATEMENTS.received("GET", "x" + muchTooLong, null)).asString(StandardCharsets.UTF_8).hasSizeLessThan(8300);
+        assertThat(STATEMENTS.received("GET", "x" + muchTooLong, null))
+                .asString(StandardCharsets.UTF_8)
+                .hasSizeLessThan(8300);
     }
 
     @Test

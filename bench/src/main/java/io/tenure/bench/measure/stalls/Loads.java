@@ -89,7 +89,9 @@ final class Loads {
     }
 
     private static ClientRequest plainSet(ByteString value) {
-        return ClientRequest.newBuilder().setSet(SetRequest.newBuilder().setKey(text("w")).setValue(value)).build();
+        return ClientRequest.newBuilder()
+                .setSet(SetRequest.newBuilder().setKey(text("w")).setValue(value))
+                .build();
     }
 
     private static List<Load> writes() {
@@ -98,8 +100,11 @@ final class Loads {
         return List.of(
                 load("set-binary", FEW, binary),
                 load("set-zeros", FEW, plainSet(ZEROS)),
-load("set-dashes", FEW, plainSet(DASHES)),
-load("set-late-binary", FEW, transaction(1, i -> step(StepKind.SET, "w").setValue(LATE_BINARY))),
+                load("set-dashes", FEW, plainSet(DASHES)),
+                load(
+                        "set-late-binary",
+                        FEW,
+                        transaction(1, i -> step(StepKind.SET, "w").setValue(LATE_BINARY))),
                 load("set-binary-crowd", SOME, binary),
                 load(
                         "set-small-crowd",

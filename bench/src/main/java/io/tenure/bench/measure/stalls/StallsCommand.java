@@ -42,6 +42,9 @@ public final class StallsCommand implements Callable<Integer> {
     @Option(names = "--seconds", paramLabel = "S", description = "seconds of each load after that (${DEFAULT-VALUE})")
     private int seconds = 6;
 
+    @Option(names = "--format-4", description = "use storage format 4, which writes binary values in Base64")
+    private boolean usesFormat4;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!Stalls.names().containsAll(names)) {
@@ -53,7 +56,7 @@ public final class StallsCommand implements Callable<Integer> {
         List<String> options = new ArrayList<>(JvmOptions.deployed(cluster.nodes()));
         // Memory that is touched for the first time costs the thread a page fault for every 4 KiB.
         options.addAll(List.of("-Xms1g", "-Xmx1g", "-XX:+AlwaysPreTouch"));
-        ClusterPlan plan = cluster.plan("stalls", List.of(), options);
+        ClusterPlan plan = cluster.plan("stalls", usesFormat4 ? List.of("dataFormat: 4") : List.of(), options);
         boolean isWithinLimit = true;
         try (Stalls stalls = new Stalls(plan)) {
             stalls.start();
