@@ -23,6 +23,7 @@ enum Treatment {
     static Map<String, Treatment> byField() {
         Map<String, Treatment> treatments = new HashMap<>();
         leftOut().forEach(name -> treatments.put(name, LEFT_OUT));
+        leftOutOfEarlyCommit().forEach(name -> treatments.put(name, LEFT_OUT));
         for (String name : List.of(
                 "Leader.heartbeatDueNanos",
                 "LeadershipTransfer.retryAtNanos",
@@ -89,16 +90,6 @@ enum Treatment {
                 "Lease.prefixes",
                 "Echo.commitIndex", // only for bounded reads and rejoining, which are out of scope
                 "LeaderReads.node",
-                "LeaderReads.offers", // as the leader's own
-                "NodeState.earlyCommits", // only metrics
-                "Offers.node",
-                "Offers.followers",
-                "Offers.holders",
-                "Offers.searchedIndex", // only caches what the log says
-                "OfferedEntries.node",
-                "OfferWaits.node",
-                "OfferWait.sinceNanos", // no scope lasts for an election timeout
-                "SyncReports.node",
                 "Replication.isCommitIndexCurrent",
                 "NodeState.entries",
                 "ConfigurationLog.log", // as the node's own
@@ -148,5 +139,19 @@ enum Treatment {
                 "LeaseRead.store",
                 "LeaseRead.clock",
                 "LeaseRead.keyHash");
+    }
+
+    private static List<String> leftOutOfEarlyCommit() {
+        return List.of(
+                "LeaderReads.offers", // as the leader's own
+                "NodeState.earlyCommits", // only metrics
+                "Offers.node",
+                "Offers.followers",
+                "Offers.holders",
+                "Offers.searchedIndex", // only caches what the log says
+                "OfferedEntries.node",
+                "OfferWaits.node",
+                "OfferWait.sinceNanos", // no scope lasts for an election timeout
+                "SyncReports.node");
     }
 }
