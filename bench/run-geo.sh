@@ -8,6 +8,9 @@
 #     [--read-leases [all|REGION,...]]  gives read leases to the nodes in these regions (all), also reads through the Redis
 #                                       ports, and prints a verdict for each goal of read leases. The faults are then
 #                                       holder (kill -9 of the farthest holder) and crash, unless --faults names others
+#     [--early-commit]                  switches early commit on, measures SET and INCR through the SDK and the Redis ports and
+#                                       the reads that they may delay, and prints a verdict for each goal. The fault is then crash
+#     [--read-lease-prefix PREFIX]      the same measurements, with read leases for this prefix, such as config/; may be repeated
 #     [--data DIR] [--jvm-options OPTIONS]   of the nodes
 #   bench/run-geo.sh --inventory FILE   on hosts that are reached by ssh, a node and a load client on each; FILE has a line
 #                                       a host: id region address [ssh-destination [ssh-port]] [priority=N]. Copies the jars into
@@ -133,7 +136,9 @@ while [ $# -gt 0 ]; do
       shift
       continue
       ;;
-    *" --read-leases" | *" --read-leases="*) fail "--read-leases needs --local" ;;
+    *" --read-leases" | *" --read-leases="* | *" --read-lease-prefix" | *" --read-lease-prefix="* | *" --early-commit")
+      fail "${1%%=*} needs --local"
+      ;;
     *" --adaptive")
       adaptive=yes
       shift

@@ -83,7 +83,8 @@ public final class ProcessCluster implements AutoCloseable {
                         subcommand.get().stream(),
                         Stream.of("--conf", settingsFile(id).toString()))
                 .toArray(String[]::new);
-        NodeProcess process = new NodeProcess(() -> plan.command(arguments.get()), output(id));
+        NodeProcess process =
+                new NodeProcess(() -> surroundings.planOf(id, plan).command(arguments.get()), output(id));
         NodeStatusProbe probe = new NodeStatusProbe(HostPort.parse(LOOPBACK + ports.get(0)));
         nodes.put(id, new Node(ports.get(0), ports.get(1), process, probe));
     }
@@ -290,13 +291,17 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** What {@code node.jar verify} has against the folder of a node that is stopped; empty if nothing. */
     public List<String> verify(int id) throws IOException, InterruptedException {
-        ClusterPlan.Ran verify = plan.run("verify", "--data", dataFolder(id).toString());
+        ClusterPlan.Ran verify = surroundings
+                .planOf(id, plan)
+                .run("verify", "--data", dataFolder(id).toString());
         return verify.exitCode() == 0 ? List.of() : verify.said();
     }
 
     /** What comes of {@code node.jar rejoin} for a node, which should be stopped. */
     public ClusterPlan.Ran rejoin(int id) throws IOException, InterruptedException {
-        return plan.run("rejoin", "--conf", settingsFile(id).toString());
+        return surroundings
+                .planOf(id, plan)
+                .run("rejoin", "--conf", settingsFile(id).toString());
     }
 
     /** Whether the node's process exists. */

@@ -7,6 +7,7 @@ import io.tenure.client.members.Member;
 import io.tenure.client.members.MemberChange;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 
 /** Switches the read leases of a {@link ProcessCluster}. Each method throws {@link IllegalStateException} if the cluster fails it. */
 public final class ReadLeases {
@@ -21,6 +22,21 @@ public final class ReadLeases {
                 if (ids.contains(member.id()) && member.readLease() != isOn) {
                     client.changeMembers(MemberChange.update(member.id()).withReadLease(isOn));
                 }
+            }
+        } catch (TenureException e) {
+            throw new IllegalStateException(e.getMessage() + ". " + cluster.describe(), e);
+        }
+    }
+
+    /** Gives these members read leases for exactly these prefixes, or for all keys if there are none. */
+    public static void setPrefixes(ProcessCluster cluster, Collection<Integer> ids, List<String> prefixes) {
+        try (TenureClient client = connect(cluster)) {
+            for (int id : ids) {
+                client.changeMembers(MemberChange.update(id).withReadLease(false));
+                client.changeMembers(
+                        prefixes.isEmpty()
+                                ? MemberChange.update(id).withReadLease(true)
+                                : MemberChange.update(id).withReadLeasePrefixes(prefixes));
             }
         } catch (TenureException e) {
             throw new IllegalStateException(e.getMessage() + ". " + cluster.describe(), e);

@@ -32,4 +32,9 @@ public interface Surroundings {
     default List<String> settings(int id) {
         return List.of();
     }
+
+    /** The plan whose jar and JVM options start one node. */
+    default ClusterPlan planOf(int id, ClusterPlan plan) {
+        return plan;
+    }
 }

@@ -46,6 +46,8 @@ public final class RelayNet implements AutoCloseable {
     /** The ports of {@link #openForPeers}, by node ID. */
     private final Map<Integer, Integer> peerRelayPorts = new ConcurrentHashMap<>();
 
+    private final Map<Route, LinkConditions> usual = new ConcurrentHashMap<>();
+
     private record Route(String from, String to) {}
 
     /** A network in which everything arrives at once; {@code seed} is that of all that is random. */
@@ -61,9 +63,15 @@ public final class RelayNet implements AutoCloseable {
      * @throws IOException if there is no free port
      */
     public int open(String from, String to, int targetPort) throws IOException {
+        return open(from, to, targetPort, freeAddress());
+    }
+
+    /** Does the same with a relay that listens at this address. */
+    public int open(String from, String to, int targetPort, InetSocketAddress address) throws IOException {
         Bootstrap dialler = dialler();
         InetSocketAddress target = new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort);
         return openGate(
+                address,
                 target,
                 () -> link(from, to).isHeld(),
                 (caller, watch) -> Connection.open(caller, link(from, to), link(to, from), dialler, target, watch));
@@ -81,6 +89,7 @@ public final class RelayNet implements AutoCloseable {
         InetSocketAddress target = new InetSocketAddress(InetAddress.getLoopbackAddress(), peerPort);
         String to = places.apply(node);
         int port = openGate(
+                freeAddress(),
                 target,
                 () -> false,
                 (caller, watch) -> HelloReader.read(caller, this::withRelayAddress, hello -> {
@@ -99,7 +108,17 @@ public final class RelayNet implements AutoCloseable {
                 : hello.toBuilder().setPeerAddress("127.0.0.1:" + port).build();
     }
 
-    private int openGate(InetSocketAddress target, BooleanSupplier isHeld, BiConsumer<Channel, TargetWatch> connect)
+    /** Not a port that systems hand out to connections: it must still be free when the target comes back. */
+    private static InetSocketAddress freeAddress() throws IOException {
+        return new InetSocketAddress(
+                InetAddress.getLoopbackAddress(), FreePorts.find(1).get(0));
+    }
+
+    private int openGate(
+            InetSocketAddress address,
+            InetSocketAddress target,
+            BooleanSupplier isHeld,
+            BiConsumer<Channel, TargetWatch> connect)
             throws IOException {
         ServerBootstrap server = new ServerBootstrap()
                 .group(loop)
@@ -107,10 +126,6 @@ public final class RelayNet implements AutoCloseable {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.AUTO_READ, false);
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        // Not one that systems hand out to connections: it must still be free when the target comes back.
-        InetSocketAddress address =
-                new InetSocketAddress(loopback, FreePorts.find(1).get(0));
         CompletableFuture<Void> opened = new CompletableFuture<>();
         loop.execute(() -> {
             Gate gate = new Gate(server, dialler(), address, target, isHeld, connect);
@@ -192,9 +207,15 @@ public final class RelayNet implements AutoCloseable {
         loop.submit(() -> link(from, to).set(conditions)).syncUninterruptibly();
     }
 
-    /** Has everything arrive at once again, everywhere. */
+    /** Sets the conditions that hold from now on, and again after each {@link #heal}. */
+    public void setUsual(String from, String to, LinkConditions conditions) {
+        usual.put(new Route(from, to), conditions);
+        set(from, to, conditions);
+    }
+
+    /** Restores the usual conditions everywhere. Where none were set, everything arrives at once. */
     public void heal() {
-        loop.submit(() -> links.values().forEach(link -> link.set(LinkConditions.FREE)))
+        loop.submit(() -> links.forEach((route, link) -> link.set(usual.getOrDefault(route, LinkConditions.FREE))))
                 .syncUninterruptibly();
     }
 

@@ -70,6 +70,13 @@ final class GeoChart {
     }
 
     private static Stream<Line> lines(GeoResults results) {
+        FastWrites fastWrites = results.systems().get(0).fastWrites();
+        if (fastWrites.inUse()) {
+            Line read = fastWrites.prefixes().isEmpty()
+                    ? FastWrites.OTHER_GET
+                    : fastWrites.leasedReads().get(0);
+            return Stream.of(Line.SET, read);
+        }
         return results.lines().stream()
                 .filter(line -> DRAWN.contains(line.reads().mode()) && isMeasured(line, results));
     }

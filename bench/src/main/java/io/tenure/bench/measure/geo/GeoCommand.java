@@ -113,6 +113,18 @@ public final class GeoCommand implements Callable<Integer> {
                     "give read leases to the nodes in these regions (all), and compare the results with the goals of read leases")
     private String readLeases;
 
+    @Option(
+            names = "--early-commit",
+            description = "switch early commit on, and compare the results with the goals of fast writes")
+    private boolean earlyCommit;
+
+    @Option(
+            names = "--read-lease-prefix",
+            paramLabel = "PREFIX",
+            description =
+                    "give read leases for this prefix to all nodes, or to those of --read-leases. It may be repeated, and the first one is measured")
+    private List<String> prefixes = new ArrayList<>();
+
     @Option(names = "--jvm-options", paramLabel = "OPTIONS", description = "added to the JVM options of the nodes")
     private String jvmOptions = "";
 
@@ -122,6 +134,10 @@ public final class GeoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Matrix matrix = matrix();
+        checkPrefixes();
+        if (readLeases == null && !prefixes.isEmpty()) {
+            readLeases = "all";
+        }
         if (leader != null && !matrix.regions().contains(leader)) {
             throw usage("--leader must be one of " + String.join(", ", matrix.regions()) + ", not " + leader);
         }
@@ -149,7 +165,7 @@ public final class GeoCommand implements Callable<Integer> {
             GeoResults results = run(matrix, plan, nodes, machine, folder);
             Path outFolder = out != null ? out : target.resolve("geo-" + matrix.name() + "-" + now());
             System.out.println(ResultFiles.write(outFolder, results));
-            tellVerdicts(results.goals());
+            tellVerdicts(results.goals(), results.subjectOfGoals());
             tell("results are in " + outFolder);
         } finally {
             Folders.remove(folder);
@@ -170,7 +186,7 @@ public final class GeoCommand implements Callable<Integer> {
             String home = home(matrix);
             tell("starting " + nodes.nodes() + " nodes");
             try (Wan wan = networkOf(matrix);
-                    TenureSystem system = new TenureSystem(wan, nodes, plan.holders())) {
+                    TenureSystem system = new TenureSystem(wan, nodes, plan.holders(), plan.fastWrites())) {
                 system.switchOnHolders();
                 systems.add(new SystemRun(system, wan, plan, home, GeoCommand::tell).run());
             }
@@ -194,17 +210,37 @@ public final class GeoCommand implements Callable<Integer> {
                     facts(),
                     systems,
                     leftOut,
-                    ReadLeaseGoals.of(systems.get(0), measured));
+                    plan.fastWrites().inUse()
+                            ? Goals.ofFastWrites(systems.get(0), matrix.roundTrips())
+                            : Goals.of(systems.get(0), measured));
         }
     }
 
-    private static void tellVerdicts(List<Goal> goals) {
+    private static void tellVerdicts(List<Goal> goals, String subject) {
         for (Goal goal : goals) {
             tell((goal.met() ? "met     " : "MISSED  ") + goal.name() + " (" + goal.region() + "): "
                     + goal.measuredText() + ", at most " + goal.limitText());
         }
         if (!goals.isEmpty()) {
-            tell(goals.stream().filter(Goal::met).count() + " of " + goals.size() + " goals of read leases are met");
+            tell(goals.stream().filter(Goal::met).count() + " of " + goals.size() + " goals of " + subject
+                    + " are met");
+        }
+    }
+
+    private void checkPrefixes() {
+        for (String prefix : prefixes) {
+            if (!prefix.matches("[A-Za-z0-9/:._-]{1,64}")) {
+                throw usage("--read-lease-prefix takes 1 to 64 letters, digits and characters of /:._-, not '" + prefix
+                        + "'");
+            }
+            if (FastWrites.OTHER_PREFIXES.stream()
+                    .anyMatch(other -> other.startsWith(prefix) || prefix.startsWith(other))) {
+                throw usage("--read-lease-prefix " + prefix + " overlaps the benchmark's other keys "
+                        + FastWrites.OTHER_PREFIXES + "; choose another, such as config/");
+            }
+        }
+        if (!prefixes.isEmpty() && seconds < 2) {
+            throw usage("--read-lease-prefix needs --seconds 2 or more, because the prefix gets one write a second");
         }
     }
 
@@ -278,13 +314,23 @@ public final class GeoCommand implements Callable<Integer> {
             List<Fault> faults = faults(matrix).stream()
                     .flatMap(fault -> Collections.nCopies(times, fault).stream())
                     .toList();
-            return new GeoPlan(warmupSeconds, seconds, faults, faultSeconds, opsPerSecond, holders(matrix));
+            return new GeoPlan(
+                    warmupSeconds,
+                    seconds,
+                    faults,
+                    faultSeconds,
+                    opsPerSecond,
+                    holders(matrix),
+                    new FastWrites(earlyCommit, prefixes));
         } catch (IllegalArgumentException e) {
             throw usage(e.getMessage());
         }
     }
 
     private List<Fault> faults(Matrix matrix) {
+        if (faultNames == null && (earlyCommit || !prefixes.isEmpty())) {
+            return List.of(Faults.CRASH);
+        }
         if (faultNames == null) {
             return readLeases == null ? Faults.of(matrix) : List.of(holderCrash(matrix), Faults.CRASH);
         }
@@ -298,9 +344,10 @@ public final class GeoCommand implements Callable<Integer> {
             return holderCrash(matrix);
         }
         Fault fault = Faults.named(List.of(name)).get(0);
-        if (readLeases != null && (fault == Faults.PARTITION || fault == Faults.CUTS)) {
+        if ((readLeases != null || earlyCommit) && (fault == Faults.PARTITION || fault == Faults.CUTS)) {
             // The client addresses in the log would lead around the cut; see TenureSystem.advertiseRelays.
-            throw usage("the fault " + name + " cannot be combined with --read-leases");
+            throw usage("the fault " + name
+                    + " cannot be combined with --read-leases, --read-lease-prefix or --early-commit");
         }
         if (!Faults.of(matrix).contains(fault)) {
             throw new IllegalArgumentException(
@@ -322,7 +369,11 @@ public final class GeoCommand implements Callable<Integer> {
     private ClusterPlan nodes(int number, Path folder) {
         List<String> options = new ArrayList<>(JvmOptions.deployed(number));
         options.addAll(JvmOptions.split(jvmOptions));
-        List<String> settings = List.of("profile: geo", TenureSystem.ADAPTIVE + adaptive);
+        List<String> settings = new ArrayList<>(
+                List.of("profile: geo", TenureSystem.ADAPTIVE + adaptive, "earlyCommit: " + earlyCommit));
+        if (!prefixes.isEmpty()) {
+            settings.add("dataFormat: 4");
+        }
         return new ClusterPlan(number, ClusterPlan.nodeJarOfThisBuild(), folder, settings, options);
     }
 

@@ -21,7 +21,8 @@ record GeoPlan(
         List<Fault> faults,
         double faultSeconds,
         double opsPerSecond,
-        List<String> holders) {
+        List<String> holders,
+        FastWrites fastWrites) {
     static final int KEYS = 1_000;
     static final int KEY_BYTES = 16;
     static final int VALUE_BYTES = 100;
@@ -39,27 +40,27 @@ record GeoPlan(
     }
 
     static LoadPlan of(Line line) {
-        return load(line.workload(), line.outstanding(), line.opsPerSecond());
+        return load(line.workload(), line.outstanding(), line.opsPerSecond(), line.access());
     }
 
     /** What clients do while something happens to the leader. */
     static LoadPlan duringFaults(double opsPerSecond) {
-        return load(Workload.MIXED, OUTSTANDING_MAX, opsPerSecond);
+        return load(Workload.MIXED, OUTSTANDING_MAX, opsPerSecond, Line.Access.DEFAULT);
     }
 
     /** One write a second. */
     static LoadPlan backgroundWrites() {
-        return load(Workload.SET, OUTSTANDING_MAX, 1);
+        return load(Workload.SET, OUTSTANDING_MAX, 1, Line.Access.DEFAULT);
     }
 
-    private static LoadPlan load(Workload workload, int outstanding, double opsPerSecond) {
+    private static LoadPlan load(Workload workload, int outstanding, double opsPerSecond, Line.Access access) {
         return new LoadPlan(
                 workload,
                 outstanding,
                 opsPerSecond,
-                KEYS,
+                access.keys(),
                 KeyDistribution.UNIFORM,
-                "key-",
+                access.keyPrefix(),
                 KEY_BYTES,
                 VALUE_BYTES,
                 false);

@@ -33,6 +33,9 @@ final class GeoReport {
     static Page of(GeoResults results, String picture) {
         GeoReport report = new GeoReport(results);
         report.head(picture);
+        if (results.systems().get(0).fastWrites().inUse()) {
+            report.summary();
+        }
         if (!results.goals().isEmpty()) {
             report.goals();
         }
@@ -55,14 +58,52 @@ final class GeoReport {
         page.picture(picture, "latencies by region, and what clients saw of each fault");
     }
 
+    /** The table of the README. Tenure's reads and writes come from the same window. */
+    private void summary() {
+        SystemResults tenure = results.systems().get(0);
+        List<SystemResults> others =
+                results.systems().subList(1, results.systems().size());
+        boolean hasPrefix = !tenure.fastWrites().prefixes().isEmpty();
+        Line read = hasPrefix ? tenure.fastWrites().leasedReads().get(0) : FastWrites.OTHER_GET;
+        Line write = (hasPrefix ? FastWrites.writesWithLeasedWrites() : FastWrites.WRITES).get(0);
+        List<String> head = new ArrayList<>(List.of("Clients in", "Tenure SET"));
+        others.forEach(other -> head.add(other.note().name() + " SET"));
+        head.add("Tenure GET" + (hasPrefix ? " of `" + read.access().keyPrefix() + "`" : ""));
+        others.forEach(other -> head.add(other.note().name() + " GET"));
+        List<List<String>> rows = new ArrayList<>();
+        for (String region : trips.regions()) {
+            List<String> row = new ArrayList<>(List.of(region, p50(tenure, region, write)));
+            others.forEach(other -> row.add(p50(other, region, Line.SET)));
+            row.add(p50(tenure, region, read));
+            others.forEach(other -> row.add(p50(other, region, Line.QUORUM_GET)));
+            rows.add(row);
+        }
+        page.heading(2, "Summary");
+        page.paragraph("Medians, with the leader in " + tenure.leader() + ". All reads are linearizable."
+                + (hasPrefix
+                        ? " The SETs go to keys outside the prefix, while one write a second goes to the prefix."
+                        : ""));
+        page.table(head, rows);
+    }
+
+    private static String p50(SystemResults system, String region, Line line) {
+        return system.figures(region, line)
+                .map(RegionFigures::p50Millis)
+                .map(millis -> String.format(Locale.ROOT, millis < 10 ? "%.1f ms" : "%.0f ms", millis))
+                .orElse("-");
+    }
+
     private void goals() {
-        page.heading(2, "Goals of read leases");
+        page.heading(2, "Goals of " + results.subjectOfGoals());
         page.paragraph(
-                "Read leases were switched on in "
-                        + String.join(", ", results.systems().get(0).holders())
-                        + ". The floor of Tenure's writes therefore includes the round trip from the leader to the farthest holder,"
-                        + " and that of a default get (\"GET lease\") is the round trip to the nearest holder or to the leader."
-                        + " One write a second ran in the background while reads were measured. For a fault, the worst region counts.");
+                results.systems().get(0).fastWrites().inUse()
+                        ? "The limits and Tenure's floors take early commit and read leases into account. Other keys are read while all regions"
+                                + " write, and the hot key gets 100 writes a second. For a fault, the worst region counts."
+                        : "Read leases were switched on in "
+                                + String.join(", ", results.systems().get(0).holders())
+                                + ". The floor of Tenure's writes therefore includes the round trip from the leader to the farthest holder,"
+                                + " and that of a default get (\"GET lease\") is the round trip to the nearest holder or to the leader."
+                                + " One write a second ran in the background while reads were measured. For a fault, the worst region counts.");
         page.table(
                 List.of("goal", "clients in", "measured", "at most", "verdict"),
                 results.goals().stream()
@@ -151,7 +192,8 @@ final class GeoReport {
         results.systems().forEach(system -> head.add(system.note().name()));
         List<List<String>> rows = new ArrayList<>();
         for (Line line : results.lines()) {
-            for (String region : trips.regions()) {
+            for (String region :
+                    line.regions(trips.regions(), results.systems().get(0).leader())) {
                 List<String> row = new ArrayList<>(List.of(
                         line.name(),
                         region,

@@ -115,7 +115,7 @@ public final class GeoReportCommand implements Callable<Integer> {
                 trips,
                 hosts,
                 plan,
-                List.of(new SystemResults(note, leader, figures, timelines(), troubles, List.of())),
+                List.of(new SystemResults(note, leader, figures, timelines(), troubles, List.of(), FastWrites.OFF)),
                 List.of("Nobody was cut off: that is what --local is for."),
                 List.of());
     }

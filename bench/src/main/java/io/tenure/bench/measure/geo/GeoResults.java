@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.tenure.bench.measure.geo.network.RoundTrips;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * All that came of a run.
@@ -14,7 +15,7 @@ import java.util.Map;
  * @param machine facts by name
  * @param plan facts on how it was measured, by name
  * @param leftOut what was asked for and is not here, and why, a sentence each
- * @param goals the goals of read leases; empty in a run without them
+ * @param goals the goals of read leases and early commit; empty in a run without them
  */
 record GeoResults(
         String title,
@@ -34,6 +35,16 @@ record GeoResults(
 
     /** The lines that a report can show, in its order. */
     List<Line> lines() {
+        FastWrites fastWrites = systems.get(0).fastWrites();
+        if (fastWrites.inUse()) {
+            return Stream.concat(fastWrites.lines().stream(), Stream.of(Line.QUORUM_GET))
+                    .toList();
+        }
         return systems.get(0).holders().isEmpty() ? Line.TENURE : Line.WITH_READ_LEASES;
+    }
+
+    /** What the goals are about. */
+    String subjectOfGoals() {
+        return systems.get(0).fastWrites().inUse() ? "fast writes" : "read leases";
     }
 }

@@ -18,6 +18,10 @@ interface GeoSystem extends AutoCloseable {
         return List.of();
     }
 
+    default FastWrites fastWrites() {
+        return FastWrites.OFF;
+    }
+
     /** Waits until this client sends its default reads to the holder of a read lease, if one is nearer than the leader. Any thread. */
     default void awaitNearestHolder(String region, String leader, Target client) throws InterruptedException {}
 

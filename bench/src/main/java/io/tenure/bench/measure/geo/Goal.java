@@ -3,7 +3,7 @@ package io.tenure.bench.measure.geo;
 import java.util.Locale;
 
 /**
- * One goal of read leases, with its verdict.
+ * One goal of a run, with its verdict.
  *
  * @param region where the clients were, or {@code all}
  * @param measured in the unit that the name states; null if it could not be measured, which misses the goal

@@ -17,7 +17,39 @@ import java.util.Optional;
  *     fast as it goes
  * @param outstanding operations under way at most in each region
  */
-record Line(String name, Workload workload, ReadOptions reads, double opsPerSecond, int outstanding, Floor floor) {
+record Line(
+        String name,
+        Workload workload,
+        ReadOptions reads,
+        double opsPerSecond,
+        int outstanding,
+        Floor floor,
+        Access access) {
+    enum Client {
+        SDK,
+        /** The SDK, with a scan of all keys of the load in place of each read. */
+        SCAN,
+        /** The Redis port of the node in the client's region. */
+        REDIS
+    }
+
+    /** Which keys a load uses, how it reaches them, and whether it runs in the leader's region only. */
+    record Access(String keyPrefix, int keys, Client client, boolean isOnlyAtLeader) {
+        static final Access DEFAULT = to("key-", GeoPlan.KEYS);
+
+        static Access to(String keyPrefix, int keys) {
+            return new Access(keyPrefix, keys, Client.SDK, false);
+        }
+
+        Access by(Client other) {
+            return new Access(keyPrefix, keys, other, isOnlyAtLeader);
+        }
+
+        Access atLeader() {
+            return new Access(keyPrefix, keys, client, true);
+        }
+    }
+
     private static final int MANY = 256;
     private static final ReadOptions BY_LEASE = ReadOptions.of(ReadMode.LEASE);
 
@@ -31,7 +63,14 @@ record Line(String name, Workload workload, ReadOptions reads, double opsPerSeco
     static final Line DEFAULT_GET = get("GET lease", BY_LEASE, Floor.TO_LEADER);
 
     /** A read through the Redis port of the client's own region. */
-    static final Line REDIS_GET = get("GET Redis port", BY_LEASE, Floor.TO_NEAREST_AND_LEADER);
+    static final Line REDIS_GET = new Line(
+            "GET Redis port",
+            Workload.GET,
+            BY_LEASE,
+            100,
+            4_096,
+            Floor.TO_NEAREST_AND_LEADER,
+            Access.DEFAULT.by(Client.REDIS));
 
     static final Line BOUNDED_GET =
             get("GET bounded 2 s", ReadOptions.notOlderThan(Duration.ofSeconds(2)), Floor.TO_NEAREST);
@@ -62,7 +101,7 @@ record Line(String name, Workload workload, ReadOptions reads, double opsPerSeco
 
     /** A pace at which no operation waits for another: what counts is latency. */
     private static Line steady(String name, Workload workload, ReadOptions reads, Floor floor) {
-        return new Line(name, workload, reads, 100, 4_096, floor);
+        return new Line(name, workload, reads, 100, 4_096, floor, Access.DEFAULT);
     }
 
     private static Line get(String name, ReadOptions reads, Floor floor) {
@@ -71,21 +110,37 @@ record Line(String name, Workload workload, ReadOptions reads, double opsPerSeco
 
     /** So many under way that they do wait: what counts is throughput. */
     private static Line busy(String name, Workload workload, Floor floor) {
-        return new Line(name + " x" + MANY, workload, BY_LEASE, 0, MANY, floor);
+        return new Line(name + " x" + MANY, workload, BY_LEASE, 0, MANY, floor, Access.DEFAULT);
     }
 
     /** What the distances cost a client in this region. Holders of read leases delay writes, and serve default reads. */
     double floorMillis(RoundTrips trips, String client, SystemResults system) {
         String leader = system.leader();
+        List<String> holders = system.fastWrites().covers(this) ? system.holders() : List.of();
+        if (workload != Workload.GET) {
+            return trips.writeMillis(
+                    client, leader, holders, system.fastWrites().earlyCommit());
+        }
         double millis = floor.millis(trips, client, leader);
-        for (String holder : system.holders()) {
-            if (workload == Workload.SET && !holder.equals(leader)) {
-                millis = Math.max(millis, trips.between(client, leader) + trips.between(leader, holder));
-            } else if (equals(DEFAULT_GET) || (equals(REDIS_GET) && holder.equals(client))) {
+        for (String holder : holders) {
+            if (reads.mode() == ReadMode.LEASE && (access.client() != Client.REDIS || holder.equals(client))) {
                 millis = Math.min(millis, trips.between(client, holder));
             }
         }
         return millis;
+    }
+
+    Line withSuffix(String suffix) {
+        return new Line(name + suffix, workload, reads, opsPerSecond, outstanding, floor, access);
+    }
+
+    Line withPace(double perSecond) {
+        return new Line(name, workload, reads, perSecond, outstanding, floor, access);
+    }
+
+    /** The regions in which this load runs. */
+    List<String> regions(List<String> all, String leader) {
+        return access.isOnlyAtLeader() ? List.of(leader) : all;
     }
 
     /** How much of it there is, in words. */

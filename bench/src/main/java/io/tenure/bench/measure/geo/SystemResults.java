@@ -17,8 +17,10 @@ record SystemResults(
         List<RegionFigures> figures,
         List<Timeline> timelines,
         List<String> troubles,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> holders) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> holders,
+        FastWrites fastWrites) {
     SystemResults {
+        fastWrites = fastWrites == null ? FastWrites.OFF : fastWrites;
         holders = holders == null ? List.of() : List.copyOf(holders);
         figures = List.copyOf(figures);
         timelines = List.copyOf(timelines);

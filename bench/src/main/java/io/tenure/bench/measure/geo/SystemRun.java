@@ -8,6 +8,7 @@ import io.tenure.bench.load.Preload;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.load.Workload;
 import io.tenure.bench.measure.geo.network.Wan;
+import io.tenure.bench.process.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,12 +18,18 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Everything that is measured of one system, with its leader in one region. */
 final class SystemRun {
     private static final int ATTEMPTS_MAX = 3;
+    private static final int WARMUP_WINDOWS = 4;
+
+    /** In the warm-up, all regions together issue so many times the operations that one region issues later. */
+    private static final double WARMUP_FACTOR = 9;
+
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final GeoSystem system;
@@ -49,12 +56,9 @@ final class SystemRun {
             Preload.run(GeoPlan.of(Line.SET), List.of(target));
         }
         progress.accept(name + ": warming up");
-        for (Line line : system.holders().isEmpty() ? GeoPlan.WARMUP : GeoPlan.WARMUP_WITH_READ_LEASES) {
-            measure(measuredWith(line));
-        }
+        warmUp();
         List<RegionFigures> figures = new ArrayList<>();
-        for (List<Line> lines :
-                system.lines().stream().map(this::measuredWith).distinct().toList()) {
+        for (List<Line> lines : windows()) {
             progress.accept(name + ": " + names(lines));
             figures.addAll(measureAtHome(lines));
         }
@@ -64,7 +68,44 @@ final class SystemRun {
             timelines.add(new TimelineRun(system, wan, plan).run(fault));
             comeHome();
         }
-        return new SystemResults(system.note(), home, figures, timelines, troubles, system.holders());
+        return new SystemResults(
+                system.note(), home, figures, timelines, troubles, system.holders(), system.fastWrites());
+    }
+
+    private void warmUp() throws IOException, InterruptedException {
+        if (system.fastWrites().inUse()) {
+            warmUpFastWrites();
+        } else if (plan.fastWrites().inUse()) {
+            measure(system.lines());
+        } else {
+            for (Line line : system.holders().isEmpty() ? GeoPlan.WARMUP : GeoPlan.WARMUP_WITH_READ_LEASES) {
+                measure(measuredWith(line));
+            }
+        }
+    }
+
+    /** The measured loads are too light to get their code compiled. Meanwhile, clients and nodes measure their round trips. */
+    private void warmUpFastWrites() throws IOException, InterruptedException {
+        List<Line> lines = system.fastWrites().lines();
+        try (Target target = system.connect(home, Line.SET)) {
+            for (Line line : lines) {
+                if (line.workload() == Workload.GET) {
+                    Preload.run(GeoPlan.of(line), List.of(target));
+                }
+            }
+        }
+        double factor = WARMUP_FACTOR / wan.matrix().regions().size();
+        for (int window = 0; window < WARMUP_WINDOWS; window++) {
+            measure(lines.stream()
+                    .map(line -> line.withPace(line.opsPerSecond() * factor))
+                    .toList());
+        }
+    }
+
+    private List<List<Line>> windows() {
+        return system.fastWrites().inUse()
+                ? system.fastWrites().windows()
+                : system.lines().stream().map(this::measuredWith).distinct().toList();
     }
 
     /** The p99 of a local read mostly shows the machine's pauses. Reads whose p99 is compared must therefore share one window. */
@@ -73,7 +114,7 @@ final class SystemRun {
     }
 
     private static String names(List<Line> lines) {
-        return lines.stream().map(Line::name).collect(Collectors.joining(", "));
+        return lines.stream().map(Line::name).collect(Collectors.joining("; "));
     }
 
     private void comeHome() throws IOException, InterruptedException {
@@ -113,7 +154,7 @@ final class SystemRun {
     private List<RegionFigures> measureWithReadLeases(List<Line> lines) throws IOException, InterruptedException {
         // The load before may have cost a holder its lease.
         system.awaitWhole();
-        if (lines.get(0).workload() != Workload.GET) {
+        if (lines.get(0).workload() != Workload.GET || plan.fastWrites().inUse()) {
             return measure(lines);
         }
         try (Target writer = system.connect(home, Line.SET)) {
@@ -136,13 +177,15 @@ final class SystemRun {
         try {
             List<Callable<RegionFigures>> loads = new ArrayList<>();
             for (Line line : lines) {
-                for (String region : wan.matrix().regions()) {
+                for (String region : line.regions(wan.matrix().regions(), home)) {
                     Target target = system.connect(region, line);
                     targets.add(target);
                     loads.add(() -> measure(region, line, target));
                 }
             }
-            awaitNearestHolders(lines, targets);
+            if (lines.contains(Line.DEFAULT_GET)) {
+                awaitNearestHolders(lines, targets);
+            }
             List<Future<RegionFigures>> running = threads.invokeAll(loads);
             List<RegionFigures> figures = new ArrayList<>();
             for (Future<RegionFigures> each : running) {
@@ -168,6 +211,10 @@ final class SystemRun {
     }
 
     private RegionFigures measure(String region, Line line, Target target) throws IOException, InterruptedException {
+        if (line.opsPerSecond() > 0) {
+            // Loads that began together would keep issuing their operations at the same moments.
+            Await.pause(Duration.ofNanos(ThreadLocalRandom.current().nextLong((long) (1e9 / line.opsPerSecond()))));
+        }
         LoadRun run = new LoadRun(GeoPlan.of(line), List.of(target));
         LoadReport report = run.run(plan.warmupSeconds(), plan.seconds());
         return RegionFigures.of(region, line, report, run.firstError());

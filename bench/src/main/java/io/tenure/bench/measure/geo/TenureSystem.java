@@ -16,6 +16,8 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.members.MemberChange;
 import io.tenure.protocol.TenureVersion;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -50,6 +52,8 @@ final class TenureSystem implements GeoSystem {
 
     private final Wan wan;
     private final List<String> holders;
+    private final FastWrites fastWrites;
+    private final Map<String, TenureClient> sharedClients = new HashMap<>();
     private final AllPorts ports;
     private final List<String> regions;
     private final ProcessCluster cluster;
@@ -60,7 +64,8 @@ final class TenureSystem implements GeoSystem {
     private final Map<Integer, Integer> peerRelayPorts = new HashMap<>();
 
     /** Starts the nodes. {@link #switchOnHolders} gives read leases to those in the regions {@code holders}. */
-    TenureSystem(Wan wan, ClusterPlan plan, List<String> holders) throws IOException {
+    TenureSystem(Wan wan, ClusterPlan plan, List<String> holders, FastWrites fastWrites) throws IOException {
+        this.fastWrites = fastWrites;
         this.wan = wan;
         this.holders = holders;
         regions = wan.matrix().regions();
@@ -71,15 +76,31 @@ final class TenureSystem implements GeoSystem {
         cluster = new ProcessCluster(plan, new Surroundings() {
             @Override
             public int peerPort(int from, int to, int peerPort) throws IOException {
-                return holders.isEmpty() ? wan.peerPort(from, to, peerPort) : peerRelayPort(to, peerPort);
+                return changesMembers() ? peerRelayPort(to, peerPort) : wan.peerPort(from, to, peerPort);
             }
 
             @Override
             public List<String> settings(int id) {
-                return holders.isEmpty() ? List.of() : ports.settings(id);
+                return changesMembers() ? ports.settings(id) : List.of();
+            }
+
+            @Override
+            public ClusterPlan planOf(int id, ClusterPlan all) {
+                return fastWrites.inUse() ? all.withJvmOption("-Djdk.net.hosts.file=" + hostsFile(all, id)) : all;
             }
         });
+        for (int id : cluster.ids()) {
+            Files.writeString(hostsFile(plan, id), Wan.loopbackOf(id) + " localhost\n");
+        }
         cluster.startAll();
+    }
+
+    private static Path hostsFile(ClusterPlan plan, int id) {
+        return plan.folder().resolve("hosts" + id);
+    }
+
+    private boolean changesMembers() {
+        return !holders.isEmpty() || fastWrites.inUse();
     }
 
     private int peerRelayPort(int id, int peerPort) throws IOException {
@@ -92,6 +113,7 @@ final class TenureSystem implements GeoSystem {
     /**
      * Once the members have changed, nodes and clients also use the addresses in the log, so those must lead through the emulated
      * network too. A node has only one client address there. It gets the route from the farthest region, which is nobody's shortcut.
+     * Where writes through Redis ports are measured, each node forwards them to that address by its own route.
      */
     private void advertiseRelays() throws IOException {
         try (TenureClient client =
@@ -101,21 +123,37 @@ final class TenureSystem implements GeoSystem {
                 String farthest = Collections.max(
                         regions,
                         Comparator.comparingDouble(other -> wan.matrix().roundTripMillis(other, region)));
+                int port = wan.openForClients(farthest, region, cluster.clientPort(id));
+                if (fastWrites.inUse()) {
+                    wan.openForEachNode(port, region, cluster.clientPort(id));
+                }
                 client.changeMembers(MemberChange.update(id)
                         .withPeerAddress("127.0.0.1:" + peerRelayPort(id, cluster.peerPort(id)))
-                        .withClientAddress(
-                                "127.0.0.1:" + wan.openForClients(farthest, region, cluster.clientPort(id))));
+                        .withClientAddress((fastWrites.inUse() ? "localhost:" : "127.0.0.1:") + port));
             }
         }
     }
 
     void switchOnHolders() throws IOException, InterruptedException {
-        if (!holders.isEmpty()) {
+        if (changesMembers()) {
             awaitWhole();
             advertiseRelays();
-            ReadLeases.set(cluster, holders.stream().map(regions::indexOf).toList(), true);
-            chosen.add("read leases in " + String.join(", ", holders));
         }
+        if (!holders.isEmpty()) {
+            List<String> prefixes = fastWrites.prefixes();
+            ReadLeases.setPrefixes(
+                    cluster, holders.stream().map(regions::indexOf).toList(), prefixes);
+            chosen.add("read leases in " + String.join(", ", holders)
+                    + (prefixes.isEmpty() ? "" : " for " + String.join(", ", prefixes) + ", in data format 4"));
+        }
+        if (fastWrites.earlyCommit()) {
+            chosen.add("early commit");
+        }
+    }
+
+    @Override
+    public FastWrites fastWrites() {
+        return fastWrites;
     }
 
     @Override
@@ -127,9 +165,10 @@ final class TenureSystem implements GeoSystem {
     @Override
     public void awaitNearestHolder(String region, String leader, Target client) throws InterruptedException {
         double leaderMillis = wan.matrix().roundTripMillis(region, leader);
-        if (holders.stream()
-                .anyMatch(holder ->
-                        wan.matrix().roundTripMillis(region, holder) < leaderMillis - HOLDER_GAIN_MILLIS_MIN)) {
+        if (fastWrites.prefixes().isEmpty()
+                && holders.stream()
+                        .anyMatch(holder ->
+                                wan.matrix().roundTripMillis(region, holder) < leaderMillis - HOLDER_GAIN_MILLIS_MIN)) {
             Await.await(
                     PATIENCE,
                     () -> readsWithin(client, leaderMillis) ? Boolean.TRUE : null,
@@ -146,7 +185,11 @@ final class TenureSystem implements GeoSystem {
 
     @Override
     public SystemNote note() {
-        return new SystemNote(NAME, version(), chosen, holders.isEmpty() ? List.of() : List.of(FORWARDING_CAVEAT));
+        return new SystemNote(
+                NAME,
+                version(),
+                chosen,
+                holders.isEmpty() || fastWrites.inUse() ? List.of() : List.of(FORWARDING_CAVEAT));
     }
 
     static String version() {
@@ -196,20 +239,30 @@ final class TenureSystem implements GeoSystem {
      */
     @Override
     public Target connect(String region, Line line) throws IOException, InterruptedException {
-        if (line.equals(Line.REDIS_GET)) {
-            Target redis = new RedisReader(wan.openForClients(region, region, ports.redis(regions.indexOf(region))));
+        if (line.access().client() == Line.Client.REDIS) {
+            Target redis = new RedisTarget(wan.openForClients(region, region, ports.redis(regions.indexOf(region))));
             Await.await(
                     PATIENCE,
                     () -> readsWithin(redis, (double) PATIENCE.toMillis()) ? Boolean.TRUE : null,
                     () -> "an answer of the Redis port in " + region + ". " + cluster.describe());
             return redis;
         }
+        if (!fastWrites.inUse()) {
+            return TenureTarget.of(connectSdk(region), line.reads());
+        }
+        if (!sharedClients.containsKey(region)) {
+            sharedClients.put(region, connectSdk(region));
+        }
+        return new SharedClient(sharedClients.get(region), line);
+    }
+
+    private TenureClient connectSdk(String region) throws IOException, InterruptedException {
         TenureClient client = TenureClient.connect(ClientOptions.of(addressesFrom(region)));
         Await.await(
                 PATIENCE,
                 () -> isComplete(client.status()) ? Boolean.TRUE : null,
                 () -> "an answer of every node to clients in " + region + ". " + cluster.describe());
-        return TenureTarget.of(client, line.reads());
+        return client;
     }
 
     private boolean isComplete(ClusterStatus status) {
@@ -255,6 +308,7 @@ final class TenureSystem implements GeoSystem {
 
     @Override
     public void close() {
+        sharedClients.values().forEach(TenureClient::close);
         cluster.close();
     }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.load.LoadReport;
 import io.tenure.bench.measure.geo.Timeline.Seen;
 import io.tenure.bench.measure.geo.Timeline.Step;
+import io.tenure.bench.measure.geo.network.Matrix;
 import io.tenure.bench.measure.geo.network.RoundTrips;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +60,8 @@ final class GeoReportTest {
                 trips,
                 Map.of("CPU", "two"),
                 Map.of("date", "today"),
-                List.of(new SystemResults(note, "a", figures, List.of(timelines), List.of("it was late"), List.of())),
+                List.of(new SystemResults(
+                        note, "a", figures, List.of(timelines), List.of("it was late"), List.of(), FastWrites.OFF)),
                 List.of("etcd is left out"),
                 List.of());
     }
@@ -92,7 +94,13 @@ final class GeoReportTest {
                 figures(Line.BOUNDED_GET, "c", 1));
         SystemNote note = new SystemNote("Tenure", "1", List.of(), List.of());
         SystemResults system = new SystemResults(
-                note, "a", figures, List.of(crash(900, "b"), crash(2_900, "b")), List.of(), List.of("c"));
+                note,
+                "a",
+                figures,
+                List.of(crash(900, "b"), crash(2_900, "b")),
+                List.of(),
+                List.of("c"),
+                FastWrites.OFF);
         GeoResults results = new GeoResults(
                 "Title",
                 "emulated",
@@ -102,7 +110,7 @@ final class GeoReportTest {
                 Map.of(),
                 List.of(system),
                 List.of(),
-                ReadLeaseGoals.of(system, trips));
+                Goals.of(system, trips));
 
         assertThat(GeoReport.of(results, "geo.png").markdown())
                 .contains(
@@ -121,6 +129,37 @@ final class GeoReportTest {
                 .filteredOn(goal -> goal.name().startsWith("write"))
                 .extracting(Goal::met)
                 .containsExactly(true, false, false);
+    }
+
+    @Test
+    void fastWritesAreJudgedByTheRoundTripsOfTheMatrix() throws Exception {
+        RoundTrips gcp3 = Matrix.of("gcp3").roundTrips();
+        FastWrites features = new FastWrites(true, List.of("config/"));
+        List<RegionFigures> figures = List.of(
+                figures(FastWrites.writesWithLeasedWrites().get(0), "europe-west1", 96),
+                figures(FastWrites.WRITES.get(3), "asia-northeast1", 160),
+                figures(features.leasedReads().get(0), "europe-west1", 1),
+                figures(FastWrites.OTHER_SCAN, "us-east1", 3),
+                figures(FastWrites.withoutWrites(FastWrites.OTHER_SCAN), "us-east1", 1),
+                figures(FastWrites.HOT_GET, "us-east1", 95));
+        SystemNote note = new SystemNote("Tenure", "1", List.of(), List.of());
+        SystemResults system = new SystemResults(
+                note, "us-east1", figures, List.of(crash(1_700, "b")), List.of(), gcp3.regions(), features);
+        List<Goal> goals = Goals.ofFastWrites(system, gcp3);
+
+        assertThat(goals)
+                .filteredOn(goal -> goal.measured() != null)
+                .map(goal -> goal.name() + " " + goal.limitText() + " " + goal.met())
+                .contains(
+                        "SET, with a leased write a second: p50, ms 97 true",
+                        "INCR Redis port: p50, ms 159 false",
+                        "GET of leased keys: p50, ms 1.50 true",
+                        "Scan of other keys: p50 above that without writes, ms 1 false",
+                        "GET of a hot key: p99, ms 105 true",
+                        "kill -9 of the leader: time until writes resume, ms 1,600 false");
+        GeoResults results =
+                new GeoResults("Title", "emulated", gcp3, gcp3, Map.of(), Map.of(), List.of(system), List.of(), goals);
+        assertThat(GeoReport.of(results, "geo.png").markdown()).contains("| europe-west1 | 96 ms | 1.0 ms |");
     }
 
     @Test

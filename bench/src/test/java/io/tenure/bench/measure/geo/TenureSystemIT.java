@@ -20,8 +20,8 @@ final class TenureSystemIT {
                 directory.resolve("m.matrix"),
                 "a a rtt=1\nb b rtt=1\nc c rtt=1\na b rtt=40\na c rtt=200\nb c rtt=40\n");
         try (Wan wan = new Wan(Matrix.of(matrix.toString()), 1);
-                TenureSystem system =
-                        new TenureSystem(wan, ClassArchive.plan(3, directory.resolve("nodes"), "geo"), List.of("c"))) {
+                TenureSystem system = new TenureSystem(
+                        wan, ClassArchive.plan(3, directory.resolve("nodes"), "geo"), List.of("c"), FastWrites.OFF)) {
             system.switchOnHolders();
             system.lead("a");
             // A client that began its search for the leader at a random address would take the detour in one of three

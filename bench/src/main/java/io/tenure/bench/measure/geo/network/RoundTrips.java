@@ -1,7 +1,11 @@
 package io.tenure.bench.measure.geo.network;
 
+import io.tenure.replica.placement.Distances;
+import io.tenure.replica.placement.Layout;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.ToDoubleBiFunction;
 
 /**
@@ -41,6 +45,24 @@ public record RoundTrips(List<String> regions, List<List<Double>> millis) {
                 others.stream().map(other -> between(leader, other)).sorted().toList();
         int needed = nodes.size() / 2;
         return needed == 0 ? 0 : distances.get(needed - 1);
+    }
+
+    /** The network time of a write with a voter in each region, as {@code kv placement} forecasts it. */
+    public double writeMillis(String client, String leader, List<String> holders, boolean earlyCommit) {
+        List<Integer> ids = regions.stream().map(regions::indexOf).toList();
+        SortedMap<Integer, SortedMap<Integer, Long>> nanos = new TreeMap<>();
+        for (int from : ids) {
+            nanos.put(from, new TreeMap<>());
+            ids.forEach(to ->
+                    nanos.get(from).put(to, Math.round(millis.get(from).get(to) * 1e6)));
+        }
+        Layout layout = new Layout(
+                new Distances(nanos),
+                ids,
+                regions.indexOf(leader),
+                holders.stream().map(regions::indexOf).toList(),
+                earlyCommit);
+        return layout.writeNanos(regions.indexOf(client)) / 1e6 + (client.equals(leader) ? between(client, leader) : 0);
     }
 
     /** The largest difference to what was wanted. */

@@ -5,6 +5,7 @@ import io.tenure.bench.relay.Cut;
 import io.tenure.bench.relay.LinkConditions;
 import io.tenure.bench.relay.RelayNet;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -30,6 +31,32 @@ public final class Wan implements Surroundings, AutoCloseable {
     /** The port at which a node reaches its peers in another region, or in its own. */
     public int openForNodes(String from, String to, int port) throws IOException {
         return net.open(node(from), node(to), port);
+    }
+
+    /**
+     * Lets each node reach a service by its own route, although all know it as {@code localhost:port}. Node i must resolve that name
+     * to {@link #loopbackOf loopbackOf(i)}.
+     */
+    public void openForEachNode(int port, String to, int targetPort) throws IOException {
+        for (int id = 0; id < matrix.regions().size(); id++) {
+            try {
+                net.open(
+                        node(matrix.regions().get(id)),
+                        node(to),
+                        targetPort,
+                        new InetSocketAddress(loopbackOf(id), port));
+            } catch (IOException e) {
+                throw new IOException(
+                        "cannot listen on " + loopbackOf(id) + ", " + e.getMessage()
+                                + ". On macOS, first run: sudo ifconfig lo0 alias " + loopbackOf(id),
+                        e);
+            }
+        }
+    }
+
+    /** The loopback address that only this node connects to. */
+    public static String loopbackOf(int id) {
+        return "127.0.0." + (id + 2);
     }
 
     /** The one port at which the nodes of all other regions reach this node. */

@@ -6,20 +6,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Compares a run that had read leases with what they are meant to achieve. */
-final class ReadLeaseGoals {
+/** Compares a run that had read leases or early commit with what they are meant to achieve. */
+final class Goals {
     private static final double READ_P50_MILLIS_MAX = 1.5;
     private static final double READ_P99_ABOVE_BOUNDED_MILLIS_MAX = 1;
     private static final double WRITE_ABOVE_FLOOR_MILLIS_MAX = 3;
     private static final double HOLDER_CRASH_MILLIS_MAX = 1_400;
     private static final double LEADER_CRASH_MILLIS_MAX = 2_800;
+    private static final double FAST_WRITE_ABOVE_BOUND_MILLIS_MAX = 4;
+    private static final double READ_SLOWDOWN_MILLIS_MAX = 1;
+    private static final double HOT_READ_ABOVE_COMMIT_MILLIS_MAX = 12;
+
+    /** A tenth above what version 0.2.0 takes on gcp3 without read leases, because elections are random. */
+    private static final double LEADER_CRASH_WITHOUT_HOLDERS_MILLIS_MAX = 1_600;
+
     private static final String ALL_REGIONS = "all";
 
     private final SystemResults system;
     private final RoundTrips trips;
     private final List<Goal> goals = new ArrayList<>();
 
-    private ReadLeaseGoals(SystemResults system, RoundTrips trips) {
+    private Goals(SystemResults system, RoundTrips trips) {
         this.system = system;
         this.trips = trips;
     }
@@ -29,13 +36,70 @@ final class ReadLeaseGoals {
         if (system.holders().isEmpty()) {
             return List.of();
         }
-        ReadLeaseGoals all = new ReadLeaseGoals(system, trips);
+        Goals all = new Goals(system, trips);
         all.reads(Line.DEFAULT_GET, "default get through the SDK");
         all.reads(Line.REDIS_GET, "GET through the Redis port");
         all.writes();
+        all.failures();
         all.fault(HolderCrash.NAME, "kill -9 of a holder", HOLDER_CRASH_MILLIS_MAX);
         all.fault(Faults.label(Faults.CRASH), "kill -9 of the leader", LEADER_CRASH_MILLIS_MAX);
         return all.goals;
+    }
+
+    /** The limits follow from the round trips that the matrix asks for, so that slow relays cannot raise them. */
+    static List<Goal> ofFastWrites(SystemResults system, RoundTrips wanted) {
+        Goals all = new Goals(system, wanted);
+        FastWrites.WRITES.forEach(all::fastWrite);
+        all.undisturbedRead(FastWrites.OTHER_GET);
+        all.undisturbedRead(FastWrites.OTHER_SCAN);
+        all.hotRead();
+        if (!system.fastWrites().prefixes().isEmpty()) {
+            FastWrites.writesWithLeasedWrites().forEach(all::fastWrite);
+            for (Line line : system.fastWrites().leasedReads()) {
+                system.holders().forEach(region -> all.median(line, region, READ_P50_MILLIS_MAX));
+            }
+        }
+        all.failures();
+        boolean awaitsHolders =
+                !system.holders().isEmpty() && system.fastWrites().covers(Line.SET);
+        all.fault(HolderCrash.NAME, "kill -9 of a holder", HOLDER_CRASH_MILLIS_MAX);
+        all.fault(
+                Faults.label(Faults.CRASH),
+                "kill -9 of the leader",
+                awaitsHolders ? LEADER_CRASH_MILLIS_MAX : LEADER_CRASH_WITHOUT_HOLDERS_MILLIS_MAX);
+        return all.goals;
+    }
+
+    private void fastWrite(Line line) {
+        for (String region : trips.regions()) {
+            median(
+                    line,
+                    region,
+                    Math.rint(line.floorMillis(trips, region, system)) + FAST_WRITE_ABOVE_BOUND_MILLIS_MAX);
+        }
+    }
+
+    private void median(Line line, String region, double millisMax) {
+        add(line.name() + ": p50, ms", region, system.figures(region, line).map(RegionFigures::p50Millis), millisMax);
+    }
+
+    private void undisturbedRead(Line line) {
+        for (String region : line.regions(trips.regions(), system.leader())) {
+            Optional<Double> slowdown = system.figures(region, line)
+                    .flatMap(busy -> system.figures(region, FastWrites.withoutWrites(line))
+                            .map(quiet -> busy.p50Millis() - quiet.p50Millis()));
+            add(line.name() + ": p50 above that without writes, ms", region, slowdown, READ_SLOWDOWN_MILLIS_MAX);
+        }
+    }
+
+    /** It waits for one commit at most. */
+    private void hotRead() {
+        String leader = system.leader();
+        add(
+                FastWrites.HOT_GET.name() + ": p99, ms",
+                leader,
+                system.figures(leader, FastWrites.HOT_GET).map(RegionFigures::p99Millis),
+                Math.rint(Line.SET.floorMillis(trips, leader, system)) + HOT_READ_ABOVE_COMMIT_MILLIS_MAX);
     }
 
     /** Reads are local only in the regions of the holders and of the leader. */
@@ -61,6 +125,9 @@ final class ReadLeaseGoals {
             Optional<Double> above = system.figures(region, Line.SET).map(writes -> writes.p50Millis() - floor);
             add("write: p50 above its floor, ms", region, above, WRITE_ABOVE_FLOOR_MILLIS_MAX);
         }
+    }
+
+    private void failures() {
         double failed = system.figures().stream()
                 .mapToDouble(each -> (double) (each.errors() + each.unknown()))
                 .sum();

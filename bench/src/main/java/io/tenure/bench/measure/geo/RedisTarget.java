@@ -1,6 +1,7 @@
 package io.tenure.bench.measure.geo;
 
 import io.tenure.bench.load.Target;
+import io.tenure.client.logic.Result.Failure;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -15,10 +16,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Sends GET to a Redis port on this machine. Like a pooled Redis client, it has one command in flight on each connection. Keys and
+ * Sends commands to a Redis port on this machine. Like a pooled Redis client, it has one command in flight on each connection. Keys and
  * values must be ASCII without line breaks, as those of a load are.
  */
-final class RedisReader implements Target {
+final class RedisTarget implements Target {
     private static final int TIMEOUT_MILLIS = 20_000;
 
     private final int port;
@@ -27,22 +28,31 @@ final class RedisReader implements Target {
 
     private record Connection(Socket socket, BufferedReader in) {}
 
-    RedisReader(int port) {
+    RedisTarget(int port) {
         this.port = port;
     }
 
     @Override
     public CompletableFuture<?> set(String key, String value) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("this client only reads"));
+        return send("SET", key, value);
     }
 
     @Override
     public CompletableFuture<String> get(String key) {
+        return send("GET", key);
+    }
+
+    @Override
+    public CompletableFuture<Judged> increment(String key) {
+        return send("INCR", key).thenApply(sum -> new Judged(true, 0));
+    }
+
+    private CompletableFuture<String> send(String... words) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
                         Connection connection = idle.pollFirst();
-                        return get(connection != null ? connection : connect(), key);
+                        return call(connection != null ? connection : connect(), words);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e.getMessage(), e);
                     }
@@ -58,15 +68,22 @@ final class RedisReader implements Target {
                 socket, new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII)));
     }
 
-    private String get(Connection connection, String key) throws IOException {
+    private String call(Connection connection, String... words) throws IOException {
         try {
-            String command = "*2\r\n$3\r\nGET\r\n$" + key.length() + "\r\n" + key + "\r\n";
-            connection.socket.getOutputStream().write(command.getBytes(StandardCharsets.US_ASCII));
+            StringBuilder command = new StringBuilder("*" + words.length + "\r\n");
+            for (String word : words) {
+                command.append('$')
+                        .append(word.length())
+                        .append("\r\n")
+                        .append(word)
+                        .append("\r\n");
+            }
+            connection.socket.getOutputStream().write(command.toString().getBytes(StandardCharsets.US_ASCII));
             String head = readLine(connection);
-            if (!head.startsWith("$")) {
+            if (head.startsWith("-")) {
                 throw new IOException("the Redis port answered " + head);
             }
-            String value = head.equals("$-1") ? null : readLine(connection);
+            String value = head.startsWith("$") && !head.equals("$-1") ? readLine(connection) : null;
             idle.addFirst(connection);
             return value;
         } catch (IOException e) {
@@ -85,10 +102,10 @@ final class RedisReader implements Target {
 
     @Override
     public Failure failure(Throwable error) {
-        return Failure.NOT_DONE;
+        return Failure.UNKNOWN;
     }
 
-    /** Call it when no read is in flight. */
+    /** Call it when no command is in flight. */
     @Override
     public void close() {
         threads.shutdownNow();

@@ -1,0 +1,48 @@
+package io.tenure.bench.measure.geo;
+
+import io.tenure.bench.load.Target;
+import io.tenure.bench.load.TenureTarget;
+import io.tenure.client.KeyRange;
+import io.tenure.client.Scan;
+import io.tenure.client.TenureClient;
+import io.tenure.client.logic.Result.Failure;
+import java.util.concurrent.CompletableFuture;
+
+/** One load's use of an SDK client that outlives it, and so keeps the round trips that it has measured. */
+final class SharedClient implements Target {
+    private final TenureClient client;
+    private final Target target;
+    private final Line.Access access;
+
+    SharedClient(TenureClient client, Line line) {
+        this.client = client;
+        target = TenureTarget.of(client, line.reads());
+        access = line.access();
+    }
+
+    @Override
+    public CompletableFuture<?> set(String key, String value) {
+        return target.set(key, value);
+    }
+
+    @Override
+    public CompletableFuture<String> get(String key) {
+        return access.client() == Line.Client.SCAN
+                ? client.scanAsync(Scan.of(KeyRange.prefix(access.keyPrefix()))).thenApply(page -> "")
+                : target.get(key);
+    }
+
+    @Override
+    public CompletableFuture<Judged> increment(String key) {
+        return target.increment(key);
+    }
+
+    @Override
+    public Failure failure(Throwable error) {
+        return target.failure(error);
+    }
+
+    /** Leaves the client open for the next load. */
+    @Override
+    public void close() {}
+}
