@@ -17,6 +17,9 @@ import java.util.List;
  * @param jvmOptions heap, collector and the like; {@link JvmOptions} has some
  */
 public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> settings, List<String> jvmOptions) {
+    /** The setting that puts a new cluster into data format 4. */
+    public static final String FORMAT_4 = "dataFormat: 4";
+
     /** First version that knows the flag that silences its notice on sun.misc.Unsafe. */
     private static final int UNSAFE_NOTICE_JDK = 23;
 
@@ -39,6 +42,11 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
         List<String> options = new ArrayList<>(jvmOptions);
         options.add(option);
         return new ClusterPlan(nodes, nodeJar, folder, settings, options);
+    }
+
+    /** The same with another {@code node.jar}. */
+    public ClusterPlan withNodeJar(Path jar) {
+        return new ClusterPlan(nodes, jar, folder, settings, jvmOptions);
     }
 
     /** All that the JVM of a node is told. */

@@ -136,7 +136,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Makes nodes run another {@code node.jar}, from their next start on. */
     public void changeProgram(Path nodeJar) {
-        plan = new ClusterPlan(plan.nodes(), nodeJar, plan.folder(), plan.settings(), plan.jvmOptions());
+        plan = plan.withNodeJar(nodeJar);
     }
 
     /**
@@ -362,13 +362,18 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Waits until a leader has committed a configuration in which exactly these nodes are members, and all of them vote. */
     public void awaitVoters(List<Integer> ids, Duration patience) throws InterruptedException {
+        awaitMembers(ids, Set.of(), patience);
+    }
+
+    /** Does the same where some of the members are learners. */
+    public void awaitMembers(List<Integer> ids, Set<Integer> learners, Duration patience) throws InterruptedException {
         // A status lists the newest configuration, which is committed once the commit index has reached the last index
         // of that status.
         AtomicReference<NodeStatus> first = new AtomicReference<>();
         Await.await(
                 patience,
                 () -> leader().flatMap(leader -> report(leader.id()))
-                        .filter(status -> hasVoters(status, ids))
+                        .filter(status -> hasMembers(status, ids, learners))
                         .filter(status -> status.getCommitIndex()
                                 >= first.updateAndGet(
                                                 old -> old != null && old.getTerm() == status.getTerm() ? old : status)
@@ -377,10 +382,26 @@ public final class ProcessCluster implements AutoCloseable {
                 () -> "the voters " + ids + ". " + describe());
     }
 
-    private static boolean hasVoters(NodeStatus status, List<Integer> ids) {
+    private static boolean hasMembers(NodeStatus status, List<Integer> ids, Set<Integer> learners) {
         return status.getMembersCount() == ids.size()
                 && status.getMembersList().stream()
-                        .allMatch(member -> member.getRole() == MemberRole.VOTER && ids.contains(member.getNodeId()));
+                        .allMatch(member -> member.getRole()
+                                        == (learners.contains(member.getNodeId())
+                                                ? MemberRole.LEARNER
+                                                : MemberRole.VOTER)
+                                && ids.contains(member.getNodeId()));
+    }
+
+    /** If the settings have {@link ClusterPlan#FORMAT_4}, waits until the leader has applied that upgrade. */
+    public void awaitFormat(Duration patience) throws InterruptedException {
+        if (plan.settings().contains(ClusterPlan.FORMAT_4)) {
+            Await.await(
+                    patience,
+                    () -> leader().flatMap(leader -> report(leader.id()))
+                            .filter(status -> status.getNumbersOrDefault("format", 0) == 4)
+                            .orElse(null),
+                    () -> "data format 4. " + describe());
+        }
     }
 
     /** Waits for a leader that a majority acknowledges. */

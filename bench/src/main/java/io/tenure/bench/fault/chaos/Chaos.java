@@ -1,17 +1,8 @@
 package io.tenure.bench.fault.chaos;
 
 import io.tenure.bench.fault.transactions.MixedLoad;
-import io.tenure.bench.load.Latencies;
-import io.tenure.bench.load.Load;
-import io.tenure.bench.load.LoadPlan;
-import io.tenure.bench.load.Target;
-import io.tenure.bench.load.TenureTarget;
-import io.tenure.bench.load.Workload;
 import io.tenure.bench.process.LogArchive;
 import io.tenure.client.ClientOptions;
-import io.tenure.client.ReadMode;
-import io.tenure.client.ReadOptions;
-import io.tenure.client.TenureClient;
 import io.tenure.history.History;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,18 +15,18 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** Injects one fault after the other under load, and judges what clients and disks tell of it. */
 public final class Chaos {
     private static final String HOT_KEY_PREFIX = "hot";
-    private static final String COLD_KEY_PREFIX = "cold";
+
     /** Writes, and as many reads, that must be acknowledged between two faults. */
     private static final long EACH_BETWEEN = 60;
     /** Operations that must be acknowledged around each fault. */
     private static final long AROUND_MIN = 100;
 
-    private static final int OUTSTANDING_OF_CLIENT = 4;
     /** Makes about 400 requests a second. */
     private static final Duration MIXED_PAUSE = Duration.ofMillis(150);
 
@@ -43,6 +34,8 @@ public final class Chaos {
     private final Arena arena;
     private final Faults faults;
     private final Holders holders;
+    private final ChaosLoads loads;
+    private final ChaosSetup setup;
     private final FaultTable table = new FaultTable();
     private final List<String> violations = new ArrayList<>();
     private final Consumer<String> progress;
@@ -53,12 +46,10 @@ public final class Chaos {
      * What came of it.
      *
      * @param violations a sentence each; empty if everything is as it should be
-     * @param errors operations that were certainly not done
-     * @param unknown operations that may or may not have been done
      * @param holderReads reads that followers served under a read lease, at least
      */
     public record Result(
-            FaultTable table, History history, List<String> violations, long errors, long unknown, long holderReads) {}
+            FaultTable table, History history, List<String> violations, ChaosLoads.Counts counts, long holderReads) {}
 
     /**
      * Prepares; the nodes are running.
@@ -81,6 +72,8 @@ public final class Chaos {
                 HOT_KEY_PREFIX);
         this.faults = new Faults(arena);
         this.holders = new Holders(arena);
+        this.loads = new ChaosLoads(plan, arena);
+        this.setup = cluster.setup();
     }
 
     /**
@@ -99,50 +92,16 @@ public final class Chaos {
 
     private Result run(MixedLoad mixed) throws IOException, InterruptedException {
         arena.cluster().awaitLeader(Arena.PATIENCE);
-        List<TenureTarget> targets = new ArrayList<>();
-        List<Load> loads = new ArrayList<>();
-        try {
-            int hot = plan.clients() / 2;
-            // Some only read: where writes wait, those that write have nothing left to read with.
-            int readers = hot / 2;
-            // The first load reads at the leader in any case, so that the history compares its values with those of
-            // holders.
-            ReadMode reads = plan.readLeases() ? ReadMode.FOLLOWER : ReadMode.LEASE;
-            loads.add(load(
-                    Workload.MIXED, HOT_KEY_PREFIX, plan.hotKeys(), connect(hot - readers, ReadMode.LEASE, targets)));
-            if (readers > 0) {
-                loads.add(load(Workload.GET, HOT_KEY_PREFIX, plan.hotKeys(), connect(readers, reads, targets)));
-            }
-            loads.add(load(
-                    Workload.MIXED, COLD_KEY_PREFIX, plan.coldKeys(), connect(plan.clients() - hot, reads, targets)));
-            loads.forEach(Load::start);
-            arena.awaitServed(EACH_BETWEEN);
-            if (plan.mixed()) {
-                // Only now, so that there are keys from before the switch of formats.
-                mixed.start(() -> ClientOptions.of(arena.cluster().addresses()));
-            }
-            if (plan.readLeases()) {
-                faults.useRelays();
-                holders.restore();
-            }
+        try (loads;
+                holders) {
+            prepare(mixed);
             injectAll();
             holders.close();
             if (plan.mixed()) {
                 mixed.stop();
                 mixed.summary().forEach(progress);
             }
-            for (Load load : loads) {
-                if (!load.stop(Arena.PATIENCE)) {
-                    violations.add("operations without outcome after " + Arena.PATIENCE.toSeconds() + " s");
-                }
-                if (load.invalid() != null) {
-                    violations.add("a node refused an operation for good: "
-                            + load.invalid().getMessage());
-                }
-            }
-        } finally {
-            holders.close();
-            targets.forEach(Target::close);
+            violations.addAll(loads.stop());
         }
         if (plan.readLeases() && holders.served() == 0) {
             violations.add("no read was served under a read lease, so this run has not checked read leases");
@@ -150,35 +109,40 @@ public final class Chaos {
         violations.addAll(arena.machines().relayBypasses());
         History history = arena.tally().history();
         violations.addAll(mixed.problems(arena.archive(), history));
-        return new Result(
-                table,
-                history,
-                violations,
-                loads.stream().mapToLong(Load::errors).sum(),
-                loads.stream().mapToLong(Load::unknown).sum(),
-                holders.served());
+        return new Result(table, history, violations, loads.counts(), holders.served());
     }
 
-    private List<TenureTarget> connect(int clients, ReadMode reads, List<TenureTarget> all) {
-        List<TenureTarget> targets = new ArrayList<>();
-        for (int i = 0; i < clients; i++) {
-            targets.add(TenureTarget.of(TenureClient.connect(arena.cluster().addresses()), ReadOptions.of(reads)));
+    private void prepare(MixedLoad mixed) throws IOException, InterruptedException {
+        arena.cluster().awaitFormat(Arena.PATIENCE);
+        if (setup.regions().isPresent() || setup.prefixLeases()) {
+            // Before any client can learn an address that leads past the delays.
+            arena.awaitRecovered();
+            faults.useRelays();
         }
-        all.addAll(targets);
-        return targets;
+        if (setup.prefixLeases()) {
+            faults.addLearner();
+            arena.awaitRecovered();
+        }
+        loads.start();
+        arena.awaitServed(EACH_BETWEEN);
+        if (plan.mixed()) {
+            // Only now, so that there can be keys from before the switch of formats.
+            AtomicInteger clients = new AtomicInteger();
+            mixed.start(() -> ClientOptions.of(arena.machines().addressesFor(clients.getAndIncrement())));
+        }
+        if (plan.readLeases()) {
+            faults.useRelays();
+        }
+        restoreHolders();
     }
 
-    private Load load(Workload workload, String keyPrefix, int keys, List<TenureTarget> targets) {
-        int clients = targets.size();
-        LoadPlan load = new LoadPlan(
-                workload,
-                clients * OUTSTANDING_OF_CLIENT,
-                plan.opsPerSecond() * clients / plan.clients(),
-                keys,
-                keyPrefix,
-                0,
-                true);
-        return new Load(load, targets, new Latencies(), arena.tally()::add);
+    private void restoreHolders() throws InterruptedException {
+        if (plan.readLeases()) {
+            holders.restore();
+        }
+        if (plan.readLeases() || setup.earlyCommit()) {
+            holders.readAtEachMember();
+        }
     }
 
     private void injectAll() throws IOException, InterruptedException {
@@ -213,8 +177,9 @@ public final class Chaos {
             whom = faults.inject(kind);
             arena.awaitRecovered();
             recoveredAt = arena.tally().acknowledged();
-            if (plan.readLeases()) {
-                holders.restore();
+            restoreHolders();
+            if (kind.changesMembers() && setup.regions().isPresent()) {
+                loads.reconnect();
             }
             arena.awaitServed(EACH_BETWEEN);
             if (plan.readLeases()) {

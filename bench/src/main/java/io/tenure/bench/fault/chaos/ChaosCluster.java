@@ -10,9 +10,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Node processes that reach each other through relays and, where asked for, have disks that can be filled: file systems of
@@ -32,6 +36,13 @@ public final class ChaosCluster implements AutoCloseable {
     /** For each node that was added, its output since it has been behind its relay. */
     private final Map<Integer, NodeOutput> outputsBehindRelay = new TreeMap<>();
 
+    private final ChaosSetup setup;
+    private final Optional<Geography> geography;
+    private final Set<Integer> learners = new HashSet<>();
+
+    /** The nodes that run the old build, if there is one: node 1, and each that replaces such a node. */
+    private final Set<Integer> oldNodes = new HashSet<>();
+
     private final Path folder;
     private final boolean smallDisks;
     private final ProcessCluster processes;
@@ -46,15 +57,20 @@ public final class ChaosCluster implements AutoCloseable {
      * @param metrics whether nodes get HTTP ports, which a plan with read leases needs
      * @throws IOException if that is not possible here, or there are no free ports
      */
-    public ChaosCluster(ClusterPlan plan, long seed, boolean smallDisks, boolean metrics) throws IOException {
+    public ChaosCluster(ClusterPlan plan, long seed, boolean smallDisks, boolean metrics, ChaosSetup setup)
+            throws IOException {
+        this.setup = setup;
         this.smallDisks = smallDisks;
         folder = plan.folder();
         net = new RelayNet(seed);
+        geography = setup.regions().map(matrix -> new Geography(matrix, net));
+        setup.oldBuild().ifPresent(build -> oldNodes.add(1));
         Runtime.getRuntime().addShutdownHook(hook);
         boolean done = false;
         try {
             for (int id = 0; id < plan.nodes(); id++) {
                 mount(id);
+                place(id);
             }
             processes = new ProcessCluster(plan, new Surroundings() {
                 @Override
@@ -69,7 +85,21 @@ public final class ChaosCluster implements AutoCloseable {
 
                 @Override
                 public List<String> settings(int id) {
-                    return metrics ? List.of("http: {port: " + httpPort(id) + "}") : List.of();
+                    List<String> lines = new ArrayList<>();
+                    if (metrics) {
+                        lines.add("http: {port: " + httpPort(id) + "}");
+                    }
+                    if (setup.earlyCommit() && !oldNodes.contains(id)) {
+                        lines.add("earlyCommit: true");
+                    }
+                    return lines;
+                }
+
+                @Override
+                public ClusterPlan planOf(int id, ClusterPlan all) {
+                    return oldNodes.contains(id)
+                            ? all.withNodeJar(setup.oldBuild().orElseThrow().resolve(ChaosSetup.NODE_JAR))
+                            : all;
                 }
             });
             done = true;
@@ -78,6 +108,10 @@ public final class ChaosCluster implements AutoCloseable {
                 closeSurroundings();
             }
         }
+    }
+
+    private void place(int id) {
+        geography.ifPresent(map -> map.place(id, map.region(id)));
     }
 
     private void mount(int id) throws IOException {
@@ -112,8 +146,46 @@ public final class ChaosCluster implements AutoCloseable {
 
     /** Prepares a node that replaces a member once it is started, and returns its ID. */
     int addReplacementOf(int member) throws IOException {
-        mount(processes.nextId());
+        int id = processes.nextId();
+        mount(id);
+        geography.ifPresent(map -> map.place(id, map.regionOfNode(member)));
+        if (oldNodes.contains(member)) {
+            oldNodes.add(id);
+        }
         return processes.addNode("--replaces", Integer.toString(member));
+    }
+
+    /** Prepares a node that stays a learner, and returns its ID. */
+    int addLearner() throws IOException {
+        int id = processes.nextId();
+        mount(id);
+        place(id);
+        learners.add(id);
+        return processes.addNode();
+    }
+
+    Set<Integer> learners() {
+        return learners;
+    }
+
+    ChaosSetup setup() {
+        return setup;
+    }
+
+    /** The client address that belongs into the member list. */
+    String advertisedAddress(int id) {
+        return geography
+                .map(map -> map.advertisedAddress(id, processes.clientPort(id)))
+                .orElse(processes.address(id));
+    }
+
+    /** The addresses of all members, as seen from the region of the client with this number. Any thread may call it. */
+    String addressesFor(int client) {
+        return geography
+                .map(map -> processes.ids().stream()
+                        .map(id -> map.address(map.region(client), id, processes.clientPort(id)))
+                        .collect(Collectors.joining(",")))
+                .orElse(processes.addresses());
     }
 
     /**

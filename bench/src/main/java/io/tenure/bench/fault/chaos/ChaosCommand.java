@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -61,8 +62,8 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(names = "--clients", paramLabel = "N", description = "SDK clients (${DEFAULT-VALUE})")
     private int clients = 24;
 
-    @Option(names = "--rate", paramLabel = "R", description = "operations per second (${DEFAULT-VALUE})")
-    private double rate = 1000;
+    @Option(names = "--rate", paramLabel = "R", description = "operations per second (1000, or 200 with --regions)")
+    private Double rate;
 
     @Option(names = "--hot-keys", paramLabel = "N", description = "keys of one half of the clients (${DEFAULT-VALUE})")
     private int hotKeys = 4;
@@ -79,20 +80,31 @@ public final class ChaosCommand implements Callable<Integer> {
                     "give all members read leases, read at each of them, and add the fault switch-read-lease; fails if no read was served under a read lease")
     private boolean readLeases;
 
+    @Mixin
+    private SetupOptions setupOptions;
+
+    private ChaosSetup setup;
+
     @Option(names = "--history", paramLabel = "FILE", description = "keep the history")
     private Path historyFile;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        setup = setupOptions.setup(cluster);
+        readLeases |= setup.prefixLeases();
         checkNumbers();
-        ClusterPlan clusterPlan = cluster.plan("chaos", SETTINGS, JVM_OPTIONS);
+        List<String> settings = new ArrayList<>(SETTINGS);
+        if (setupOptions.needsFormat4()) {
+            settings.add(ClusterPlan.FORMAT_4);
+        }
+        ClusterPlan clusterPlan = cluster.plan("chaos", settings, JVM_OPTIONS);
         ChaosPlan plan = plan(faults == null ? allFaults() : parsedFaults());
         boolean smallDisks = plan.faults().stream().anyMatch(FaultKind::fillsDisk)
                 && ChaosCluster.canMountDisks(clusterPlan.folder());
         System.out.println(
                 "seed " + plan.seed() + ", " + clusterPlan.nodes() + " nodes, data in " + clusterPlan.folder());
         Chaos.Result result;
-        try (ChaosCluster chaos = new ChaosCluster(clusterPlan, plan.seed(), smallDisks, readLeases)) {
+        try (ChaosCluster chaos = new ChaosCluster(clusterPlan, plan.seed(), smallDisks, readLeases, setup)) {
             chaos.processes().startAll();
             result = Chaos.run(plan, chaos, System.out::println);
             if (!result.violations().isEmpty()) {
@@ -107,11 +119,15 @@ public final class ChaosCommand implements Callable<Integer> {
         return report(result, clusterPlan.folder());
     }
 
+    private double rate() {
+        return rate != null ? rate : setup.regions().isPresent() ? 200 : 1000;
+    }
+
     private void checkNumbers() {
         if (!(minutes > 0)) {
             throw cluster.refusal("--minutes must be greater than 0");
         }
-        if (clients < 2 || hotKeys < 1 || coldKeys < 1 || !(rate > 0)) {
+        if (clients < 2 || hotKeys < 1 || coldKeys < 1 || !(rate() > 0)) {
             throw cluster.refusal("--clients must be at least 2, --hot-keys and --cold-keys 1, --rate greater than 0");
         }
         if (cluster.nodes() < 3) {
@@ -120,6 +136,13 @@ public final class ChaosCommand implements Callable<Integer> {
         if (parsedFaults().stream().anyMatch(FaultKind::changesMembers) && plain) {
             throw cluster.refusal(
                     "--plain cannot be combined with the replace faults, because they upgrade the storage format");
+        }
+        if (plain && (setup.regions().isPresent() || setupOptions.needsFormat4())) {
+            throw cluster.refusal(
+                    "--plain cannot be combined with --regions, --prefix-leases or --binary-values, because they upgrade the storage format");
+        }
+        if (parsedFaults().contains(FaultKind.CHANGE_PREFIXES) && !setup.prefixLeases()) {
+            throw cluster.refusal("the fault change-prefixes needs --prefix-leases");
         }
         if (readLeases && plain) {
             throw cluster.refusal(
@@ -134,6 +157,7 @@ public final class ChaosCommand implements Callable<Integer> {
         return Stream.of(FaultKind.values())
                 .filter(kind -> !(plain && kind.changesMembers()))
                 .filter(kind -> readLeases || kind != FaultKind.SWITCH_READ_LEASE)
+                .filter(kind -> setup.prefixLeases() || kind != FaultKind.CHANGE_PREFIXES)
                 .toList();
     }
 
@@ -153,7 +177,7 @@ public final class ChaosCommand implements Callable<Integer> {
                 kinds,
                 Duration.ofMillis(cluster.leaseMillis()),
                 clients,
-                rate,
+                rate(),
                 hotKeys,
                 coldKeys,
                 !plain,
@@ -161,6 +185,7 @@ public final class ChaosCommand implements Callable<Integer> {
     }
 
     private int report(Chaos.Result result, Path folder) throws IOException {
+        ChaosLoads.Counts counts = result.counts();
         System.out.println();
         result.table().lines().forEach(System.out::println);
         System.out.printf(
@@ -169,8 +194,20 @@ public final class ChaosCommand implements Callable<Integer> {
                 result.table().times(),
                 result.history().count(Operation.Kind.WRITE, Operation.Outcome.OK),
                 result.history().count(Operation.Kind.READ, Operation.Outcome.OK),
-                result.errors(),
-                result.unknown());
+                counts.errors(),
+                counts.unknown());
+        if (setup.earlyCommit()) {
+            System.out.printf(
+                    Locale.ROOT,
+                    "%d of %d SETs of this version's clients were confirmed early (%.0f%%).%n",
+                    counts.earlyWrites(),
+                    counts.writes(),
+                    100.0 * counts.earlyWrites() / counts.writes());
+        }
+        if (setup.oldBuild().isPresent()) {
+            System.out.println(
+                    "The history has " + counts.oldClientOperations() + " acknowledged operations of the old client.");
+        }
         if (readLeases) {
             System.out.println("Holders served at least " + result.holderReads()
                     + " reads under their read leases (tenure_read_lease_reads_total).");

@@ -73,7 +73,9 @@ public enum FaultKind {
     /** A node is killed for good, and is replaced in the same way. */
     REPLACE_DEAD,
     /** A follower's read lease is switched off and on again, each time while that follower is isolated, stopped, or healthy. */
-    SWITCH_READ_LEASE;
+    SWITCH_READ_LEASE,
+    /** The prefixes of a follower's or learner's read lease change twice, in the same circumstances. */
+    CHANGE_PREFIXES;
 
     /** As the command line and the table have it: {@code kill-leader}. */
     public String label() {

@@ -23,6 +23,10 @@ final class Faults {
         members.useRelays();
     }
 
+    void addLearner() throws IOException, InterruptedException {
+        members.addLearner();
+    }
+
     /**
      * Injects a fault and takes it away; the cluster may still be recovering when this returns.
      *
@@ -64,6 +68,7 @@ final class Faults {
             case REPLACE_FOLLOWER -> members.replaceFollower();
             case REPLACE_DEAD -> members.replaceDead();
             case SWITCH_READ_LEASE -> members.switchReadLease();
+            case CHANGE_PREFIXES -> members.changePrefixes();
         };
     }
 }

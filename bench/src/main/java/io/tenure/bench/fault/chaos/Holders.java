@@ -13,7 +13,10 @@ import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,41 +25,79 @@ import java.util.regex.Pattern;
  * it would hardly ever ask a holder that is stopped or cut off. One thread controls it.
  */
 final class Holders implements AutoCloseable {
+    /** These keys are written seldom, so that holders of them leave room for early commit. */
+    static final String CONFIG_KEY_PREFIX = "config/";
+
+    static final int CONFIG_KEYS = 4;
+
+    /** Some cover only a part of the keys that each holder is asked for. */
+    static final List<List<String>> QUIET_PREFIXES =
+            List.of(List.of("config/"), List.of("config/0", "config/1"), List.of("config/1", "config/2", "unused/"));
+
+    static final List<List<String>> BUSY_PREFIXES = List.of(List.of(), List.of("hot"), List.of("hot0", "tx-"));
+
+    private static final Duration READ_PAUSE = Duration.ofMillis(2);
+
+    /** Between regions, a stale value would be visible for tens of milliseconds. */
+    private static final Duration READ_PAUSE_WITH_REGIONS = Duration.ofMillis(15);
+
     private static final Duration RECONNECT_PAUSE = Duration.ofMillis(50);
     private static final String METRIC = "tenure_read_lease_reads_total";
     private static final Pattern SERVED = Pattern.compile("^" + METRIC + " (\\S+)$", Pattern.MULTILINE);
 
     private final Arena arena;
     private final ProcessCluster cluster;
-    private final Map<Integer, Thread> readers = new HashMap<>();
+    private final Map<Reading, Thread> readers = new HashMap<>();
+    private final Set<Integer> switchedOn = new HashSet<>();
     /** The counter starts at zero in each process. */
     private final Map<Long, Long> servedByPid = new HashMap<>();
+
+    private record Reading(int node, String keyPrefix, int keys) {}
 
     Holders(Arena arena) {
         this.arena = arena;
         this.cluster = arena.cluster();
     }
 
-    /** Switches on the members that are off, such as new ones, and waits for their leases, so that the next fault hits holders. */
+    /** Switches on new members, and waits for their leases, so that the next fault hits holders. */
     void restore() throws InterruptedException {
-        ReadLeases.set(cluster, cluster.ids(), true);
-        ReadLeases.awaitGranted(cluster);
         for (int id : cluster.ids()) {
-            readers.computeIfAbsent(id, this::startReader);
+            if (switchedOn.add(id)) {
+                switchOn(arena, id);
+            }
+        }
+        ReadLeases.awaitGranted(cluster);
+    }
+
+    static void switchOn(Arena arena, int id) {
+        if (arena.machines().setup().prefixLeases()) {
+            ReadLeases.setPrefixes(arena.cluster(), List.of(id), QUIET_PREFIXES.get(id % QUIET_PREFIXES.size()));
+        } else {
+            ReadLeases.set(arena.cluster(), List.of(id), true);
         }
     }
 
-    private Thread startReader(int id) {
-        Thread reader = new Thread(() -> keepReading(id), "holder-reader-" + id);
+    /** These reads are not delayed, so they also catch a node that has yet to hear of a write that was confirmed early. */
+    void readAtEachMember() {
+        for (int id : cluster.ids()) {
+            readers.computeIfAbsent(new Reading(id, arena.hotKeyPrefix(), arena.hotKeys()), this::startReader);
+            if (arena.machines().setup().prefixLeases()) {
+                readers.computeIfAbsent(new Reading(id, CONFIG_KEY_PREFIX, CONFIG_KEYS), this::startReader);
+            }
+        }
+    }
+
+    private Thread startReader(Reading reading) {
+        Thread reader = new Thread(() -> keepReading(reading), "holder-reader-" + reading.node());
         reader.setDaemon(true);
         reader.start();
         return reader;
     }
 
-    private void keepReading(int id) {
+    private void keepReading(Reading reading) {
         try {
-            while (cluster.ids().contains(id)) {
-                readWhileConnected(id);
+            while (cluster.ids().contains(reading.node())) {
+                readWhileConnected(reading);
                 Await.pause(RECONNECT_PAUSE);
             }
         } catch (InterruptedException e) {
@@ -64,13 +105,14 @@ final class Holders implements AutoCloseable {
         }
     }
 
-    private void readWhileConnected(int id) throws InterruptedException {
+    private void readWhileConnected(Reading reading) throws InterruptedException {
         try (StubbornReader reader = new StubbornReader(
-                "holder" + id,
-                HostPort.parse(cluster.address(id)),
-                arena.hotKeyPrefix(),
-                arena.hotKeys(),
+                "holder" + reading.node(),
+                HostPort.parse(cluster.address(reading.node())),
+                reading.keyPrefix(),
+                reading.keys(),
                 ReadMode.FOLLOWER,
+                arena.machines().setup().regions().isPresent() ? READ_PAUSE_WITH_REGIONS : READ_PAUSE,
                 arena.tally()::addUncounted)) {
             reader.awaitDisconnection();
         } catch (IOException e) {

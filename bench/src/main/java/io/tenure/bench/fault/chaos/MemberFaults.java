@@ -10,6 +10,7 @@ import io.tenure.client.members.Member;
 import io.tenure.client.members.MemberChange;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Replaces a member over slow links, or switches its read lease, and breaks nodes while that is in progress. */
@@ -33,41 +34,70 @@ final class MemberFaults {
 
     String replaceFollower() throws IOException, InterruptedException {
         useRelays();
-        return replace(arena.otherThan(arena.leader().id()));
+        return replace(voterOtherThan(arena.leader().id()));
     }
 
     String replaceDead() throws IOException, InterruptedException {
         useRelays();
-        int dead = arena.otherThan(-1);
+        int dead = voterOtherThan(-1);
         cluster.kill(dead);
         return replace(dead);
     }
 
+    private int voterOtherThan(int id) {
+        return arena.others(id).stream()
+                .filter(other -> !arena.machines().learners().contains(other))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Call {@link #useRelays} first. */
+    void addLearner() throws IOException, InterruptedException {
+        int added = arena.machines().addLearner();
+        cluster.start(added);
+        cluster.awaitMembers(cluster.ids(), arena.machines().learners(), Arena.PATIENCE);
+        cluster.awaitCaughtUp(added, Arena.PATIENCE);
+        moveBehindRelay(added);
+    }
+
+    /** The holder first gets prefixes that are written all the time, and then some that are written seldom. */
+    String changePrefixes() throws IOException, InterruptedException {
+        int holder = arena.otherThan(arena.leader().id());
+        List<String> steps = new ArrayList<>();
+        for (List<List<String>> choices : List.of(Holders.BUSY_PREFIXES, Holders.QUIET_PREFIXES)) {
+            List<String> prefixes = choices.get(arena.random().nextInt(choices.size()));
+            String state = changeLease(holder, () -> ReadLeases.setPrefixes(cluster, List.of(holder), prefixes));
+            steps.add((prefixes.isEmpty() ? "all keys" : prefixes) + " while " + state);
+            arena.last();
+        }
+        return "node " + holder + ": " + String.join(", ", steps);
+    }
+
     String switchReadLease() throws IOException, InterruptedException {
         int holder = arena.otherThan(arena.leader().id());
-        String off = switchReadLease(holder, false);
+        String off = changeLease(holder, () -> ReadLeases.set(cluster, List.of(holder), false));
         arena.last();
-        String on = switchReadLease(holder, true);
+        String on = changeLease(holder, () -> Holders.switchOn(arena, holder));
         return "node " + holder + ": off while " + off + ", on while " + on;
     }
 
     /** A holder that is isolated or stopped does not hear of the change, and the writes after it must not pass its lease. */
-    private String switchReadLease(int id, boolean isOn) throws IOException, InterruptedException {
+    private String changeLease(int id, Runnable change) throws IOException, InterruptedException {
         int way = arena.random().nextInt(3);
         if (way == 0) {
-            ReadLeases.set(cluster, List.of(id), isOn);
+            change.run();
             return "healthy";
         }
         if (way == 1) {
             links.isolate(id);
-            ReadLeases.set(cluster, List.of(id), isOn);
+            change.run();
             arena.last();
             arena.net().heal();
             return "isolated";
         }
         cluster.pause(id);
         try {
-            ReadLeases.set(cluster, List.of(id), isOn);
+            change.run();
             arena.last();
         } finally {
             cluster.resume(id);
@@ -89,15 +119,21 @@ final class MemberFaults {
         Await.pause(Duration.ofNanos(arena.random().nextLong(2 * arena.lease().toNanos())));
         String broken = breakSome(arena.others(old));
         arena.net().heal();
-        cluster.awaitVoters(cluster.ids().stream().filter(id -> id != old).toList(), Arena.PATIENCE);
+        cluster.awaitMembers(
+                cluster.ids().stream().filter(id -> id != old).toList(),
+                arena.machines().learners(),
+                Arena.PATIENCE);
         cluster.retire(old);
-        // Peers remember the port that the new node joined with, and would dial it when the relay is cut.
-        // So move the node to a port that only its relay knows.
+        moveBehindRelay(added);
+        return "node " + old + " by node " + added + "; " + broken;
+    }
+
+    /** Peers remember the port that a node joined with, and would dial it when the relay is cut. So it gets one that only its relay knows. */
+    private void moveBehindRelay(int added) throws IOException, InterruptedException {
         cluster.changePeerPort(added);
         useRelays();
         processes.restarted(added);
         arena.machines().onRestartedBehindRelay(added);
-        return "node " + old + " by node " + added + "; " + broken;
     }
 
     /** {@code ids} are in random order. */
@@ -116,7 +152,8 @@ final class MemberFaults {
                 TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(Arena.PATIENCE))) {
             for (Member member : client.members()) {
                 client.changeMembers(MemberChange.update(member.id())
-                        .withPeerAddress(arena.machines().relayAddress(member.id())));
+                        .withPeerAddress(arena.machines().relayAddress(member.id()))
+                        .withClientAddress(arena.machines().advertisedAddress(member.id())));
             }
         } catch (TenureException e) {
             throw new IllegalStateException(e.getMessage() + ". " + cluster.describe(), e);

@@ -30,6 +30,7 @@ public final class StubbornReader implements AutoCloseable {
     private final String keyPrefix;
     private final int keys;
     private final ReadMode mode;
+    private final Duration interval;
     private final Consumer<Operation> history;
     private final NodeConnection connection;
     private final Map<Long, Question> open = new ConcurrentHashMap<>();
@@ -44,14 +45,21 @@ public final class StubbornReader implements AutoCloseable {
     /** Connects to a node that answers, and begins to ask. */
     public StubbornReader(String name, HostPort address, String keyPrefix, int keys, Consumer<Operation> history)
             throws IOException {
-        this(name, address, keyPrefix, keys, ReadMode.LEASE, history);
+        this(name, address, keyPrefix, keys, ReadMode.LEASE, INTERVAL, history);
     }
 
-    /** Does the same in another read mode, which must be linearizable. */
+    /** Does the same in another read mode, which must be linearizable, and with this pause between reads. */
     public StubbornReader(
-            String name, HostPort address, String keyPrefix, int keys, ReadMode mode, Consumer<Operation> history)
+            String name,
+            HostPort address,
+            String keyPrefix,
+            int keys,
+            ReadMode mode,
+            Duration interval,
+            Consumer<Operation> history)
             throws IOException {
         this.mode = mode;
+        this.interval = interval;
         this.name = name;
         this.keyPrefix = keyPrefix;
         this.keys = keys;
@@ -68,7 +76,7 @@ public final class StubbornReader implements AutoCloseable {
             long id = 1;
             for (; !stopping; id++) {
                 askOnce(id);
-                Await.pause(INTERVAL);
+                Await.pause(interval);
             }
             // Makes the listener see that this is the end, even if it had all other answers before.
             askOnce(id);

@@ -115,6 +115,7 @@ final class Comparison {
                         return;
                     }
                 }
+                contestant.awaitSettings();
                 driver.order("preload " + plan.preload(), PRELOAD_PATIENCE);
                 driver.order(
                         "settle " + settleSeconds(name) + " "

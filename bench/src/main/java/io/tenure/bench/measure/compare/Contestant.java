@@ -14,6 +14,9 @@ interface Contestant extends AutoCloseable {
     /** Starts every node; whether they come to work shows only later. */
     void startAll() throws IOException;
 
+    /** Waits until the settings that the report names are in effect. */
+    default void awaitSettings() throws InterruptedException {}
+
     /** Ids of all nodes, from 0. */
     List<Integer> ids();
 

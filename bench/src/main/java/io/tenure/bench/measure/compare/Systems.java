@@ -64,7 +64,7 @@ record Systems(
     private static final Set<String> PEERS_WITH_COMPARE_AND_SET = Set.of("etcd", "zookeeper");
 
     private static final String PROFILE = "profile: lan";
-    private static final List<String> SETTINGS = List.of(PROFILE, "dataFormat: 4");
+    private static final List<String> SETTINGS = List.of(PROFILE, ClusterPlan.FORMAT_4);
     static final int NODES = 3;
     /** More than any system wants for three nodes. */
     private static final int PORTS = 30;

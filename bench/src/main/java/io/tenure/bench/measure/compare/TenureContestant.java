@@ -3,6 +3,7 @@ package io.tenure.bench.measure.compare;
 import io.tenure.bench.process.NodeProcess;
 import io.tenure.bench.process.ProcessCluster;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Function;
@@ -25,6 +26,11 @@ final class TenureContestant implements Contestant {
     @Override
     public void startAll() throws IOException {
         cluster.startAll();
+    }
+
+    @Override
+    public void awaitSettings() throws InterruptedException {
+        cluster.awaitFormat(Duration.ofMinutes(1));
     }
 
     @Override

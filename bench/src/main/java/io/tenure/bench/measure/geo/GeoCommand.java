@@ -372,7 +372,7 @@ public final class GeoCommand implements Callable<Integer> {
         List<String> settings = new ArrayList<>(
                 List.of("profile: geo", TenureSystem.ADAPTIVE + adaptive, "earlyCommit: " + earlyCommit));
         if (!prefixes.isEmpty()) {
-            settings.add("dataFormat: 4");
+            settings.add(ClusterPlan.FORMAT_4);
         }
         return new ClusterPlan(number, ClusterPlan.nodeJarOfThisBuild(), folder, settings, options);
     }

@@ -138,6 +138,7 @@ final class TenureSystem implements GeoSystem {
         if (changesMembers()) {
             awaitWhole();
             advertiseRelays();
+            cluster.awaitFormat(PATIENCE);
         }
         if (!holders.isEmpty()) {
             List<String> prefixes = fastWrites.prefixes();

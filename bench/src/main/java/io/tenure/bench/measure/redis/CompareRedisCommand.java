@@ -87,7 +87,7 @@ public final class CompareRedisCommand implements Callable<Integer> {
             Map<String, String> machine = Machine.describe(folder, root);
             machine.put("JVM options of nodes", JvmOptions.describe(options, NODES));
             ClusterPlan tenure =
-                    new ClusterPlan(NODES, node, folder, List.of("profile: lan", "dataFormat: 4"), options);
+                    new ClusterPlan(NODES, node, folder, List.of("profile: lan", ClusterPlan.FORMAT_4), options);
             RedisComparison.Plan plan = new RedisComparison.Plan(
                     tenure, redisServer, replicaFsync, Driver.KEYS, rounds, settleSeconds, warmupSeconds, seconds);
             RedisReport report = new RedisReport(plan, RedisComparison.run(plan, CompareCommand::tell), machine);

@@ -85,6 +85,7 @@ final class RedisComparison {
         cluster.startAll();
         String version = startRedis();
         List<Door> doors = version.isEmpty() ? List.of(Door.LEADER, Door.FOLLOWER) : List.of(Door.values());
+        cluster.awaitFormat(PATIENCE);
         preload(Door.LEADER);
         if (doors.contains(Door.REDIS)) {
             preload(Door.REDIS);

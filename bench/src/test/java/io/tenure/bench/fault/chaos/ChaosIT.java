@@ -38,7 +38,7 @@ final class ChaosIT {
                 .withJvmOption(ClassArchive.NODE.option());
         ChaosPlan plan = new ChaosPlan(
                 Duration.ofSeconds(20), FAULTS.size(), 1, FAULTS, Duration.ofMillis(350), 20, 400, 4, 1000, true, true);
-        try (ChaosCluster chaos = new ChaosCluster(cluster, 1, false, true)) {
+        try (ChaosCluster chaos = new ChaosCluster(cluster, 1, false, true, ChaosSetup.LAN)) {
             chaos.processes().startAll();
             Chaos.Result result = Chaos.run(plan, chaos, line -> {});
             assertThat(result.violations()).isEmpty();

@@ -1,0 +1,102 @@
+package io.tenure.bench.fault.chaos;
+
+import io.tenure.bench.load.Target;
+import io.tenure.bench.load.TenureTarget;
+import io.tenure.client.ReadMode;
+import io.tenure.client.ReadOptions;
+import io.tenure.client.TenureClient;
+import io.tenure.client.logic.Result.Failure;
+import io.tenure.history.Operation;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+
+/** An SDK client that counts how many of its writes were confirmed early. One thread controls it, and any may send requests. */
+final class ChaosClient implements Target {
+    /** What precedes a value that the log has as Base64. */
+    private static final String BASE64_ESCAPE = "\\b";
+
+    private final Supplier<String> addresses;
+    private final ReadMode reads;
+    private final boolean isBinary;
+    private final LongAdder writes = new LongAdder();
+    private final List<TenureClient> clients = new ArrayList<>();
+    private volatile TenureTarget target;
+
+    /** With {@code isBinary}, it inverts the bits of each ASCII value that it writes, and reads return the word of the log. */
+    ChaosClient(Supplier<String> addresses, ReadMode reads, boolean isBinary) {
+        this.addresses = addresses;
+        this.reads = reads;
+        this.isBinary = isBinary;
+        reconnect();
+    }
+
+    /** Continues with a new client, because the member list does not have the short route to a new node in this region. */
+    void reconnect() {
+        TenureClient client = TenureClient.connect(addresses.get());
+        clients.add(client);
+        Target former = target;
+        target = TenureTarget.of(client, ReadOptions.of(reads));
+        if (former != null) {
+            former.close();
+        }
+    }
+
+    /** Gives a binary client's write the value that the log must have, so that the audit also checks its encoding. */
+    static Operation asLogged(Operation operation) {
+        return operation.kind() == Operation.Kind.READ
+                ? operation
+                : new Operation(
+                        operation.key(),
+                        operation.kind(),
+                        word(inverted(operation.value())),
+                        operation.invoke(),
+                        operation.returned(),
+                        operation.outcome(),
+                        operation.client());
+    }
+
+    private static byte[] inverted(String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
+        for (int i = 0; i < bytes.length; i++) {
+            bytes[i] = (byte) ~bytes[i];
+        }
+        return bytes;
+    }
+
+    private static String word(byte[] value) {
+        return value == null ? null : BASE64_ESCAPE + Base64.getEncoder().encodeToString(value);
+    }
+
+    @Override
+    public CompletableFuture<?> set(String key, String value) {
+        return (isBinary ? target.setBytes(key, inverted(value)) : target.set(key, value)).thenRun(writes::increment);
+    }
+
+    @Override
+    public CompletableFuture<String> get(String key) {
+        return isBinary ? target.getBytes(key).thenApply(ChaosClient::word) : target.get(key);
+    }
+
+    long acknowledgedWrites() {
+        return writes.sum();
+    }
+
+    long earlyWrites() {
+        return clients.stream().mapToLong(TenureClient::earlyConfirmations).sum();
+    }
+
+    @Override
+    public Failure failure(Throwable error) {
+        return target.failure(error);
+    }
+
+    @Override
+    public void close() {
+        target.close();
+    }
+}

@@ -1,0 +1,151 @@
+package io.tenure.bench.fault.chaos;
+
+import io.tenure.bench.load.Latencies;
+import io.tenure.bench.load.Load;
+import io.tenure.bench.load.LoadPlan;
+import io.tenure.bench.load.Target;
+import io.tenure.bench.load.Workload;
+import io.tenure.client.ReadMode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The clients that send SET and GET, all into one history. One thread controls them. */
+final class ChaosLoads implements AutoCloseable {
+    private static final String COLD_KEY_PREFIX = "cold";
+    private static final int OUTSTANDING_OF_CLIENT = 4;
+    private static final int BINARY_VALUE_BYTES = 49;
+    private static final int CONFIG_CLIENTS = 3;
+    private static final int CONFIG_OPS_PER_SECOND = 4;
+
+    private final ChaosPlan plan;
+    private final Arena arena;
+    private final List<ChaosClient> clients = new ArrayList<>();
+    private final List<Load> loads = new ArrayList<>();
+
+    /** Null unless there is an old build, like its load. */
+    private OldSdk oldSdk;
+
+    private Load oldLoad;
+
+    /** What the clients have counted. {@code writes} and {@code earlyWrites} leave out the old client. */
+    record Counts(long errors, long unknown, long writes, long earlyWrites, long oldClientOperations) {}
+
+    ChaosLoads(ChaosPlan plan, Arena arena) {
+        this.plan = plan;
+        this.arena = arena;
+    }
+
+    void start() throws IOException {
+        ChaosSetup setup = arena.machines().setup();
+        int hot = plan.clients() / 2;
+        // Some only read: where writes wait, those that write have nothing left to read with.
+        int readers = hot / 2;
+        // The first load uses default reads, so that the history compares its values with those of followers.
+        ReadMode reads = plan.readLeases() || setup.earlyCommit() ? ReadMode.FOLLOWER : ReadMode.LEASE;
+        add(onHotKeys(Workload.MIXED, hot - readers), ReadMode.LEASE, false);
+        if (readers > 0) {
+            add(onHotKeys(Workload.GET, readers), reads, false);
+        }
+        int valueBytes = setup.binaryValues() ? BINARY_VALUE_BYTES : 0;
+        add(
+                load(Workload.MIXED, plan.clients() - hot, COLD_KEY_PREFIX, plan.coldKeys(), valueBytes),
+                reads,
+                setup.binaryValues());
+        if (setup.prefixLeases()) {
+            add(
+                    new LoadPlan(
+                            Workload.MIXED,
+                            CONFIG_CLIENTS * OUTSTANDING_OF_CLIENT,
+                            CONFIG_OPS_PER_SECOND,
+                            Holders.CONFIG_KEYS,
+                            Holders.CONFIG_KEY_PREFIX,
+                            0,
+                            true),
+                    ReadMode.LEASE,
+                    false);
+        }
+        if (setup.oldBuild().isPresent()) {
+            oldSdk = new OldSdk(
+                    setup.oldBuild().get().resolve(ChaosSetup.KV_JAR),
+                    arena.machines().addressesFor(0));
+            oldLoad =
+                    new Load(onHotKeys(Workload.MIXED, 2), List.of(oldSdk), "old", new Latencies(), arena.tally()::add);
+            loads.add(oldLoad);
+        }
+        loads.forEach(Load::start);
+    }
+
+    private LoadPlan onHotKeys(Workload workload, int count) {
+        return load(workload, count, arena.hotKeyPrefix(), plan.hotKeys(), 0);
+    }
+
+    /** The share of so many clients. */
+    private LoadPlan load(Workload workload, int count, String keyPrefix, int keys, int valueBytes) {
+        return new LoadPlan(
+                workload,
+                count * OUTSTANDING_OF_CLIENT,
+                plan.opsPerSecond() * count / plan.clients(),
+                keys,
+                keyPrefix,
+                valueBytes,
+                true);
+    }
+
+    private void add(LoadPlan load, ReadMode reads, boolean isBinary) {
+        int first = clients.size();
+        for (int i = 0; i < load.outstanding() / OUTSTANDING_OF_CLIENT; i++) {
+            int number = first + i;
+            clients.add(new ChaosClient(() -> arena.machines().addressesFor(number), reads, isBinary));
+        }
+        loads.add(new Load(
+                load,
+                clients.subList(first, clients.size()),
+                new Latencies(),
+                operation -> arena.tally().add(isBinary ? ChaosClient.asLogged(operation) : operation)));
+    }
+
+    void reconnect() {
+        clients.forEach(ChaosClient::reconnect);
+    }
+
+    /** Returns the violations. */
+    List<String> stop() throws InterruptedException {
+        List<String> violations = new ArrayList<>();
+        for (Load load : loads) {
+            if (!load.stop(Arena.PATIENCE)) {
+                violations.add("operations without outcome after " + Arena.PATIENCE.toSeconds() + " s");
+            }
+            if (load.invalid() != null) {
+                violations.add("a node refused an operation for good: "
+                        + load.invalid().getMessage());
+            }
+        }
+        if (oldLoad != null && oldLoad.done() == 0) {
+            violations.add("no operation of the old client succeeded; the first failure: " + oldLoad.firstError());
+        }
+        Counts counts = counts();
+        arena.machines()
+                .setup()
+                .lackOfEarlyWrites(counts.earlyWrites(), counts.writes())
+                .ifPresent(violations::add);
+        return violations;
+    }
+
+    Counts counts() {
+        return new Counts(
+                loads.stream().mapToLong(Load::errors).sum(),
+                loads.stream().mapToLong(Load::unknown).sum(),
+                clients.stream().mapToLong(ChaosClient::acknowledgedWrites).sum(),
+                clients.stream().mapToLong(ChaosClient::earlyWrites).sum(),
+                oldLoad == null ? 0 : oldLoad.done());
+    }
+
+    @Override
+    public void close() {
+        clients.forEach(Target::close);
+        if (oldSdk != null) {
+            oldSdk.close();
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.tenure.bench.fault.chaos;
+
+import io.tenure.bench.measure.geo.network.Matrix;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The network and the features of a cluster under test.
+ *
+ * @param regions the delays between nodes and clients; empty if there are none
+ * @param prefixLeases whether the read leases are for prefixes, and one more member is a learner
+ * @param binaryValues whether the cold keys get values that are not text
+ * @param oldBuild a built checkout of an earlier version, which one node and one client run
+ */
+public record ChaosSetup(
+        Optional<Matrix> regions,
+        boolean earlyCommit,
+        boolean prefixLeases,
+        boolean binaryValues,
+        Optional<Path> oldBuild) {
+    public static final ChaosSetup LAN = new ChaosSetup(Optional.empty(), false, false, false, Optional.empty());
+
+    static final String NODE_JAR = "node/target/node.jar";
+    static final String KV_JAR = "client/target/kv.jar";
+
+    /** Says so if too few writes were confirmed early to prove anything. An old node confirms none, and offers none while it leads. */
+    Optional<String> lackOfEarlyWrites(long early, long all) {
+        int percentMin = oldBuild.isPresent() ? 5 : 25;
+        return earlyCommit && 100 * early < percentMin * all
+                ? Optional.of("fewer than " + percentMin
+                        + "% of the writes were confirmed early, so this run has not checked early commit")
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,90 @@
+package io.tenure.bench.fault.chaos;
+
+import io.tenure.bench.measure.geo.network.Matrix;
+import io.tenure.bench.process.ClusterOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The options of {@code bench.jar chaos} that choose the network, the features and the versions. */
+final class SetupOptions {
+    /** The profile lan cannot keep a leader over longer round trips. */
+    private static final double LAN_ROUND_TRIP_MILLIS_MAX = 100;
+
+    @Option(
+            names = "--regions",
+            paramLabel = "MATRIX",
+            description =
+                    "spread nodes and clients over regions with delays between them: gcp3, gcp3us, gcp5, or a file like those")
+    private String regions;
+
+    @Option(
+            names = "--early-commit",
+            description =
+                    "switch early commit on; fails unless a quarter of the writes is confirmed early, or a twentieth with --old-build")
+    private boolean earlyCommit;
+
+    @Option(
+            names = "--prefix-leases",
+            description =
+                    "like --read-leases, but for prefixes, in data format 4, with one more member that is a learner, and with the fault change-prefixes")
+    private boolean prefixLeases;
+
+    @Option(
+            names = "--binary-values",
+            description = "use data format 4, and write values that are not text to the cold keys")
+    private boolean binaryValues;
+
+    @Option(
+            names = "--old-build",
+            paramLabel = "DIR",
+            description = "a built checkout of version 0.2.0 or later, which node 1 and one more client run")
+    private Path oldBuild;
+
+    boolean needsFormat4() {
+        return prefixLeases || binaryValues;
+    }
+
+    /** Refuses options that contradict each other. */
+    ChaosSetup setup(ClusterOptions cluster) throws IOException {
+        if (earlyCommit && regions == null) {
+            throw cluster.refusal("--early-commit needs --regions, because it does nothing without delays");
+        }
+        if (oldBuild != null && needsFormat4()) {
+            throw cluster.refusal(
+                    "--old-build cannot be combined with --prefix-leases or --binary-values, which need data format 4");
+        }
+        for (String jar : List.of(ChaosSetup.NODE_JAR, ChaosSetup.KV_JAR)) {
+            if (oldBuild != null && !Files.isRegularFile(oldBuild.resolve(jar))) {
+                throw cluster.refusal("--old-build: " + oldBuild.resolve(jar)
+                        + " is missing; build it with: mvn package -DskipTests");
+            }
+        }
+        return new ChaosSetup(
+                regions == null ? Optional.empty() : Optional.of(matrix(cluster)),
+                earlyCommit,
+                prefixLeases,
+                binaryValues,
+                Optional.ofNullable(oldBuild));
+    }
+
+    private Matrix matrix(ClusterOptions cluster) throws IOException {
+        Matrix matrix;
+        try {
+            matrix = Matrix.of(regions);
+        } catch (IllegalArgumentException e) {
+            throw cluster.refusal("--regions: " + e.getMessage());
+        }
+        if (cluster.profile().equals("lan")
+                && matrix.roundTrips().millis().stream()
+                        .flatMap(List::stream)
+                        .anyMatch(millis -> millis > LAN_ROUND_TRIP_MILLIS_MAX)) {
+            throw cluster.refusal(
+                    "the regions of " + regions + " are too far apart for the profile lan; add --profile geo");
+        }
+        return matrix;
+    }
+}
