@@ -398,7 +398,7 @@ public final class ProcessCluster implements AutoCloseable {
             Await.await(
                     patience,
                     () -> leader().flatMap(leader -> report(leader.id()))
-                            .filter(status -> status.getNumbersOrDefault("format", 0) == 4)
+                            .filter(status -> status.getNumbersList().stream().anyMatch(number -> number.getName().equals("format") && number.getValue() == 4))
                             .orElse(null),
                     () -> "data format 4. " + describe());
         }
