@@ -21,7 +21,7 @@ fullnameOverride: ""
 clusterId: ""
 
 # Further settings for every node, as in docs/configuration.md. A change restarts the pods one at a time. For example:
-#   settings: {profile: geo, earlyCommit: true, dataFormat: 4, limits: {valueBytesMax: 2 MiB}}
+#   settings: {profile: geo, earlyCommit: true, limits: {valueBytesMax: 2 MiB}}
 settings: {}
 
 # After each installation and upgrade, a Job gives every member a read lease for these key prefixes, such as [config/].

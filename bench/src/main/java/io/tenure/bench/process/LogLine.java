@@ -35,7 +35,7 @@ public record LogLine(List<Effect> effects, boolean isSwitch, boolean needsSwitc
         if (isSwitch || (termAt == 1 && words[0].equals("NO-OP"))) {
             return Optional.of(new LogLine(List.of(), isSwitch, false));
         }
-        if ((termAt == 2 && line.startsWith("FORMAT 3 "))
+        if ((termAt == 2 && line.matches("FORMAT [34] .*"))
                 || line.startsWith("MEMBERS uid=")
                 || words[0].equals("USER")) {
             return Optional.of(new LogLine(List.of(), false, true));
