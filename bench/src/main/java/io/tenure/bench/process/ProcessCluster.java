@@ -398,7 +398,8 @@ public final class ProcessCluster implements AutoCloseable {
             Await.await(
                     patience,
                     () -> leader().flatMap(leader -> report(leader.id()))
-                            .filter(status -> status.getNumbersList().stream().anyMatch(number -> number.getName().equals("format") && number.getValue() == 4))
+                            .filter(status -> status.getNumbersList().stream()
+                                    .anyMatch(number -> number.getName().equals("format") && number.getValue() == 4))
                             .orElse(null),
                     () -> "data format 4. " + describe());
         }

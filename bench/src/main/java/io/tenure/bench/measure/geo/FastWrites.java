@@ -17,7 +17,9 @@ record FastWrites(boolean earlyCommit, List<String> prefixes) {
     static final FastWrites OFF = new FastWrites(false, List.of());
 
     /** Low enough that all loads of a window run together on two cores without waiting for each other. */
-    private static final int OPS_PER_SECOND = 15;
+    private static final int WRITES_PER_SECOND = 10;
+
+    private static final int READS_PER_SECOND = 40;
 
     private static final Line.Access WRITTEN = Line.Access.DEFAULT;
     private static final Line.Access COUNTERS = Line.Access.to("count-", GeoPlan.KEYS);
@@ -32,7 +34,7 @@ record FastWrites(boolean earlyCommit, List<String> prefixes) {
     static final Line OTHER_GET = line("GET of other keys", Workload.GET, UNWRITTEN);
     static final Line OTHER_SCAN =
             line("Scan of other keys", Workload.GET, UNWRITTEN.atLeader().by(Line.Client.SCAN));
-    static final Line HOT_GET = line("GET of a hot key", Workload.GET, HOT).withPace(97);
+    static final Line HOT_GET = line("GET of a hot key", Workload.GET, HOT).withPace(87);
     private static final Line HOT_SET =
             line("SET of a hot key", Workload.SET, HOT).withPace(100);
 
@@ -101,6 +103,13 @@ record FastWrites(boolean earlyCommit, List<String> prefixes) {
 
     private static Line line(String name, Workload workload, Line.Access access) {
         Floor floor = workload == Workload.GET ? Floor.TO_LEADER : Floor.TO_LEADER_AND_MAJORITY;
-        return new Line(name, workload, ReadOptions.of(ReadMode.LEASE), OPS_PER_SECOND, 512, floor, access);
+        return new Line(
+                name,
+                workload,
+                ReadOptions.of(ReadMode.LEASE),
+                workload == Workload.GET ? READS_PER_SECOND : WRITES_PER_SECOND,
+                512,
+                floor,
+                access);
     }
 }

@@ -8,7 +8,6 @@ import io.tenure.bench.load.Preload;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.load.Workload;
 import io.tenure.bench.measure.geo.network.Wan;
-import io.tenure.bench.process.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +27,7 @@ final class SystemRun {
     private static final int WARMUP_WINDOWS = 4;
 
     /** In the warm-up, all regions together issue so many times the operations that one region issues later. */
-    private static final double WARMUP_FACTOR = 9;
+    private static final double WARMUP_FACTOR = 12;
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -211,11 +210,10 @@ final class SystemRun {
     }
 
     private RegionFigures measure(String region, Line line, Target target) throws IOException, InterruptedException {
-        if (line.opsPerSecond() > 0) {
-            // Loads that began together would keep issuing their operations at the same moments.
-            Await.pause(Duration.ofNanos(ThreadLocalRandom.current().nextLong((long) (1e9 / line.opsPerSecond()))));
-        }
-        LoadRun run = new LoadRun(GeoPlan.of(line), List.of(target));
+        // Loads of exactly the same pace would meet in each of their operations, or in none.
+        double detuning =
+                system.fastWrites().inUse() ? ThreadLocalRandom.current().nextDouble(1, 1.05) : 1;
+        LoadRun run = new LoadRun(GeoPlan.of(line.withPace(line.opsPerSecond() * detuning)), List.of(target));
         LoadReport report = run.run(plan.warmupSeconds(), plan.seconds());
         return RegionFigures.of(region, line, report, run.firstError());
     }
