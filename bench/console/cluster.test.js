@@ -68,6 +68,7 @@ describe("an open cluster", () => {
       await page.getByRole("region", { name: "Write latency" }).locator("canvas").waitFor();
       await openView(page, "Regions");
       await sees(page.getByRole("table", { name: "Round trips" }), /\d ms/);
+      await sees(page.getByRole("table", { name: "Layouts" }), "early commit");
       await click(page.getByRole("group", { name: "Leader" }), `Node ${(leader + 1) % 3}`);
       await sees(page, `kv transfer ${(leader + 1) % 3}`);
       await sees(page, "Write after");
