@@ -41,6 +41,7 @@ public final class AeronPeer implements PeerSystem {
                 "Its default is fileSyncLevel=0, which syncs nothing.",
                 "Its buffers are files in shared memory, of which resident memory counts what was touched.",
                 "No snapshot is taken.",
+                "Its socket buffers and receiver window have their default sizes, which may limit it with large values.",
                 "Its threads poll, four in each node; on two cores they take them up by themselves. Shorter parks (50 us"
                         + " at most) made no difference.");
     }

@@ -41,5 +41,8 @@ final class RedisComparisonIT {
         assertThat(rows).hasSize(5).allMatch(row -> row.has("follower") && row.has("redis") == hasRedis);
         // On a busy machine so short a window may see no answer, but not all of them.
         assertThat(rows).anyMatch(row -> row.get("leader").get("perSecond").asDouble() > 0);
+        if (Files.exists(Path.of("/proc/self/schedstat"))) {
+            assertThat(report.markdown()).containsPattern("at the leader's Redis port \\| \\d");
+        }
     }
 }
