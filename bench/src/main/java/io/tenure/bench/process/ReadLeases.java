@@ -32,7 +32,6 @@ public final class ReadLeases {
     public static void setPrefixes(ProcessCluster cluster, Collection<Integer> ids, List<String> prefixes) {
         try (TenureClient client = connect(cluster)) {
             for (int id : ids) {
-                client.changeMembers(MemberChange.update(id).withReadLease(false));
                 client.changeMembers(
                         prefixes.isEmpty()
                                 ? MemberChange.update(id).withReadLease(true)
