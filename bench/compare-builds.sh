@@ -8,13 +8,17 @@
 # The result shows medians, quartiles and the ratio of current to baseline. A difference of up to 5% counts as equal.
 # The measurement takes about 8 minutes, and needs a machine that does nothing else.
 #
-#   --figures A,B,...      What to measure (default: all).
+#   --figures A,B,...      What to measure (default: all but cost).
 #                            latency    the p50 of one write at a time
 #                            reads      lease reads per second, with 64 in flight
 #                            writes     writes per second, with 1,024 in flight
+#                            cost       CPU time and allocated bytes per SET of 100 bytes, with 1,024 in flight;
+#                                       each build gets a client process with its own SDK
 #                            failover   the time without a successful write after kill -9 of the leader
 #   --rounds N             Measurements of each build for latency, reads and writes (default: 30).
 #   --seconds S            The length of one such measurement (default: 1).
+#   --cost-rounds N        Measurements of the cost of each build (default: 5).
+#   --sets N               SETs in one such measurement (default: 2000000).
 #   --kills N              Failovers of each build (default: 5).
 #   --warmup S             Seconds of warm-up for each build (default: 48).
 #   --jvm-options OPTIONS  Additional JVM options for all nodes.
@@ -55,7 +59,7 @@ for argument in "$@"; do
       sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "$0"
       exit 0
       ;;
-    --figures | --rounds | --seconds | --kills | --warmup | --jvm-options | --data) ;;
+    --figures | --rounds | --seconds | --cost-rounds | --sets | --kills | --warmup | --jvm-options | --data) ;;
     --*) fail "there is no option $argument; see --help" ;; # A typing error should not cost a build.
   esac
 done
@@ -83,7 +87,7 @@ trap 'exit 130' INT
 trap 'exit 143' TERM
 
 bench_jar="$root/bench/target/bench.jar"
-build_if_outdated node bench || fail "the build of this checkout failed"
+build_if_outdated kv node bench || fail "the build of this checkout failed"
 if [ -n "$commit" ]; then
   echo "Building $baseline." >&2
   baseline="$work/checkout"

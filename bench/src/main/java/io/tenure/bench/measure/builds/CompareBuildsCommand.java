@@ -42,21 +42,30 @@ public final class CompareBuildsCommand implements Callable<Integer> {
     /** This gives the node that the previous round restarted time to finish its startup. */
     private static final double SECONDS_BEFORE_KILL = 4;
 
-    @Parameters(paramLabel = "BASELINE_JAR", description = "node.jar of the baseline build")
+    /** The operating system reports CPU time in steps of 10 ms, so fewer SETs could seem to cost nothing. */
+private static final int SETS_MIN = 100_000;
+
+@Parameters(paramLabel = "BASELINE_JAR", description = "node.jar of the baseline build")
     private Path baselineJar;
 
     @Option(
             names = "--figures",
             paramLabel = "NAME",
             split = ",",
-            description = "what to measure: latency, reads, writes, failover (all)")
-    private List<Figure> figures = List.of(Figure.values());
+            description = "what to measure: latency, reads, writes, cost, failover (all but cost)")
+    private List<Figure> figures = List.of(Figure.LATENCY, Figure.READS, Figure.WRITES, Figure.FAILOVER);
 
     @Option(names = "--rounds", paramLabel = "N", description = "measurements of each build (${DEFAULT-VALUE})")
     private int rounds = 30;
 
     @Option(names = "--seconds", paramLabel = "S", description = "length of one measurement (${DEFAULT-VALUE})")
     private double seconds = 1;
+
+    @Option(names = "--cost-rounds", paramLabel = "N", description = "measurements of the cost of each build (${DEFAULT-VALUE})")
+    private int costRounds = 5;
+
+    @Option(names = "--sets", paramLabel = "N", description = "SETs in one measurement of the cost (${DEFAULT-VALUE})")
+    private int sets = 2_000_000;
 
     @Option(names = "--kills", paramLabel = "N", description = "failovers of each build (${DEFAULT-VALUE})")
     private int kills = 5;
@@ -76,8 +85,11 @@ public final class CompareBuildsCommand implements Callable<Integer> {
             throw processes.refusal(
                     "--rounds, --kills and --seconds must be greater than 0, and --warmup not negative");
         }
+        if (costRounds < 1 || sets < SETS_MIN) {
+            throw processes.refusal("--cost-rounds must be at least 1, and --sets at least " + SETS_MIN);
+        }
         if (figures.isEmpty()) {
-            throw processes.refusal("--figures must name at least one of latency, reads, writes and failover");
+            throw processes.refusal("--figures must name at least one of latency, reads, writes, cost and failover");
         }
         if (!Files.isRegularFile(baselineJar)) {
             throw processes.refusal("there is no file " + baselineJar + "; name the node.jar of the baseline build");
@@ -99,6 +111,9 @@ public final class CompareBuildsCommand implements Callable<Integer> {
     }
 
     private MeasuredCluster cluster(ClusterPlan plan, String name, Path nodeJar) throws IOException {
+        if (figures.contains(Figure.COST) && !Files.isRegularFile(CostMeter.sdkJarOf(nodeJar))) {
+            throw processes.refusal("the cost is measured with each build's own SDK, but " + CostMeter.sdkJarOf(nodeJar) + " is missing; build it with: mvn package -DskipTests");
+        }
         Path folder = plan.folder().resolve(name);
         if (Files.exists(folder)) {
             throw processes.refusal(folder + " exists already; name another directory with --data");
@@ -115,7 +130,11 @@ public final class CompareBuildsCommand implements Callable<Integer> {
         List<FigureResult> results = new ArrayList<>();
         for (Figure figure : EnumSet.copyOf(figures)) {
             progress("Measuring: " + figure.label());
-            boolean isFailover = figure == Figure.FAILOVER;
+            if (figure == Figure.COST) {
+results.addAll(compareCost(baseline, current));
+continue;
+}
+boolean isFailover = figure == Figure.FAILOVER;
             List<Round> measured = new ArrayList<>();
             for (int number = 0; number < (isFailover ? kills : rounds); number++) {
                 measured.add(round(number, figure, isFailover ? SECONDS_BEFORE_KILL : seconds, baseline, current));
@@ -125,11 +144,28 @@ public final class CompareBuildsCommand implements Callable<Integer> {
         return results;
     }
 
+    private List<FigureResult> compareCost(MeasuredCluster baseline, MeasuredCluster current) throws IOException, InterruptedException {
+        try (CostMeter baselineMeter = baseline.startCostMeter();
+                CostMeter currentMeter = current.startCostMeter()) {
+            // The client processes are new, so a first round warms them up.
+            baselineMeter.measure(sets);
+            currentMeter.measure(sets);
+            List<WriteCost> baselineCosts = new ArrayList<>();
+            List<WriteCost> currentCosts = new ArrayList<>();
+            for (int number = 0; number < costRounds; number++) {
+                baselineCosts.add(baselineMeter.measure(sets));
+                currentCosts.add(currentMeter.measure(sets));
+            }
+            return WriteCost.compare(baselineCosts, currentCosts);
+        }
+    }
+
     /** Bulk writes are always a part of it, because they get the write path compiled soonest. */
     private void warmUp(MeasuredCluster baseline, MeasuredCluster current) throws IOException, InterruptedException {
         Set<Figure> wanted = EnumSet.copyOf(figures);
         wanted.add(Figure.WRITES);
-        wanted.remove(Figure.FAILOVER);
+        wanted.remove(Figure.COST);
+wanted.remove(Figure.FAILOVER);
         List<Figure> loads = List.copyOf(wanted);
         for (int step = 0; step * WARMUP_STEP_SECONDS < warmupSeconds; step++) {
             round(step, loads.get(step % loads.size()), WARMUP_STEP_SECONDS, baseline, current);

@@ -5,6 +5,8 @@ enum Figure {
     LATENCY("SET, one at a time, p50 in us", false),
     READS("Lease GET/s, 64 in flight", true),
     WRITES("SET/s, 1,024 in flight", true),
+    /** The report has a line for each part of a {@link WriteCost}. */
+    COST("CPU time and allocation per SET", false),
     /** This comes last, because it replaces warm nodes with cold ones. */
     FAILOVER("Write outage after kill -9, ms", false);
 

@@ -10,7 +10,7 @@ import java.util.function.ToDoubleFunction;
  * All rounds of one figure. The verdict rests on the ratio within each round, because the speed of a machine drifts far more during a
  * run than between two neighbouring measurements.
  */
-record FigureResult(Figure figure, List<Round> rounds) {
+record FigureResult(String label, boolean isHigherBetter, List<Round> rounds) {
     private static final String COLUMNS = "%-32s %-30s %-30s %-20s %s";
 
     static final String HEADING =
@@ -19,7 +19,11 @@ record FigureResult(Figure figure, List<Round> rounds) {
     /** Ratios that are no further than this from 1 count as equal. */
     private static final int TOLERANCE_PERCENT = 5;
 
-    /** One measurement of each build, taken one after the other. */
+    FigureResult(Figure figure, List<Round> rounds) {
+this(figure.label(), figure.isHigherBetter(), rounds);
+}
+
+/** One measurement of each build, taken one after the other. */
     record Round(double baseline, double current) {
         double ratio() {
             return current / baseline;
@@ -39,14 +43,14 @@ record FigureResult(Figure figure, List<Round> rounds) {
         if (Math.abs(changePercent) <= TOLERANCE_PERCENT) {
             return Verdict.EQUAL;
         }
-        return (changePercent > 0) == figure.isHigherBetter() ? Verdict.BETTER : Verdict.WORSE;
+        return (changePercent > 0) == isHigherBetter ? Verdict.BETTER : Verdict.WORSE;
     }
 
     /** Returns its line under the {@link #HEADING}. */
     String toLine() {
         return String.format(
                 COLUMNS,
-                figure.label(),
+                label,
                 cell("%,.0f (%,.0f to %,.0f)", Round::baseline),
                 cell("%,.0f (%,.0f to %,.0f)", Round::current),
                 cell("%.2f (%.2f to %.2f)", Round::ratio),

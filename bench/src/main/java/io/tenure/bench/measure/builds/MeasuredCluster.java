@@ -24,12 +24,14 @@ import java.util.List;
 
 /** The cluster of one build with its client. It is idle between measurements. One thread controls it. */
 final class MeasuredCluster implements AutoCloseable {
-    private static final String KEY_PREFIX = "k";
-    private static final int KEYS = 100_000;
-    private static final int VALUE_BYTES = 100;
+    static final String KEY_PREFIX = "k";
+static final int KEYS = 100_000;
+static final int VALUE_BYTES = 100;
+static final int BULK_IN_FLIGHT = 1_024;
+
     private static final LoadPlan SINGLE_WRITES = plan(Workload.SET, 1, 0);
     private static final LoadPlan LEASE_READS = plan(Workload.GET, 64, 0);
-    private static final LoadPlan BULK_WRITES = plan(Workload.SET, 1_024, 0);
+    private static final LoadPlan BULK_WRITES = plan(Workload.SET, BULK_IN_FLIGHT, 0);
     private static final LoadPlan STEADY_WRITES = plan(Workload.SET, 24, 1_000);
 
     /** Each load runs for this long before it is measured, so that its pipeline is full. */
@@ -81,11 +83,16 @@ final class MeasuredCluster implements AutoCloseable {
             case LATENCY -> run(SINGLE_WRITES, seconds).latencies().getValueAtPercentile(50) / 1e3;
             case READS -> run(LEASE_READS, seconds).opsPerSecond();
             case WRITES -> run(BULK_WRITES, seconds).opsPerSecond();
-            case FAILOVER -> failoverMillis(seconds);
+            case COST -> throw new IllegalArgumentException("the cost has several parts, which a CostMeter measures");
+case FAILOVER -> failoverMillis(seconds);
         };
     }
 
-    private LoadReport run(LoadPlan plan, double seconds) throws IOException, InterruptedException {
+    CostMeter startCostMeter() throws IOException {
+return new CostMeter(cluster, nodeJar);
+}
+
+private LoadReport run(LoadPlan plan, double seconds) throws IOException, InterruptedException {
         LoadRun run = new LoadRun(plan, List.of(client));
         LoadReport report = run.run(LEAD_IN_SECONDS, seconds);
         requireSuccess(run.firstError());
