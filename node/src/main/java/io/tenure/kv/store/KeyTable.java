@@ -30,13 +30,16 @@ import java.util.concurrent.atomic.AtomicInteger;
  *   <li>It follows the directory to the bucket and the slot, which gives a position.
  *   <li>It loads the slab of that position.
  *   <li>It looks up the slot again, <em>starting from the directory</em>, and checks that the slab number still maps to that
- *       slab. If so, it has the right record, whose key and value never change. Otherwise it starts over.
+ *       slab. If so, it has the right record, whose key and length never change. Otherwise it starts over.
  * </ol>
  *
  * <p>Without step 3, a reader could read other data under a reused slab number. Without the directory in step 3, it
  * could trust a bucket that has been replaced and no longer shows that the record has moved. The reader's steps are
  * acquire loads and the writer's are release stores. The volatile applied index is raised afterwards, so a thread that
  * loads it and then calls {@link #get} sees all earlier writes.
+ *
+ * <p>A short value of unchanged length is instead overwritten in place, unless an image includes it. That leaves nothing to compact or to
+ * collect. A reader on another thread starts over if {@link OverwriteMarks} shows that its copy may be torn.
  */
 final class KeyTable {
     /** Returned instead of the previous expiry time if the key did not exist. */
@@ -72,6 +75,7 @@ final class KeyTable {
 
     private final Hashing hashing;
     private final MemoryBounds bounds;
+private final OverwriteMarks marks = new OverwriteMarks();
     /** Maps hash prefixes to buckets. Its length is a power of two, and adjacent slots may point to the same bucket. */
     private volatile Bucket[] directory;
 
@@ -219,7 +223,12 @@ final class KeyTable {
                     }
                     int offset = slabs.offsetOf(position);
                     if (Slabs.hasKey(slab, offset, key, 0, key.length)) {
-                        return part.of(slab, offset);
+                        long mark = marks.beginRead(hash);
+                        T found = part.of(slab, offset);
+                        if (marks.isIntact(hash, mark) || !Slabs.isShort(slab, offset)) {
+                            return found;
+                        }
+                        break;
                     }
                 }
                 at = bucket.next(at);
@@ -247,7 +256,7 @@ final class KeyTable {
             found += positions[found] == Bucket.EMPTY ? 0 : 1;
         }
         for (int i = 0; i < found; i++) {
-            unusedLoads += slabs.slabOf(positions[i])[slabs.offsetOf(positions[i])];
+            unusedLoads += slabs.prefetch(positions[i]);
         }
     }
 
@@ -309,13 +318,21 @@ final class KeyTable {
             at = bucket.next(at);
             slot = bucket.slot(at);
         }
-        long position = slabs.append(
-                bytes, keyStart, keyEnd - keyStart, valueStart, valueEnd - valueStart, revision, deadlineMillis);
-        dataBytes += dataBytesOf(keyEnd - keyStart, valueEnd - valueStart + Slabs.deadlineBytes(deadlineMillis));
-        long deadlineBefore = ABSENT;
-        if (slot != Bucket.EMPTY) {
-            long old = Bucket.positionIn(slot);
-            deadlineBefore = Slabs.deadlineMillis(slabs.slabOf(old), slabs.offsetOf(old));
+        int valueLength = valueEnd - valueStart;
+        int storedLength = valueLength + Slabs.deadlineBytes(deadlineMillis);
+        boolean exists = slot != Bucket.EMPTY;
+        long old = Bucket.positionIn(slot);
+        long deadlineBefore = exists ? Slabs.deadlineMillis(slabs.slabOf(old), slabs.offsetOf(old)) : ABSENT;
+        if (exists && slabs.canOverwrite(old, storedLength)) {
+            marks.beginOverwrite(hash);
+            slabs.putValue(old, bytes, valueStart, valueLength, revision, deadlineMillis);
+            marks.endOverwrite(hash);
+            compactForWrite();
+            return deadlineBefore;
+        }
+        long position = slabs.append(bytes, keyStart, keyEnd - keyStart, valueStart, valueLength, revision, deadlineMillis);
+        dataBytes += dataBytesOf(keyEnd - keyStart, storedLength);
+        if (exists) {
             keepForImages(bucket, hash);
             bucket.replace(at, position);
             drop(old);

@@ -8,7 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 
 /**
- * Stores key-value records in large append-only arrays, called slabs, so the GC has few objects to trace.
+ * Stores key-value records in large arrays, called slabs, so the GC has few objects to trace.
  * {@link KeyTable} compacts a mostly dead slab into the newest one, and the GC frees it once no reader holds it. A
  * large record has its own slab. One thread writes; any thread may read by the protocol that the table describes.
  *
@@ -42,7 +42,10 @@ final class Slabs {
     /** Larger records get no garbage allowance in the memory accounting. */
     private static final int LARGE_BYTES = 64 << 10;
 
-    /** Compaction examines this many slabs, and picks the emptiest. */
+    /** A longer value is never overwritten in place, so a reader never has to repeat a long copy. */
+private static final int OVERWRITTEN_BYTES_MAX = 8 << 10;
+
+/** Compaction examines this many slabs, and picks the emptiest. */
     private static final int CANDIDATES = 64;
 
     /** This many slabs of garbage are always allowed. */
@@ -246,13 +249,33 @@ final class Slabs {
         byte[] slab = slabOf(position);
         int offset = offsetOf(position);
         INTS.set(slab, offset, (keyLength << KEY_SHIFT) | Math.min(storedLength, VALUE_LENGTH));
-        LONGS.set(slab, offset + UNIT_BYTES, revision | (deadlineMillis == 0 ? 0 : DEADLINE_BIT));
         System.arraycopy(bytes, keyStart, slab, offset + HEADER_BYTES, keyLength);
-        System.arraycopy(bytes, valueStart, slab, offset + HEADER_BYTES + keyLength, valueLength);
-        if (deadlineMillis != 0) {
-            LONGS.set(slab, offset + HEADER_BYTES + keyLength + valueLength, deadlineMillis);
-        }
+        putValue(position, bytes, valueStart, valueLength, revision, deadlineMillis);
         return position;
+    }
+
+    /** Whether the record is short enough to be overwritten in place. That never changes. Any thread. */
+    static boolean isShort(byte[] slab, int offset) {
+        return valueLength(slab, offset) <= OVERWRITTEN_BYTES_MAX;
+    }
+
+    /** Whether a value of this length, with its expiry time, may take the place of the record's value. */
+    boolean canOverwrite(long position, int storedLength) {
+        byte[] slab = slabOf(position);
+        int offset = offsetOf(position);
+        return valueLength(slab, offset) == storedLength && isShort(slab, offset) && !isInImage(numberOf(position));
+    }
+
+    /** Writes all of a record but its lengths and its key. */
+    void putValue(long position, byte[] bytes, int valueStart, int valueLength, long revision, long deadlineMillis) {
+        byte[] slab = slabOf(position);
+        int offset = offsetOf(position);
+        LONGS.set(slab, offset + UNIT_BYTES, revision | (deadlineMillis == 0 ? 0 : DEADLINE_BIT));
+        int valueAt = offset + HEADER_BYTES + keyLength(slab, offset);
+        System.arraycopy(bytes, valueStart, slab, valueAt, valueLength);
+        if (deadlineMillis != 0) {
+            LONGS.set(slab, valueAt + valueLength, deadlineMillis);
+        }
     }
 
     private long reserve(int keyLength, int valueLength) {

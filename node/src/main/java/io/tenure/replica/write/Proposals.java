@@ -1,5 +1,6 @@
 package io.tenure.replica.write;
 
+import org.agrona.collections.Long2LongHashMap;
 import io.tenure.gateway.Write;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Input;
@@ -39,7 +40,10 @@ final class Proposals {
     private final ProvisionalResponses provisional;
     private final LineEncoder encoder;
     private final LongArrayList tickets = new LongArrayList();
-    private final LongHashSet requestIdHashes = new LongHashSet();
+    
+/** The highest request number of each session in the batch. Numbers start at 1. */
+private final Long2LongHashMap highestNumbers = new Long2LongHashMap(0);
+
     private final LongHashSet keyHashes = new LongHashSet();
 
     /** Whether the batch changes keys that are not in {@link #keyHashes}. The keys of plain SETs are never tracked. */
@@ -104,14 +108,14 @@ final class Proposals {
         step.accept(new Input.Propose(tickets.toLongArray(), encoder.finish().range(0)));
         provisional.onProposed(tickets, firstIndex);
         tickets.clear();
-        requestIdHashes.clear();
+        highestNumbers.clear();
         keyHashes.clear();
         hasOtherKeys = false;
     }
 
-    /** Proposes the batch if it may contain this request ID, so that the session table sees it. A hash collision is harmless. */
+    /** Proposes the batch if it may contain this request ID, so that the session table sees it. Numbers usually ascend. */
     void proposeIfContains(long session, long number) {
-        if (!requestIdHashes.isEmpty() && requestIdHashes.contains(requestIdHash(session, number))) {
+        if (number <= highestNumbers.get(session)) {
             propose();
         }
     }
@@ -175,7 +179,9 @@ final class Proposals {
 
     private void onAdded(long ticket, long session, long number) {
         tickets.addLong(ticket);
-        requestIdHashes.add(requestIdHash(session, number));
+        if (number > highestNumbers.get(session)) {
+highestNumbers.put(session, number);
+}
         if (encoder.bytes() >= ENCODED_BYTES_MAX) {
             propose();
         }
@@ -223,7 +229,5 @@ final class Proposals {
                 : left - (Entry.APPLIED_TIMES_MAX - 1) * (use.dataBytesMax() - use.dataBytes() - left);
     }
 
-    private static long requestIdHash(long session, long number) {
-        return session * 0x9E3779B97F4A7C15L + number;
-    }
+    
 }

@@ -23,6 +23,44 @@ final class InterleavedReadsTest {
         Interleaving.instrumented(WriteDuringCopy.class);
     }
 
+    @Test
+    void aReaderNeverMixesTwoVersionsOfAKey() throws ReflectiveOperationException {
+        Interleaving.instrumented(OverwrittenRecord.class);
+    }
+
+    @Test
+    void aReadWithinAnOverwriteIsNotIntact() {
+        OverwriteMarks marks = new OverwriteMarks();
+        marks.beginOverwrite(7);
+        assertThat(marks.isIntact(7, marks.beginRead(7))).isFalse();
+        marks.endOverwrite(7);
+        assertThat(marks.isIntact(7, marks.beginRead(7))).isTrue();
+    }
+
+    static final class OverwrittenRecord implements Runnable {
+        @Override
+        public void run() {
+            // Both have the same stored length, because an expiry time takes eight bytes.
+            byte[] expiring = KeyValue.stamp(KeyValue.of("k", "a"), 1, 500);
+            byte[] lasting = KeyValue.stamp(KeyValue.of("k", "123456789"), 2, 0);
+            int steps = 0;
+            while (read(steps, expiring, lasting)) {
+                read(steps++, lasting, expiring);
+            }
+            assertThat(steps).isGreaterThan(3);
+        }
+
+        private static boolean read(int steps, byte[] before, byte[] after) {
+            KeyTable table = new KeyTable();
+            long hash = KeyHash.of("k");
+            table.set(hash, before);
+            return Interleaving.run(
+                    () -> assertThat(table.get(hash, "k".getBytes(UTF_8))).as("a write after %d steps", steps).isIn(before, after),
+                    steps,
+                    () -> table.set(hash, after));
+        }
+    }
+
     static final class MovedRecord implements Runnable {
         @Override
         public void run() {
@@ -44,13 +82,13 @@ final class InterleavedReadsTest {
                 byte[] found = table.get(KeyHash.of("k"), "k".getBytes(UTF_8));
                 assertThat(found == null ? "absent" : KeyValue.value(found))
                         .as("%d overwrites after %d steps", overwrites, steps)
-                        .isIn("old", NEW);
+                        .isIn("old", NEW, NEW + "!");
             };
             return Interleaving.run(reader, steps, () -> {
                 replaceBucket(table);
                 delete(table, "first");
                 for (int i = 0; i < overwrites; i++) {
-                    set(table, "k", NEW);
+                    set(table, "k", NEW + "!".repeat(i % 2)); // A value of the same length would not move.
                 }
             });
         }

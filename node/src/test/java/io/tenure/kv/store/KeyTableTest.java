@@ -98,7 +98,7 @@ final class KeyTableTest {
         Random random = new Random(seed);
         for (int i = 0; i < 600; i++) {
             String key = "k" + random.nextInt(300);
-            table.set(KeyHash.of(key), KeyValue.of(key, "v".repeat(length)));
+            table.set(KeyHash.of(key), KeyValue.of(key, "v".repeat(length + i % 4)));
         }
         int steps = 0;
         while (table.compactSome()) {
@@ -112,13 +112,38 @@ final class KeyTableTest {
         KeyTable table = new KeyTable(new MemoryBounds(1 << 16, 1 << 20, 0), KeyHash::of);
         for (int i = 0; i < 1500; i++) {
             String key = i % 3 == 0 ? "kept" + i : "overwritten";
-            model.put(key, i + "v".repeat(100));
+            model.put(key, i + "v".repeat(100 + i % 3));
             table.set(KeyHash.of(key), KeyValue.of(key, model.get(key)));
             model.forEach(
                     (each, value) -> assertThat(table.get(KeyHash.of(each), each.getBytes(StandardCharsets.UTF_8)))
                             .isEqualTo(KeyValue.of(each, value)));
         }
         assertThat(table.heldBytes()).as("the overwritten records are freed").isLessThan(2 * table.dataBytes());
+    }
+
+    @Test
+    void valuesOfTheSameLengthTakeNoNewMemory() {
+        KeyTable table = new KeyTable();
+        long[] heldBytes = new long[2];
+        for (int round = 0; round < 2; round++) {
+            for (int key = 0; key < 2000; key += 1 + round) {
+                table.set(KeyHash.of("k" + key), KeyValue.of("k" + key, "value " + round));
+            }
+            heldBytes[round] = table.heldBytes();
+        }
+        assertThat(heldBytes[1]).isEqualTo(heldBytes[0]);
+    }
+
+    @Test
+    void anImageKeepsAValueThatIsReplacedByOneOfTheSameLength() {
+        KeyTable table = new KeyTable();
+        table.set(KeyHash.of("k"), KeyValue.of("k", "one"));
+        Past first = new Past(table.image(), Map.of("k", "one"));
+        table.set(KeyHash.of("k"), KeyValue.of("k", "two"));
+        Past second = new Past(table.image(), Map.of("k", "two"));
+        table.set(KeyHash.of("k"), KeyValue.of("k", "six"));
+        first.check();
+        second.check();
     }
 
     private void takeOrLeaveAnImage(KeyTable table, Random random) {

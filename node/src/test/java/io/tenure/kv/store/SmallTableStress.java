@@ -48,7 +48,9 @@ final class SmallTableStress {
     }
 
     private void overwrite(int write) {
-        byte[] keyValue = KeyValue.of("k" + write % KEYS, write + " ".repeat(write % 501));
+        // Every other write of a key keeps its length, and is made in place.
+        String value = write + " ".repeat(write / (2 * KEYS) % 501);
+        byte[] keyValue = KeyValue.stamp(KeyValue.of("k" + write % KEYS, value), write, 0);
         table.set(KeyValue.keyHash(keyValue), keyValue);
     }
 
@@ -63,7 +65,7 @@ final class SmallTableStress {
             byte[] found = table.get(hash, name);
             int write =
                     found == null ? -1 : Integer.parseInt(KeyValue.value(found).strip());
-            if (write < seen[key] || write % KEYS != key) {
+            if (write < seen[key] || write % KEYS != key || KeyValue.revision(found) != write) {
                 throw new AssertionError("key " + key + " is " + write + "; it was seen as " + seen[key]);
             }
             seen[key] = write;
