@@ -1,5 +1,7 @@
 package io.tenure.storage.entry;
 
+import java.util.Arrays;
+import org.agrona.DirectBuffer;
 import net.openhft.chronicle.bytes.Bytes;
 
 /** {@link GrowingBytes} implemented with the Chronicle Bytes library. */
@@ -32,6 +34,14 @@ final class ChronicleBytes extends GrowingBytes {
     }
 
     @Override
+    void write(DirectBuffer source) {
+        int at = size();
+        bytes.ensureCapacity((long) at + source.capacity());
+        source.getBytes(0, bytes.underlyingObject(), at, source.capacity());
+        bytes.writePosition((long) at + source.capacity());
+    }
+
+    @Override
     GrowingBytes write(byte value) {
         bytes.writeByte(value);
         return this;
@@ -47,4 +57,9 @@ final class ChronicleBytes extends GrowingBytes {
     void copyTo(byte[] target, int start) {
         System.arraycopy(bytes.underlyingObject(), 0, target, start, size());
     }
+
+@Override
+byte[] toByteArray() {
+return Arrays.copyOf(bytes.underlyingObject(), size());
+}
 }

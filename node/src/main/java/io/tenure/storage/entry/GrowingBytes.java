@@ -1,5 +1,6 @@
 package io.tenure.storage.entry;
 
+import org.agrona.DirectBuffer;
 /**
  * A growable byte buffer on the heap. Confined to one thread at a time.
  *
@@ -17,18 +18,16 @@ abstract class GrowingBytes {
 
     abstract void write(byte[] source, int start, int length);
 
-    abstract GrowingBytes write(byte value);
+    abstract void write(DirectBuffer source);
+
+abstract GrowingBytes write(byte value);
 
     /** Appends a non-negative number in decimal. */
     abstract GrowingBytes writeDecimal(long number);
 
     abstract void copyTo(byte[] target, int start);
 
-    final byte[] toByteArray() {
-        byte[] copy = new byte[size()];
-        copyTo(copy, 0);
-        return copy;
-    }
+    abstract byte[] toByteArray();
 
     private static final class Choice {
         static final boolean CHRONICLE_WORKS = chronicleWorks();

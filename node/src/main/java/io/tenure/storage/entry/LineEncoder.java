@@ -125,8 +125,12 @@ public final class LineEncoder {
         long keyHash;
         try {
             keyHash = appendText(key, true);
-            if (operation.hasValue()) {
-                appendText(value, false);
+            if (operation.hasValue() && LineFormat.isLongAndPlain(value)) {
+// Escaping would first copy the value to the heap.
+text.write(value);
+text.write((byte) ' ');
+} else if (operation.hasValue()) {
+appendText(value, false);
             }
         } catch (IllegalArgumentException e) {
             text.truncate(start);

@@ -1,5 +1,6 @@
 package io.tenure.storage.entry;
 
+import org.agrona.DirectBuffer;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -124,6 +125,17 @@ public final class LineFormat {
             at++;
         }
         return at;
+    }
+
+    /** Whether the buffer has at least eight bytes, and none of them needs escaping. */
+    static boolean isLongAndPlain(DirectBuffer bytes) {
+        int lastWord = bytes.capacity() - Long.BYTES;
+        for (int at = 0; at < lastWord; at += Long.BYTES) {
+            if (notPlain(bytes.getLong(at)) != 0) {
+                return false;
+            }
+        }
+        return lastWord >= 0 && notPlain(bytes.getLong(lastWord)) == 0;
     }
 
     /** Whether the bytes are well-formed UTF-8. */

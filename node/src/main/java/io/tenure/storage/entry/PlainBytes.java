@@ -1,5 +1,6 @@
 package io.tenure.storage.entry;
 
+import org.agrona.DirectBuffer;
 import java.util.Arrays;
 
 /** {@link GrowingBytes} implemented with a plain array. */
@@ -32,6 +33,13 @@ final class PlainBytes extends GrowingBytes {
     }
 
     @Override
+    void write(DirectBuffer source) {
+        reserve(source.capacity());
+        source.getBytes(0, bytes, size, source.capacity());
+        size += source.capacity();
+    }
+
+    @Override
     GrowingBytes write(byte value) {
         reserve(1);
         bytes[size++] = value;
@@ -59,7 +67,12 @@ final class PlainBytes extends GrowingBytes {
         System.arraycopy(bytes, 0, target, start, size);
     }
 
-    private void reserve(int capacity) {
+    @Override
+byte[] toByteArray() {
+return Arrays.copyOf(bytes, size);
+}
+
+private void reserve(int capacity) {
         int needed = Math.addExact(size, capacity);
         if (needed > bytes.length) {
             bytes = Arrays.copyOf(bytes, (int) Math.max(needed, Math.min(2L * bytes.length, Integer.MAX_VALUE - 8)));
