@@ -156,7 +156,7 @@ final class BenchTest {
                 "no.jar                 | there is no file no.jar",
                 "no.jar --rounds 0      | --rounds, --kills and --seconds must be greater than 0",
                 "no.jar --figures speed | expected one of [LATENCY, READS, WRITES, COST, FAILOVER]",
-"no.jar --sets 10       | --sets at least 100000",
+                "no.jar --sets 10       | --sets at least 100000",
                 "no.jar --figures ,     | --figures must name at least one"
             })
     void aComparisonOfBuildsThatCannotRunDoesNotExitAsIfTheBuildWereWorse(String arguments, String complaint) {

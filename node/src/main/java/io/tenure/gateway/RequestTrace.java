@@ -19,6 +19,9 @@ final class RequestTrace {
 
     private final RequestListener listener;
 
+    /** Whether a write of this frame was over the rate limit. The others then are too, which saves a reading of the clock for each. */
+    private boolean isFrameOverLimit;
+
     RequestTrace(RequestListener listener) {
         this.listener = listener;
     }
@@ -34,10 +37,19 @@ final class RequestTrace {
     }
 
     void write(Write write) {
-        if (listener.takesNext()) {
+        if (isFrameOverLimit) {
+            listener.leaveOut(1);
+        } else if (listener.takesNext()) {
             String value = write.operation().hasValue() ? shown(write.value()) : null;
             listener.received(write.operation().word(), text(write.key()), value);
+        } else {
+            isFrameOverLimit = true;
         }
+    }
+
+    /** Call it before the writes of each frame. */
+    void beginFrame() {
+        isFrameOverLimit = false;
     }
 
     void transaction(List<KeyStep> steps) {

@@ -35,6 +35,7 @@ final class WriteIntake {
     /** Call it before the writes of each frame. {@code confirmingNode} is negative if the frame names none. */
     void beginFrame(boolean isLeader, int confirmingNode) {
         leads = isLeader;
+        trace.beginFrame();
         wantsProvisional =
                 confirmingNode >= 0 && published.confirmingNodes.get().contains(confirmingNode);
         lastTicket = Tickets.NONE;

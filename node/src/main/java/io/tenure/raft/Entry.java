@@ -115,7 +115,7 @@ public record Entry(EntryBatch batch, int slot) {
 
     /** Estimates the entry's memory. Memory limits use this instead of the length, because the overhead often exceeds the text. */
     public long memoryBytes() {
-        return EntryRange.of(this).memoryBytes();
+        return OVERHEAD_BYTES + length() + (keyHash() == MANY_KEYS ? changesBytes() : 0);
     }
 
     /** Estimates the memory that the keys of a {@link #MANY_KEYS} entry use in the store, beyond their text. */

@@ -254,6 +254,18 @@ final class RaftAgentTest {
     }
 
     @Test
+    void aRetryInTheSameBatchAsItsWriteIsNotAppendedAgain() {
+        lead();
+        for (long number : new long[] {77, 77, 79, 78, 79, 78}) {
+            offerSet(number, new byte[] {'v'});
+        }
+        agent.doWork();
+        assertThat(agent.raft().log().entries(2, agent.raft().log().lastIndex()))
+                .extracting(Entry::number)
+                .containsExactly(77L, 79L, 78L);
+    }
+
+    @Test
     void aHalfEncodedWriteIsRefusedIfTheTermEnds() {
         lead();
         offerSet(77, new byte[1 << 20]);

@@ -75,7 +75,7 @@ final class KeyTable {
 
     private final Hashing hashing;
     private final MemoryBounds bounds;
-private final OverwriteMarks marks = new OverwriteMarks();
+    private final OverwriteMarks marks = new OverwriteMarks();
     /** Maps hash prefixes to buckets. Its length is a power of two, and adjacent slots may point to the same bucket. */
     private volatile Bucket[] directory;
 
@@ -330,7 +330,8 @@ private final OverwriteMarks marks = new OverwriteMarks();
             compactForWrite();
             return deadlineBefore;
         }
-        long position = slabs.append(bytes, keyStart, keyEnd - keyStart, valueStart, valueLength, revision, deadlineMillis);
+        long position =
+                slabs.append(bytes, keyStart, keyEnd - keyStart, valueStart, valueLength, revision, deadlineMillis);
         dataBytes += dataBytesOf(keyEnd - keyStart, storedLength);
         if (exists) {
             keepForImages(bucket, hash);

@@ -43,9 +43,9 @@ final class Slabs {
     private static final int LARGE_BYTES = 64 << 10;
 
     /** A longer value is never overwritten in place, so a reader never has to repeat a long copy. */
-private static final int OVERWRITTEN_BYTES_MAX = 8 << 10;
+    private static final int OVERWRITTEN_BYTES_MAX = 8 << 10;
 
-/** Compaction examines this many slabs, and picks the emptiest. */
+    /** Compaction examines this many slabs, and picks the emptiest. */
     private static final int CANDIDATES = 64;
 
     /** This many slabs of garbage are always allowed. */

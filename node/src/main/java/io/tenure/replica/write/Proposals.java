@@ -1,6 +1,5 @@
 package io.tenure.replica.write;
 
-import org.agrona.collections.Long2LongHashMap;
 import io.tenure.gateway.Write;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Input;
@@ -15,6 +14,7 @@ import io.tenure.storage.entry.SessionTag;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongArrayList;
 import org.agrona.collections.LongHashSet;
 
@@ -40,9 +40,9 @@ final class Proposals {
     private final ProvisionalResponses provisional;
     private final LineEncoder encoder;
     private final LongArrayList tickets = new LongArrayList();
-    
-/** The highest request number of each session in the batch. Numbers start at 1. */
-private final Long2LongHashMap highestNumbers = new Long2LongHashMap(0);
+
+    /** The highest request number of each session in the batch. Numbers start at 1. */
+    private final Long2LongHashMap highestNumbers = new Long2LongHashMap(0);
 
     private final LongHashSet keyHashes = new LongHashSet();
 
@@ -180,8 +180,8 @@ private final Long2LongHashMap highestNumbers = new Long2LongHashMap(0);
     private void onAdded(long ticket, long session, long number) {
         tickets.addLong(ticket);
         if (number > highestNumbers.get(session)) {
-highestNumbers.put(session, number);
-}
+            highestNumbers.put(session, number);
+        }
         if (encoder.bytes() >= ENCODED_BYTES_MAX) {
             propose();
         }
@@ -228,6 +228,4 @@ highestNumbers.put(session, number);
                 ? left
                 : left - (Entry.APPLIED_TIMES_MAX - 1) * (use.dataBytesMax() - use.dataBytes() - left);
     }
-
-    
 }

@@ -1,8 +1,8 @@
 package io.tenure.storage.entry;
 
 import java.util.Arrays;
-import org.agrona.DirectBuffer;
 import net.openhft.chronicle.bytes.Bytes;
+import org.agrona.DirectBuffer;
 
 /** {@link GrowingBytes} implemented with the Chronicle Bytes library. */
 final class ChronicleBytes extends GrowingBytes {
@@ -58,8 +58,8 @@ final class ChronicleBytes extends GrowingBytes {
         System.arraycopy(bytes.underlyingObject(), 0, target, start, size());
     }
 
-@Override
-byte[] toByteArray() {
-return Arrays.copyOf(bytes.underlyingObject(), size());
-}
+    @Override
+    byte[] toByteArray() {
+        return Arrays.copyOf(bytes.underlyingObject(), size());
+    }
 }

@@ -1,6 +1,7 @@
 package io.tenure.storage.entry;
 
 import org.agrona.DirectBuffer;
+
 /**
  * A growable byte buffer on the heap. Confined to one thread at a time.
  *
@@ -20,7 +21,7 @@ abstract class GrowingBytes {
 
     abstract void write(DirectBuffer source);
 
-abstract GrowingBytes write(byte value);
+    abstract GrowingBytes write(byte value);
 
     /** Appends a non-negative number in decimal. */
     abstract GrowingBytes writeDecimal(long number);

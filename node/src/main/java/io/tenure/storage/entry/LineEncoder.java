@@ -126,11 +126,11 @@ public final class LineEncoder {
         try {
             keyHash = appendText(key, true);
             if (operation.hasValue() && LineFormat.isLongAndPlain(value)) {
-// Escaping would first copy the value to the heap.
-text.write(value);
-text.write((byte) ' ');
-} else if (operation.hasValue()) {
-appendText(value, false);
+                // Escaping would first copy the value to the heap.
+                text.write(value);
+                text.write((byte) ' ');
+            } else if (operation.hasValue()) {
+                appendText(value, false);
             }
         } catch (IllegalArgumentException e) {
             text.truncate(start);

@@ -1,12 +1,12 @@
 package io.tenure.storage.entry;
 
-import org.agrona.DirectBuffer;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import org.agrona.DirectBuffer;
 
 /**
  * The grammar of {@code logs.txt}: an {@link Operation} and the term, UTF-8, fields separated

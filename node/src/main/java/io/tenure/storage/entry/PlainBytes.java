@@ -1,7 +1,7 @@
 package io.tenure.storage.entry;
 
-import org.agrona.DirectBuffer;
 import java.util.Arrays;
+import org.agrona.DirectBuffer;
 
 /** {@link GrowingBytes} implemented with a plain array. */
 final class PlainBytes extends GrowingBytes {
@@ -68,11 +68,11 @@ final class PlainBytes extends GrowingBytes {
     }
 
     @Override
-byte[] toByteArray() {
-return Arrays.copyOf(bytes, size);
-}
+    byte[] toByteArray() {
+        return Arrays.copyOf(bytes, size);
+    }
 
-private void reserve(int capacity) {
+    private void reserve(int capacity) {
         int needed = Math.addExact(size, capacity);
         if (needed > bytes.length) {
             bytes = Arrays.copyOf(bytes, (int) Math.max(needed, Math.min(2L * bytes.length, Integer.MAX_VALUE - 8)));

@@ -75,7 +75,10 @@ final class ApplierTest {
         store.beginCatchingUp();
         Random random = new Random(1);
         for (int i = 0; i < 80_000; i++) {
-            Values.set(store, KeyValue.of("k" + random.nextInt(50_000), "v".repeat(100)));
+            String key = "k" + random.nextInt(50_000);
+            // A value of the same length would be overwritten in place, and leave no garbage.
+            int length = "v".repeat(100).equals(store.get(key)) ? 101 : 100;
+            Values.set(store, KeyValue.of(key, "v".repeat(length)));
         }
         store.endCatchingUp();
         store.advanceTo(1);

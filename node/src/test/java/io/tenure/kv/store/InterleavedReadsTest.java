@@ -55,7 +55,9 @@ final class InterleavedReadsTest {
             long hash = KeyHash.of("k");
             table.set(hash, before);
             return Interleaving.run(
-                    () -> assertThat(table.get(hash, "k".getBytes(UTF_8))).as("a write after %d steps", steps).isIn(before, after),
+                    () -> assertThat(table.get(hash, "k".getBytes(UTF_8)))
+                            .as("a write after %d steps", steps)
+                            .isIn(before, after),
                     steps,
                     () -> table.set(hash, after));
         }

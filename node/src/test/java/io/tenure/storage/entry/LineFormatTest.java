@@ -312,4 +312,22 @@ final class LineFormatTest {
     static String text(Entry entry) {
         return new String(entry.bytes(), entry.offset(), entry.length(), StandardCharsets.UTF_8);
     }
+
+    @Test
+    void aValueOffTheHeapIsEscapedWhereverItNeedsTo() {
+        LineEncoder lines = new LineEncoder();
+        for (int length = 1; length <= 25; length++) {
+            for (int at = 0; at < length; at++) {
+                for (char unit : "v \n\\".toCharArray()) {
+                    String value = "v".repeat(at) + unit + "v".repeat(length - at - 1);
+                    UnsafeBuffer direct = new UnsafeBuffer(ByteBuffer.allocateDirect(length));
+                    direct.putStringWithoutLengthAscii(0, value);
+                    lines.append(Operation.SET, new UnsafeBuffer(new byte[] {'k'}), direct, 1, 1, 0);
+                    assertThat(lines.finish().get(0).bytes())
+                            .asString(StandardCharsets.UTF_8)
+                            .isEqualTo("SET k " + LineFormat.escape(value) + " 0\n");
+                }
+            }
+        }
+    }
 }

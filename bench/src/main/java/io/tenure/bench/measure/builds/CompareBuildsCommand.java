@@ -43,9 +43,9 @@ public final class CompareBuildsCommand implements Callable<Integer> {
     private static final double SECONDS_BEFORE_KILL = 4;
 
     /** The operating system reports CPU time in steps of 10 ms, so fewer SETs could seem to cost nothing. */
-private static final int SETS_MIN = 100_000;
+    private static final int SETS_MIN = 100_000;
 
-@Parameters(paramLabel = "BASELINE_JAR", description = "node.jar of the baseline build")
+    @Parameters(paramLabel = "BASELINE_JAR", description = "node.jar of the baseline build")
     private Path baselineJar;
 
     @Option(
@@ -61,7 +61,10 @@ private static final int SETS_MIN = 100_000;
     @Option(names = "--seconds", paramLabel = "S", description = "length of one measurement (${DEFAULT-VALUE})")
     private double seconds = 1;
 
-    @Option(names = "--cost-rounds", paramLabel = "N", description = "measurements of the cost of each build (${DEFAULT-VALUE})")
+    @Option(
+            names = "--cost-rounds",
+            paramLabel = "N",
+            description = "measurements of the cost of each build (${DEFAULT-VALUE})")
     private int costRounds = 5;
 
     @Option(names = "--sets", paramLabel = "N", description = "SETs in one measurement of the cost (${DEFAULT-VALUE})")
@@ -112,7 +115,8 @@ private static final int SETS_MIN = 100_000;
 
     private MeasuredCluster cluster(ClusterPlan plan, String name, Path nodeJar) throws IOException {
         if (figures.contains(Figure.COST) && !Files.isRegularFile(CostMeter.sdkJarOf(nodeJar))) {
-            throw processes.refusal("the cost is measured with each build's own SDK, but " + CostMeter.sdkJarOf(nodeJar) + " is missing; build it with: mvn package -DskipTests");
+            throw processes.refusal("the cost is measured with each build's own SDK, but " + CostMeter.sdkJarOf(nodeJar)
+                    + " is missing; build it with: mvn package -DskipTests");
         }
         Path folder = plan.folder().resolve(name);
         if (Files.exists(folder)) {
@@ -131,10 +135,10 @@ private static final int SETS_MIN = 100_000;
         for (Figure figure : EnumSet.copyOf(figures)) {
             progress("Measuring: " + figure.label());
             if (figure == Figure.COST) {
-results.addAll(compareCost(baseline, current));
-continue;
-}
-boolean isFailover = figure == Figure.FAILOVER;
+                results.addAll(compareCost(baseline, current));
+                continue;
+            }
+            boolean isFailover = figure == Figure.FAILOVER;
             List<Round> measured = new ArrayList<>();
             for (int number = 0; number < (isFailover ? kills : rounds); number++) {
                 measured.add(round(number, figure, isFailover ? SECONDS_BEFORE_KILL : seconds, baseline, current));
@@ -144,7 +148,8 @@ boolean isFailover = figure == Figure.FAILOVER;
         return results;
     }
 
-    private List<FigureResult> compareCost(MeasuredCluster baseline, MeasuredCluster current) throws IOException, InterruptedException {
+    private List<FigureResult> compareCost(MeasuredCluster baseline, MeasuredCluster current)
+            throws IOException, InterruptedException {
         try (CostMeter baselineMeter = baseline.startCostMeter();
                 CostMeter currentMeter = current.startCostMeter()) {
             // The client processes are new, so a first round warms them up.
@@ -165,7 +170,7 @@ boolean isFailover = figure == Figure.FAILOVER;
         Set<Figure> wanted = EnumSet.copyOf(figures);
         wanted.add(Figure.WRITES);
         wanted.remove(Figure.COST);
-wanted.remove(Figure.FAILOVER);
+        wanted.remove(Figure.FAILOVER);
         List<Figure> loads = List.copyOf(wanted);
         for (int step = 0; step * WARMUP_STEP_SECONDS < warmupSeconds; step++) {
             round(step, loads.get(step % loads.size()), WARMUP_STEP_SECONDS, baseline, current);

@@ -41,7 +41,9 @@ final class CostMeter implements AutoCloseable {
 
     /** Returns the jar that has the SDK and its libraries, in the checkout of {@code nodeJar}. */
     static Path sdkJarOf(Path nodeJar) {
-        return nodeJar.toAbsolutePath().resolveSibling("../../client/target/kv.jar").normalize();
+        return nodeJar.toAbsolutePath()
+                .resolveSibling("../../client/target/kv.jar")
+                .normalize();
     }
 
     /** Makes this many SETs, waits until every node has applied them, and returns the cost of one. */
@@ -80,8 +82,11 @@ final class CostMeter implements AutoCloseable {
 
     private double allocatedBytes(int id) throws IOException {
         if (!heaps.containsKey(id)) {
-            heaps.put(id, HeapAllocation.of(cluster.pid(id)).orElseThrow(() -> new IOException(
-                    "can't attach to the JVM of node " + id + "; remove -XX:-UsePerfData and -XX:+DisableAttachMechanism from its options")));
+            heaps.put(
+                    id,
+                    HeapAllocation.of(cluster.pid(id))
+                            .orElseThrow(() -> new IOException("can't attach to the JVM of node " + id
+                                    + "; remove -XX:-UsePerfData and -XX:+DisableAttachMechanism from its options")));
         }
         return (double) heaps.get(id).bytes();
     }

@@ -50,7 +50,8 @@ public final class CountedWrites {
     @SuppressWarnings("FutureReturnValueIgnored") // The callback reports a failure.
     private void sendNext() {
         if (unsent.getAndDecrement() > 0) {
-            String key = MeasuredCluster.KEY_PREFIX + ThreadLocalRandom.current().nextInt(MeasuredCluster.KEYS);
+            String key =
+                    MeasuredCluster.KEY_PREFIX + ThreadLocalRandom.current().nextInt(MeasuredCluster.KEYS);
             client.setAsync(key, VALUE).whenComplete((result, error) -> onFinished(error));
         }
     }

@@ -20,10 +20,10 @@ record FigureResult(String label, boolean isHigherBetter, List<Round> rounds) {
     private static final int TOLERANCE_PERCENT = 5;
 
     FigureResult(Figure figure, List<Round> rounds) {
-this(figure.label(), figure.isHigherBetter(), rounds);
-}
+        this(figure.label(), figure.isHigherBetter(), rounds);
+    }
 
-/** One measurement of each build, taken one after the other. */
+    /** One measurement of each build, taken one after the other. */
     record Round(double baseline, double current) {
         double ratio() {
             return current / baseline;

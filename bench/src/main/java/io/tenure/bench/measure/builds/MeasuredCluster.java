@@ -25,9 +25,9 @@ import java.util.List;
 /** The cluster of one build with its client. It is idle between measurements. One thread controls it. */
 final class MeasuredCluster implements AutoCloseable {
     static final String KEY_PREFIX = "k";
-static final int KEYS = 100_000;
-static final int VALUE_BYTES = 100;
-static final int BULK_IN_FLIGHT = 1_024;
+    static final int KEYS = 100_000;
+    static final int VALUE_BYTES = 100;
+    static final int BULK_IN_FLIGHT = 1_024;
 
     private static final LoadPlan SINGLE_WRITES = plan(Workload.SET, 1, 0);
     private static final LoadPlan LEASE_READS = plan(Workload.GET, 64, 0);
@@ -84,15 +84,15 @@ static final int BULK_IN_FLIGHT = 1_024;
             case READS -> run(LEASE_READS, seconds).opsPerSecond();
             case WRITES -> run(BULK_WRITES, seconds).opsPerSecond();
             case COST -> throw new IllegalArgumentException("the cost has several parts, which a CostMeter measures");
-case FAILOVER -> failoverMillis(seconds);
+            case FAILOVER -> failoverMillis(seconds);
         };
     }
 
     CostMeter startCostMeter() throws IOException {
-return new CostMeter(cluster, nodeJar);
-}
+        return new CostMeter(cluster, nodeJar);
+    }
 
-private LoadReport run(LoadPlan plan, double seconds) throws IOException, InterruptedException {
+    private LoadReport run(LoadPlan plan, double seconds) throws IOException, InterruptedException {
         LoadRun run = new LoadRun(plan, List.of(client));
         LoadReport report = run.run(LEAD_IN_SECONDS, seconds);
         requireSuccess(run.firstError());

@@ -6,7 +6,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /** The CPU time and the heap allocation of a cluster of three nodes and its client. A follower's figures are the mean of the two. */
-record WriteCost(double leaderNanos, double followerNanos, double clientNanos, double leaderBytes, double followerBytes) {
+record WriteCost(
+        double leaderNanos, double followerNanos, double clientNanos, double leaderBytes, double followerBytes) {
     static final int FOLLOWERS = 2;
 
     /** Returns the cost of one write, if this is the total after {@code writes} of them. */
@@ -34,7 +35,8 @@ record WriteCost(double leaderNanos, double followerNanos, double clientNanos, d
                 line("Bytes allocated/SET, follower", WriteCost::followerBytes, baseline, current));
     }
 
-    private static FigureResult line(String label, ToDoubleFunction<WriteCost> part, List<WriteCost> baseline, List<WriteCost> current) {
+    private static FigureResult line(
+            String label, ToDoubleFunction<WriteCost> part, List<WriteCost> baseline, List<WriteCost> current) {
         List<Round> rounds = IntStream.range(0, baseline.size())
                 .mapToObj(i -> new Round(part.applyAsDouble(baseline.get(i)), part.applyAsDouble(current.get(i))))
                 .toList();
