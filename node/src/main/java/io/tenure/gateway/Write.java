@@ -85,11 +85,10 @@ public final class Write implements Needs {
 
     @Override
     public void declare(Visitor visitor) {
-        if (visitor.allowsAllKeys()) {
-            visitor.needs(Privilege.IDENTITY);
-            return;
-        }
         // RequestValidator always wraps a byte array, so the key need not be copied.
         visitor.writes(UnsafeByteOperations.unsafeWrap(key.byteArray(), key.wrapAdjustment(), key.capacity()));
     }
+
+@Override
+public boolean isOnlyAboutKeys() { return true; }
 }

@@ -26,14 +26,17 @@ final class Decision implements Needs.Visitor {
     private Decision(Identity identity, User user) {
         this.identity = identity;
         this.user = user;
-        hasAllKeys = identity.kind() == Identity.Kind.ROOT || !identity.usesTls();
+        hasAllKeys = hasAllKeys(identity); }
+
+private static boolean hasAllKeys(Identity identity) { return identity.kind() == Identity.Kind.ROOT || !identity.usesTls();
     }
 
     static Refusal refusal(Users users, Identity identity, Needs needs) {
         if (identity.isAnonymous()) {
             return identity.usesTls() ? NEEDS_CREDENTIALS : NEEDS_TLS;
         }
-        User user = identity.kind() == Identity.Kind.USER ? users.of(identity) : null;
+        if (needs.isOnlyAboutKeys() && hasAllKeys(identity)) { return null; }
+User user = identity.kind() == Identity.Kind.USER ? users.of(identity) : null;
         if (identity.kind() == Identity.Kind.USER && user == null) {
             return new Refusal(
                     true,
