@@ -3,7 +3,6 @@ package io.tenure.gateway;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.protocol.SetFrame;
 import io.tenure.security.Needs;
-import io.tenure.security.Privilege;
 import io.tenure.storage.entry.Operation;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -89,6 +88,8 @@ public final class Write implements Needs {
         visitor.writes(UnsafeByteOperations.unsafeWrap(key.byteArray(), key.wrapAdjustment(), key.capacity()));
     }
 
-@Override
-public boolean isOnlyAboutKeys() { return true; }
+    @Override
+    public boolean isOnlyAboutKeys() {
+        return true;
+    }
 }

@@ -26,17 +26,21 @@ final class Decision implements Needs.Visitor {
     private Decision(Identity identity, User user) {
         this.identity = identity;
         this.user = user;
-        hasAllKeys = hasAllKeys(identity); }
+        hasAllKeys = hasAllKeys(identity);
+    }
 
-private static boolean hasAllKeys(Identity identity) { return identity.kind() == Identity.Kind.ROOT || !identity.usesTls();
+    private static boolean hasAllKeys(Identity identity) {
+        return identity.kind() == Identity.Kind.ROOT || !identity.usesTls();
     }
 
     static Refusal refusal(Users users, Identity identity, Needs needs) {
         if (identity.isAnonymous()) {
             return identity.usesTls() ? NEEDS_CREDENTIALS : NEEDS_TLS;
         }
-        if (needs.isOnlyAboutKeys() && hasAllKeys(identity)) { return null; }
-User user = identity.kind() == Identity.Kind.USER ? users.of(identity) : null;
+        if (needs.isOnlyAboutKeys() && hasAllKeys(identity)) {
+            return null;
+        }
+        User user = identity.kind() == Identity.Kind.USER ? users.of(identity) : null;
         if (identity.kind() == Identity.Kind.USER && user == null) {
             return new Refusal(
                     true,

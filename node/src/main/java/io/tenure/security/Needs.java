@@ -15,8 +15,10 @@ public interface Needs {
     /** Reports each need, some perhaps more than once. A request that reports none is refused. */
     void declare(Visitor visitor);
 
-/** Whether the request needs rights to keys and nothing else. Checking it then allocates nothing for a caller who has all keys. */
-default boolean isOnlyAboutKeys() { return false; }
+    /** Whether the request needs rights to keys and nothing else. Checking it then allocates nothing for a caller who has all keys. */
+    default boolean isOnlyAboutKeys() {
+        return false;
+    }
 
     /** Receives the needs of a request. */
     interface Visitor {

@@ -120,24 +120,7 @@ final class RequestGateTest {
                         IDENTIFIED);
             case GET_MANY ->
                 Map.of(getMany(KEY, "app/b"), READERS, getMany(KEY, "other/b"), ADMINS, getMany(), IDENTIFIED);
-            case TRANSACTION ->
-                Map.of(
-                        transaction(step(StepKind.GET, KEY)), READERS,
-                        transaction(step(StepKind.DELETE, KEY)), WRITERS,
-                        transaction(step(StepKind.EXPIRE, KEY)), WRITERS,
-                        transaction(step(StepKind.SET, "other/b"), step(StepKind.GET, KEY)), ADMINS,
-                        transaction(
-                                        step(StepKind.SET, "other/b"),
-                                        step(StepKind.APPEND, KEY).setReturnPrevious(true)),
-                                ADMINS,
-                        transaction(step(StepKind.SET, "other/b").addConditions(present(KEY))), ADMINS,
-                        request()
-                                        .setTransaction(TransactionRequest.newBuilder()
-                                                .setSession(1)
-                                                .setNumber(1)
-                                                .addConditions(present(KEY))
-                                                .addSteps(step(StepKind.SET, "other/b"))),
-                                ADMINS);
+            case TRANSACTION -> callersOfTransactions();
             case SCAN ->
                 Map.of(
                         scan(APP),
@@ -180,6 +163,26 @@ final class RequestGateTest {
                         .map(Identity::toString))
                 .as("callers of %s", request)
                 .containsExactlyInAnyOrder(expected.split(" ")));
+    }
+
+    private static Map<ClientRequest.Builder, String> callersOfTransactions() {
+        return Map.of(
+                transaction(step(StepKind.GET, KEY)), READERS,
+                transaction(step(StepKind.DELETE, KEY)), WRITERS,
+                transaction(step(StepKind.EXPIRE, KEY)), WRITERS,
+                transaction(step(StepKind.SET, "other/b"), step(StepKind.GET, KEY)), ADMINS,
+                transaction(
+                                step(StepKind.SET, "other/b"),
+                                step(StepKind.APPEND, KEY).setReturnPrevious(true)),
+                        ADMINS,
+                transaction(step(StepKind.SET, "other/b").addConditions(present(KEY))), ADMINS,
+                request()
+                                .setTransaction(TransactionRequest.newBuilder()
+                                        .setSession(1)
+                                        .setNumber(1)
+                                        .addConditions(present(KEY))
+                                        .addSteps(step(StepKind.SET, "other/b"))),
+                        ADMINS);
     }
 
     private static Map<ClientRequest.Builder, String> callersOfHistory() {

@@ -47,7 +47,8 @@ final class Confirmations {
     /** Asks for the first unconfirmed write, unless a question is in flight. It needs no timer, because each new write causes a turn. */
     void turn(long now) {
         if (question != null && (isLost(question) || now - question.sentAtNanos() >= timeoutNanos)) {
-            question = null; waiting.clear();
+            question = null;
+            waiting.clear();
         }
         while (!waiting.isEmpty()
                 && (waiting.peek().hasEnded()
