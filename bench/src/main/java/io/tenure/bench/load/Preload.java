@@ -12,6 +12,9 @@ import java.util.function.LongConsumer;
 public final class Preload {
     private static final int OUTSTANDING = 256;
 
+    /** More would make large values time out in the queue of a slow store. */
+    private static final int OUTSTANDING_BYTES_MAX = 1 << 20;
+
     private Preload() {}
 
     /**
@@ -28,8 +31,10 @@ public final class Preload {
             throws InterruptedException {
         Keys keys = new Keys(plan);
         Values values = new Values("preload", plan);
+        int fitting = OUTSTANDING_BYTES_MAX / Math.max(1, plan.valueBytes());
         each(
                 plan.keys(),
+                Math.max(1, Math.min(OUTSTANDING, fitting)),
                 i -> {
                     Target target = targets.get(i % targets.size());
                     return plan.isBinary()
@@ -42,7 +47,12 @@ public final class Preload {
     /** The same for any writes, one for each number below {@code count}. */
     public static void each(int count, IntFunction<CompletableFuture<?>> write, LongConsumer ended)
             throws InterruptedException {
-        Semaphore permits = new Semaphore(OUTSTANDING);
+        each(count, OUTSTANDING, write, ended);
+    }
+
+    private static void each(int count, int outstanding, IntFunction<CompletableFuture<?>> write, LongConsumer ended)
+            throws InterruptedException {
+        Semaphore permits = new Semaphore(outstanding);
         AtomicReference<Throwable> failure = new AtomicReference<>();
         for (int i = 0; i < count && failure.get() == null; i++) {
             permits.acquire();
@@ -56,7 +66,7 @@ public final class Preload {
                 permits.release();
             });
         }
-        permits.acquire(OUTSTANDING);
+        permits.acquire(outstanding);
         Throwable error = failure.get();
         if (error != null) {
             throw error instanceof CompletionException completion ? completion : new CompletionException(error);

@@ -186,6 +186,7 @@ public final class Chaos {
                 holders.count();
             }
         } catch (IllegalStateException e) {
+            progress.accept(kind.label() + " was not recovered from, so the run ends: " + e.getMessage());
             table.addViolation(kind);
             violations.add(kind.label() + ": " + e.getMessage());
             return false;
