@@ -13,6 +13,8 @@ import io.tenure.storage.entry.PrefixText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -122,5 +124,18 @@ final class ChangePlanTest {
         assertThatThrownBy(() -> plan(request))
                 .isInstanceOf(ChangePlan.RefusedException.class)
                 .hasMessageContaining(reason);
+    }
+
+    @Test
+    void prefixesThatWouldNotFitIntoOneEntryAreRefused() {
+        Configuration largest = CURRENT.withMembers(IntStream.range(0, Configuration.MEMBERS_MAX)
+                .mapToObj(id -> member(id, Member.Role.VOTER))
+                .toList());
+        KeyPrefixes longest = PrefixText.parse(IntStream.range(0, KeyPrefixes.COUNT_MAX)
+                .mapToObj(digit -> Integer.toString(digit).repeat(KeyPrefixes.BYTES_MAX))
+                .toList());
+        Map<Integer, KeyPrefixes> holders = largest.ids().stream().collect(Collectors.toMap(id -> id, id -> longest));
+        assertThatThrownBy(() -> ChangePlan.withHolders(largest, holders))
+                .hasMessageContaining("fewer or shorter prefixes");
     }
 }

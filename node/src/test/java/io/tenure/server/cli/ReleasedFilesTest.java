@@ -26,10 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Opens a data directory in format 3 and a backup, both written by version 0.2.0. The backup has the same state as the directory's
- * snapshot. The log then increments a key, deletes one, adds a user and updates the member.
+ * snapshot. The log then increments a key, deletes one, adds a user and updates the member. A second pair of files has format 4.
  */
 final class ReleasedFilesTest {
     private static final Path RELEASED = Path.of("src/test/resources/folders/7bc9805b");
+    private static final Path FOURTH = Path.of("src/test/resources/folders/ce208d10");
 
     @TempDir
     Path directory;
@@ -45,17 +46,22 @@ final class ReleasedFilesTest {
         }
     }
 
-    @Test
-    void aDataDirectoryOpensWhole() throws IOException {
+    private Path open(Path original) throws IOException {
         Path settings = writeSettingsAndConnect("test");
         Path data = Files.createDirectory(directory.resolve("logs_node_0"));
-        try (Stream<Path> files = Files.list(RELEASED)) {
+        try (Stream<Path> files = Files.list(original)) {
             for (Path file : files.toList()) {
                 Files.copy(file, data.resolve(file.getFileName()));
             }
         }
         tenure("verify", "--data", data.toString());
         start(settings);
+        return data;
+    }
+
+    @Test
+    void aDataDirectoryOpensWhole() throws IOException {
+        Path data = open(RELEASED);
 
         assertKeys("early=before the upgrade at 3", "hits=43 at 11", "lock=holder at 5");
         assertThat(backUp())
@@ -64,18 +70,46 @@ final class ReleasedFilesTest {
         assertThat(data.resolve("logs.txt")).content().startsWith(Files.readString(RELEASED.resolve("logs.txt")));
     }
 
+    private void restore(Path original) throws IOException {
+        Path settings = writeSettingsAndConnect("restored");
+        tenure("verify", original + ".backup");
+        // The test must not depend on this machine's date.
+        tenure("restore", "--ignore-clock", "--conf", settings.toString(), original + ".backup");
+        start(settings);
+    }
+
     @Test
     void aBackupIsRestoredWhole() throws IOException {
-        Path settings = writeSettingsAndConnect("restored");
-        tenure("verify", RELEASED + ".backup");
-        // The test must not depend on this machine's date.
-        tenure("restore", "--ignore-clock", "--conf", settings.toString(), RELEASED + ".backup");
-        start(settings);
+        restore(RELEASED);
 
         assertKeys("early=before the upgrade at 3", "gone=x at 7", "hits=42 at 4", "lock=holder at 5");
         assertThat(backUp())
                 .contains("USER alice number=1 version=1 read=app/ ")
                 .doesNotContain("USER bob");
+        assertThat(client.storageFormat()).isEqualTo(3);
+    }
+
+    @Test
+    void aDataDirectoryOfFormat4OpensWithItsBinaryValuesAndPrefixes() throws IOException {
+        open(FOURTH);
+        assertFourthFormat("escaped", "snapshot", "log");
+        assertThat(client.members().get(0).readLeasePrefixes()).containsExactly("config/", "flags/");
+    }
+
+    @Test
+    void aBackupOfFormat4IsRestoredInFormat4() throws IOException {
+        restore(FOURTH);
+        assertFourthFormat("escaped", "snapshot");
+    }
+
+    private void assertFourthFormat(String... binaryKeys) {
+        for (String key : binaryKeys) {
+            assertThat(client.getBytes(key.getBytes(StandardCharsets.UTF_8)))
+                    .contains(new byte[] {-1, -2, -3, -4, -5, -6});
+        }
+        assertThat(client.storageFormat()).isEqualTo(4);
+        // This is what keeps version 0.2.0 out of the directory.
+        assertThat(directory.resolve("logs_node_0/metadata.txt")).content().contains("reads\\sformat\\s4,");
     }
 
     private void assertKeys(String... textKeys) {
