@@ -193,14 +193,15 @@ final class SettingsParser {
         Map<Integer, String> ids = new HashMap<>();
         Map<HostPort, String> addresses = new HashMap<>();
         for (SettingsSection item : top.list("members", Configuration.MEMBERS_MAX, SettingsKeys.MEMBER)) {
+            KeyPrefixes prefixes = readLeasePrefixes(item);
             Member member = new Member(
                     item.whole("id", 0, Configuration.NODE_ID_MAX),
                     item.address("peer"),
                     item.address("client"),
                     item.matching("region", false, SettingsPlacement.REGION, SettingsPlacement.REGION_ALLOWED),
                     item.whole("priority", 0, 0, SettingsPlacement.PRIORITY_MAX),
-                    item.bool("readLease", item.has("readLeasePrefixes")),
-                    readLeasePrefixes(item));
+                    item.bool("readLease", !prefixes.isAll()),
+                    prefixes);
             refuseRepeat(item, "id", member.id(), ids);
             refuseRepeat(item, "peer", member.peer(), addresses);
             refuseRepeat(item, "client", member.client(), addresses);
@@ -210,7 +211,7 @@ final class SettingsParser {
     }
 
     private static KeyPrefixes readLeasePrefixes(SettingsSection item) {
-        String allowed = "a list of 1.." + KeyPrefixes.COUNT_MAX + " prefixes, such as [config/]";
+        String allowed = "a list of up to " + KeyPrefixes.COUNT_MAX + " prefixes, such as [config/]";
         List<String> texts = item.texts("readLeasePrefixes", allowed);
         if (!texts.isEmpty() && !item.bool("readLease", true)) {
             throw item.refuse("readLease", "false", "the member has readLeasePrefixes", "true, or no readLease");

@@ -126,7 +126,7 @@ final class SettingsSection {
         return sections;
     }
 
-    /** A list of at least one text; empty if the key is not there. */
+    /** A list of texts; empty if the key is not there. */
     List<String> texts(String key, String allowed) {
         if (!has(key)) {
             return List.of();
@@ -142,9 +142,7 @@ final class SettingsSection {
             }
             texts.add(scalar.text());
         }
-        if (texts.isEmpty()) {
-            throw refuse(key, "an empty list", null, allowed);
-        }
+
         return texts;
     }
 

@@ -42,6 +42,7 @@ final class ConfigurationPageTest {
             "members[].peer",
             "members[].client",
             "members[].region",
+            "members[].readLeasePrefixes",
             "bindAddress",
             "dataDir",
             "placement.preferredRegion",

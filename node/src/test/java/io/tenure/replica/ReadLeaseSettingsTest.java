@@ -81,7 +81,6 @@ final class ReadLeaseSettingsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             a/                    | ""                | not a list
-            []                    | ""                | an empty list
             ['']                  | ""                | 1 to 64 bytes, not 0
             [a: ]                 | ""                | quote it
             [a,b,c,d,e,f,g,h,i]   | ""                | at most 8 prefixes, not 9
