@@ -392,7 +392,7 @@ final class Responses {
                 new Explained(
                         Outcome.BUSY,
                         node
-                                + " is waiting for a write that the read must reflect to commit; a member may be slow, full or unreachable");
+                                + " has not yet committed a write that the read must reflect; a member may be slow, full or unreachable");
             case BEHIND ->
                 new Explained(
                         Outcome.NOT_CURRENT, node + " has not yet applied the log entries that the read must reflect");

@@ -23,6 +23,7 @@ enum Treatment {
     static Map<String, Treatment> byField() {
         Map<String, Treatment> treatments = new HashMap<>();
         leftOut().forEach(name -> treatments.put(name, LEFT_OUT));
+        leftOutOfReadLeases().forEach(name -> treatments.put(name, LEFT_OUT));
         leftOutOfEarlyCommit().forEach(name -> treatments.put(name, LEFT_OUT));
         for (String name : List.of(
                 "Leader.heartbeatDueNanos",
@@ -75,19 +76,6 @@ enum Treatment {
                 "NodeState.acknowledgedInTerm", // matters only if an applier lags
                 "Raft.reads",
                 "NodeState.truncatedFrom",
-                "HeldLease.members", // as the node's own
-                "HeldLease.limbo", // this and the next two only cache what the log says
-                "HeldLease.limboCommitIndex",
-                "HeldLease.limboLast",
-                "ReadHolders.node",
-                "ReadHolders.followers",
-                "ReadGrants.matchIndexOf",
-                "ReadGrants.allowedBy",
-                "HeldLease.log",
-                "HeldLease.keys",
-                "HeldLease.concerning", // this and the next two: no scope has prefixes
-                "ReadHolders.concerning",
-                "Lease.prefixes",
                 "Echo.commitIndex", // only for bounded reads and rejoining, which are out of scope
                 "LeaderReads.node",
                 "Replication.isCommitIndexCurrent",
@@ -153,5 +141,22 @@ enum Treatment {
                 "OfferWaits.node",
                 "OfferWait.sinceNanos", // no scope lasts for an election timeout
                 "SyncReports.node");
+    }
+
+    private static List<String> leftOutOfReadLeases() {
+        return List.of(
+                "HeldLease.members", // as the node's own
+                "HeldLease.limbo", // this and the next two only cache what the log says
+                "HeldLease.limboCommitIndex",
+                "HeldLease.limboLast",
+                "ReadHolders.node",
+                "ReadHolders.followers",
+                "ReadGrants.matchIndexOf",
+                "ReadGrants.allowedBy",
+                "HeldLease.log",
+                "HeldLease.keys",
+                "HeldLease.concerning", // this and the next two: no scope has prefixes
+                "ReadHolders.concerning",
+                "Lease.prefixes");
     }
 }

@@ -236,7 +236,8 @@ public class ClientGatewayTest {
     @EnumSource(
             value = io.tenure.raft.Outcome.class,
             mode = EnumSource.Mode.MATCH_NONE,
-            names = "(TARGET|TRANSFER)_.*|LEADER_SILENT|BEHIND|MEMORY_FULL") // MemoryResponsesTest covers MEMORY_FULL.
+            names = "(TARGET|TRANSFER)_.*|LEADER_SILENT|BEHIND|OFFER_UNCOMMITTED|MEMORY_FULL") // These have other
+    // tests.
     void eachOutcomeOfTheCoreHasItsNameOnTheWire(io.tenure.raft.Outcome outcome) {
         node.gateway.onRequest(client, set(1, "k", "v", 1));
         node.drainRing();
@@ -273,6 +274,17 @@ public class ClientGatewayTest {
         boolean never = outcome == io.tenure.raft.Outcome.TARGET_UNKNOWN;
         assertThat(connection.sent.get(0).getOutcome()).isEqualTo(never ? Outcome.INVALID : Outcome.NOT_TRANSFERRED);
         assertThat(connection.sent.get(0).getReason()).isNotEmpty();
+    }
+
+    @Test
+    void aReadThatHasWaitedTooLongForAnOfferedWriteIsBusy() {
+        node.gateway.onRequest(client, get(1, "k"));
+        node.drainRing();
+
+        node.reply(io.tenure.raft.Outcome.OFFER_UNCOMMITTED, 5, 0, null);
+
+        assertThat(connection.sent.get(0).getOutcome()).isEqualTo(Outcome.BUSY);
+        assertThat(connection.sent.get(0).getReason()).startsWith("node 1 has not yet committed a write");
     }
 
     @Test
