@@ -76,8 +76,10 @@ public final class HistoryCommand extends Subcommand {
         long revision = WhenConverter.resolve(kv.client(), until, range).revision();
         KeyHistory history = kv.client().history(range).after(0).until(revision);
         boolean isText = kv.format() == Format.TEXT;
-        Iterator<KeyChange> changes = (isText ? history.withValueBytesMax(Spelling.PREVIEW_BYTES + 1) : history)
-                .stream().iterator();
+        if (isText || isDeletedOnly) {
+            history = history.withValueBytesMax(isDeletedOnly ? 0 : Spelling.PREVIEW_BYTES + 1);
+        }
+        Iterator<KeyChange> changes = history.stream().iterator();
         Optional<String> end = list(changes, isText && !listsEach && !keys.isSingleKey());
         if (rows == 0) {
             kv.err()

@@ -161,10 +161,10 @@ public final class WriteCommands {
                 return ExitCode.DONE;
             }
             UndoHint undo = new UndoHint(kv, kv.client(), true);
+            undo.include(ByteString.copyFrom(spelling.bytes(prefix)));
             InterruptNotice notice = new InterruptNotice(
                     kv.err(), () -> "only some of the keys may have been deleted" + undo.afterInterrupt());
             try (notice) {
-                undo.include(ByteString.copyFrom(spelling.bytes(prefix)));
                 long deleted = kv.client().deleteAll(keys);
                 kv.recordWrite(deleted > 0);
                 Answers.printNumber(kv.out(), kv.format(), "deleted", deleted);
