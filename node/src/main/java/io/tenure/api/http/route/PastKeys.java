@@ -52,7 +52,7 @@ record PastKeys(Request request, HistoryCalls history) {
     CompletableFuture<Response> list() {
         if (request.text("delimiters").isPresent()) {
             throw HttpException.badRequest(
-                    "delimiters cannot be combined with at, because past states have no folders");
+                    "delimiters cannot be combined with at, because past keys cannot be grouped");
         }
         request.allow("prefix", "start", "end", "limit", "reverse", "keysOnly", "at");
         PastScanRequest.Builder scan = PastScanRequest.newBuilder()
