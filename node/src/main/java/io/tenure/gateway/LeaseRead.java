@@ -22,6 +22,9 @@ import java.util.function.ToLongFunction;
  * <p>The read takes effect at step 3. The lease was still valid at step 4, so no other leader had committed anything,
  * and the map had every write acknowledged before the request. A pause at any point makes the response late, not stale.
  * If a check fails, the caller must read another way. One thread runs one read at a time, while lease and store change freely.
+ *
+ * <p>A read lease has no epochs. A holder drops it before a snapshot empties the store, and step 5 notices that only because no new lease
+ * can arrive during a read: grants come through the network thread. So only that thread may use this class with a read lease.
  */
 public final class LeaseRead {
     private enum Step {

@@ -47,7 +47,7 @@ final class FollowerReads {
         }
     }
 
-    /** A read that came while this node held a read lease. */
+    /** A read that came while this node held a read lease. Its keys are known to lie under the prefixes in {@code within}. */
     private record Leased(long ticket, long keyHash, KeyPrefixes within, long askedNanos) {}
 
     private final NodeState node;

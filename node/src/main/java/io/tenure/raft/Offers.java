@@ -20,6 +20,7 @@ final class Offers {
     /** The log has been searched for administrative entries up to here. */
     private long searchedIndex;
 
+    /** The last change of the members, the users or the format that the search has found. */
     private long administrativeIndex;
 
     Offers(NodeState node, Followers followers, ReadHolders holders) {
@@ -43,6 +44,7 @@ final class Offers {
         return keys().lastIndex() > node.commitIndex() ? keys().lastIndex() : 0;
     }
 
+    /** Has {@link #send} offer the entries up to {@code index}, as soon as that is safe. */
     void want(long index) {
         wantedIndex = Math.max(wantedIndex, Math.min(index, node.log.lastIndex()));
     }

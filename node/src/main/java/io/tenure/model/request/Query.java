@@ -12,7 +12,7 @@ public sealed interface Query extends PendingRequest {
     /** What it takes of memory while it waits. */
     long bytes();
 
-    /** Whether it reads only keys under these prefixes. A read of no keys asks for the index, which no prefix covers. */
+    /** Whether it reads only keys under these prefixes. It is false for a read of no keys. */
     boolean isWithin(KeyPrefixes prefixes);
 
     /** A read of specific keys. */
