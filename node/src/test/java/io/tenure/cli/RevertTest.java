@@ -194,6 +194,19 @@ final class RevertTest {
     }
 
     @Test
+    void anUndoCommandThatDoesNotKnowItsEndOnlyPreviews() throws IOException {
+        start(1, "");
+        client.set("a/deleted", "v");
+        atFirstOutput = cluster::stopAll;
+        String undo = printedCommand(kv(0, "delete-prefix a/").err());
+        cluster.startAll();
+        client.set("a/later", "stays");
+        String preview = kv(0, undo).out();
+        assertThat(client.get("a/later")).contains("stays");
+        assertThat(preview).contains("create    a/deleted", "delete    a/later");
+    }
+
+    @Test
     void thePrintedUndoCommandsWorkForAnyPrefixAlsoInTheShell() throws IOException {
         start(1, "");
         for (String prefix : List.of("it's $HOME `x` \\ é", "-dash", "line\nbreak", "")) {

@@ -103,12 +103,13 @@ public final class UndoHint {
         return before < 0 ? "" : System.lineSeparator() + text(OptionalLong.empty());
     }
 
+    /** Without an end, the command also undoes all that is written until someone runs it. It then only previews. */
     private String text(OptionalLong until) {
         String options = "--to " + before + (until.isPresent() ? " --until " + until.getAsLong() : "")
-                + (recreatesTtls ? " --with-ttl" : "") + " --yes";
-        return "kv: to undo what any client has changed " + (prefix.isEmpty() ? "" : "under this prefix ")
+                + (recreatesTtls ? " --with-ttl" : "") + (until.isPresent() ? " --yes" : "");
+        return "kv: to " + (until.isPresent() ? "undo" : "preview undoing") + " what any client has changed " + (prefix.isEmpty() ? "" : "under this prefix ")
                 + (until.isPresent() ? "while this command ran" : "since this command began")
-                + (recreatesTtls ? "" : ", except keys with a TTL") + " (omit --yes for a preview):"
+                + (recreatesTtls ? "" : ", except keys with a TTL") + (until.isPresent() ? " (omit --yes for a preview):" : ":")
                 + System.lineSeparator() + "  "
                 + PrintedCommand.revert(kv, PrintedCommand.selection(Map.of("", prefix.toByteArray())), options);
     }
