@@ -27,7 +27,7 @@ public final class PastView {
     private final HistoryRequests requests;
     private final long revision;
 
-    /** Nodes differ slightly about it, so the first response decides for all pages. */
+    /** Nodes differ slightly about it, so the first page with keys decides for all pages. */
     private final AtomicLong clusterTimeMillis;
 
     private PastView(HistoryRequests requests, long revision, AtomicLong clusterTimeMillis) {
@@ -80,15 +80,17 @@ public final class PastView {
                 .orElse(KeyVersion.getDefaultInstance()));
     }
 
-    /** Throws what a read of this key would throw at its start, but does not wait for the node to read its files. */
+    /** Throws what a read of this key would throw at its start, but the node reads no files. So it does not find corrupt ones. */
     public void checkReadable(byte[] key) {
-        requests.sendOnce(request(Scan.of(KeyRange.key(key)).withLimit(1).keysOnly()));
+        requests.sendOnce(request(Scan.of(KeyRange.between(key, key)).withLimit(1)));
     }
 
     /** Reads one page. The scan's limit must be at least 1, because the past has no counts, and its read options do not apply. */
     public PastPage scan(Scan scan) {
         PastScanReply page = requests.send(request(scan)).getScan();
-        clusterTimeMillis.compareAndSet(UNKNOWN, page.getClusterTimeMillis());
+        if (page.getKeysCount() > 0) {
+            clusterTimeMillis.compareAndSet(UNKNOWN, page.getClusterTimeMillis());
+        }
         return new PastPage(scan, page, clusterTimeMillis.get());
     }
 

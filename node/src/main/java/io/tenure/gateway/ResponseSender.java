@@ -113,6 +113,7 @@ final class ResponseSender {
         } else if (response instanceof Response.Administered admin) {
             send(admin.ticket(), slot -> responses.administered(slot.requestId, admin));
         } else if (response instanceof Response.Past past) {
+            past.onTaken().run();
             send(past.ticket(), slot -> responses.past(slot.requestId, past));
         } else if (response instanceof Response.Busy busy) {
             send(busy.ticket(), slot -> responses.busy(slot.requestId, busy.reason()));

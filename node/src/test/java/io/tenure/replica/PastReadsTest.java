@@ -5,6 +5,7 @@ import static io.tenure.replica.PastFixture.step;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tenure.gateway.ClientGateway;
 import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.ChangesReply;
 import io.tenure.protocol.proto.ChangesRequest;
@@ -20,6 +21,7 @@ import io.tenure.protocol.proto.PastChange;
 import io.tenure.protocol.proto.PastScanRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.UsersRequest;
+import io.tenure.security.Caller;
 import io.tenure.security.Identity;
 import io.tenure.security.TestUsers;
 import io.tenure.stage.Stage;
@@ -130,6 +132,57 @@ final class PastReadsTest {
         assertThat(past.memoryBytes).isPositive();
         cluster.passMillis(31_000);
         assertThat(past.memoryBytes).isZero();
+    }
+
+    @Test
+    void anEmptyRangeShowsWhetherARevisionIsKeptWithoutReadingAFile() {
+        past.bytesMax = "0";
+        past.start(1);
+        long revision = past.fill(40);
+        ByteString key = ByteString.copyFromUtf8("k1");
+        HistoryRequest.Builder request = scanAt(revision);
+        request.getScanBuilder().getSpanBuilder().setStart(key).setEnd(key);
+        cluster.hold("journal");
+        assertThat(past.send(request).get().getHistory().hasScan()).isTrue();
+        request.getScanBuilder().setRevision(2);
+        assertThat(past.ask(request).hasGap()).isTrue();
+    }
+
+    @Test
+    void anAbandonedPassEndsEarlyOnAFullDisk() {
+        past.start(1);
+        long revision = past.fill(12);
+        past.capacityBytes = 0;
+        cluster.passMillis(1_500);
+        cluster.hold("history");
+        Supplier<ClientReply> reply = past.send(scanAt(revision));
+        cluster.node(0).history().doWork();
+        cluster.passMillis(10);
+        cluster.hold("journal"); // It has opened the first of two segments.
+        assertThat(reply.get().getHistory().hasProgressPercent()).isTrue();
+        assertThat(past.memoryBytes).isPositive();
+        cluster.passMillis(4_500);
+        assertThat(past.memoryBytes).isZero();
+    }
+
+    @Test
+    void pagesDoNotPileUpWhileTheGatewayIsSlow() {
+        past.start(1);
+        long revision = past.fill(3);
+        ClientGateway gateway = cluster.node(0).gateway();
+        List<ClientReply> replies = new ArrayList<>();
+        cluster.hold("gateway");
+        for (int i = 0; i < 6; i++) {
+            gateway.onRequest(
+                    gateway.connect(new Caller(Caller.Port.CLIENT, "test", Identity.UNSECURED), replies::add),
+                    ClientRequest.newBuilder().setHistory(scanAt(revision)).build());
+        }
+        cluster.passMillis(100);
+        cluster.hold("history");
+        cluster.passMillis(10);
+        assertThat(replies).hasSize(2);
+        cluster.hold("");
+        cluster.await(() -> replies.size() == 6);
     }
 
     @ParameterizedTest

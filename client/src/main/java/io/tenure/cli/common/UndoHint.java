@@ -107,9 +107,11 @@ public final class UndoHint {
     private String text(OptionalLong until) {
         String options = "--to " + before + (until.isPresent() ? " --until " + until.getAsLong() : "")
                 + (recreatesTtls ? " --with-ttl" : "") + (until.isPresent() ? " --yes" : "");
-        return "kv: to " + (until.isPresent() ? "undo" : "preview undoing") + " what any client has changed " + (prefix.isEmpty() ? "" : "under this prefix ")
+        return "kv: to " + (until.isPresent() ? "undo" : "preview undoing") + " what any client has changed "
+                + (prefix.isEmpty() ? "" : "under this prefix ")
                 + (until.isPresent() ? "while this command ran" : "since this command began")
-                + (recreatesTtls ? "" : ", except keys with a TTL") + (until.isPresent() ? " (omit --yes for a preview):" : ":")
+                + (recreatesTtls ? "" : ", except keys with a TTL")
+                + (until.isPresent() ? " (omit --yes for a preview):" : ":")
                 + System.lineSeparator() + "  "
                 + PrintedCommand.revert(kv, PrintedCommand.selection(Map.of("", prefix.toByteArray())), options);
     }

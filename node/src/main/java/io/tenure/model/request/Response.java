@@ -52,9 +52,9 @@ public sealed interface Response
     @SuppressWarnings("ArrayRecordComponent") // Nobody changes the array, or compares the records.
     record Administered(long ticket, long term, byte[] reply) implements Response {}
 
-    /** The result of a read of the past; {@code reply} is a serialized {@code HistoryReply}. */
+    /** The result of a read of the past; {@code reply} is a serialized {@code HistoryReply}. The gateway must run {@code onTaken}. */
     @SuppressWarnings("ArrayRecordComponent") // Nobody changes the array, or compares the records.
-    record Past(long ticket, byte[] reply) implements Response {}
+    record Past(long ticket, byte[] reply, Runnable onTaken) implements Response {}
 
     /** The request was not served, but a retry may help. {@code reason} is human-readable. */
     record Busy(long ticket, String reason) implements Response {}

@@ -7,6 +7,7 @@ import io.tenure.protocol.proto.ChangesRequest;
 import io.tenure.protocol.proto.HistoryGap;
 import io.tenure.protocol.proto.HistoryReply;
 import io.tenure.protocol.proto.HistoryRequest;
+import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.PastScanReply;
 import io.tenure.protocol.proto.PastScanRequest;
 import io.tenure.storage.history.Catalog;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** The requests that wait for the history stage. Each gets its result, or after a short time a report of progress. */
@@ -26,6 +28,8 @@ final class PastReads {
     private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(5);
     /** A time this far ahead is waited for, because the client's clock may be slightly ahead of the node's. */
     private static final long AHEAD_MILLIS_MAX = 1_000;
+    /** A page counts as its client's memory only once the gateway has taken it, so few may wait for that. */
+    private static final int QUEUED_PAGES_MAX = 2;
 
     private record Waiting(HistoryCall call, long sinceNanos) {}
 
@@ -37,6 +41,7 @@ final class PastReads {
     private final Moments moments;
     private final Slices slices;
     private final List<Waiting> waiting = new ArrayList<>();
+    private final AtomicInteger queuedPages = new AtomicInteger();
     /** One search runs at a time. It is null if there is none. */
     private ChangeSearch search;
 
@@ -68,7 +73,7 @@ final class PastReads {
     /** Sends the responses that are ready, and reads a little more. Returns whether it has done either. */
     boolean step(long now, Consumer<Response> responses) {
         boolean hasWorked = false;
-        for (Iterator<Waiting> each = waiting.iterator(); each.hasNext(); ) {
+        for (Iterator<Waiting> each = waiting.iterator(); each.hasNext() && queuedPages.get() < QUEUED_PAGES_MAX; ) {
             Waiting request = each.next();
             Response response = serve(request.call(), now - request.sinceNanos() >= PATIENCE_NANOS, now);
             if (response != null) {
@@ -128,6 +133,11 @@ final class PastReads {
                                 catalog.readableAtOrBefore(revision),
                                 catalog.baseAfter(revision)));
             }
+            KeySpan span = request.getSpan();
+            if (span.hasEnd() && span.getEnd().equals(span.getStart())) {
+                // Clients ask for an empty range to learn whether a revision is kept, which needs no replay.
+                return page(call, PastScanReply.newBuilder());
+            }
             pass = slices.start(catalog.baseOf(revision), request, now);
         }
         if (pass == null) {
@@ -139,11 +149,16 @@ final class PastReads {
         if (!pass.isComplete()) {
             return pass.cursor.waitedNanos(now) > STALLED_NANOS ? stalled(call) : progress(call, isDue, pass.percent());
         }
+        return page(call, takePage(pass, request));
+    }
+
+    /** Frees the slice if the next page is not in it. */
+    private PastScanReply.Builder takePage(Pass pass, PastScanRequest request) {
+        long revision = request.getRevision();
         long nowMillis = present.clusterMillis().getAsLong();
         boolean isPresent = revision == present.appliedIndex().getAsLong();
         PastScanReply.Builder page = pass.slice
                 .page(request)
-                .setUpgradeRevision(present.upgradeIndex().getAsLong())
                 .setClusterTimeMillis(
                         isPresent ? nowMillis : times.clusterMillisAt(revision, pass.baseClusterMillis(), nowMillis));
         if (!page.hasRest()
@@ -151,6 +166,11 @@ final class PastReads {
                         request.toBuilder().setSpan(page.getRest()).build())) {
             slices.release(pass);
         }
+        return page;
+    }
+
+    private Response page(HistoryCall call, PastScanReply.Builder page) {
+        page.setUpgradeRevision(present.upgradeIndex().getAsLong());
         return done(call, HistoryReply.newBuilder().setScan(page).build());
     }
 
@@ -193,7 +213,7 @@ final class PastReads {
         return new Response.Busy(call.ticket(), "the disk of this node does not respond");
     }
 
-    private static Response progress(HistoryCall call, boolean isDue, int percent) {
+    private Response progress(HistoryCall call, boolean isDue, int percent) {
         return isDue
                 ? done(
                         call,
@@ -201,8 +221,9 @@ final class PastReads {
                 : null;
     }
 
-    private static Response done(HistoryCall call, HistoryReply reply) {
-        return new Response.Past(call.ticket(), reply.toByteArray());
+    private Response done(HistoryCall call, HistoryReply reply) {
+        queuedPages.incrementAndGet();
+        return new Response.Past(call.ticket(), reply.toByteArray(), queuedPages::decrementAndGet);
     }
 
     private void endSearch() {

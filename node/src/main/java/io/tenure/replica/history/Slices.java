@@ -21,7 +21,9 @@ final class Slices {
         final Pass pass;
         final long startNanos;
         long usedNanos;
+        /** For this long after its last use, no other reader may replace it. */
         long protectedNanos = ABANDONED_NANOS;
+
         long countedBytes;
 
         Held(Pass pass, long now) {
@@ -46,8 +48,7 @@ final class Slices {
             if (!each.pass.cursor.isBroken() && each.pass.slice.covers(request)) {
                 each.usedNanos = now;
                 if (each.pass.isComplete()) {
-                    // Many readers want only one page. They should not make others wait for longer than a new pass
-                    // would take.
+                    // Many readers want only one page, so others wait no longer than a new pass would take.
                     each.protectedNanos = Math.min(each.protectedNanos, now - each.startNanos);
                 }
                 return each.pass;
@@ -81,8 +82,13 @@ final class Slices {
                 count(each, each.pass.slice.bytes());
             }
         }
-        releaseIf(each -> each.pass.cursor.isBroken() || now - each.usedNanos >= IDLE_NANOS_MAX);
+        releaseIf(each -> each.pass.cursor.isBroken() || now - each.usedNanos >= idleNanosMax(each.pass));
         return hasRead;
+    }
+
+    /** An incomplete pass has a file open, whose space compaction cannot free. */
+    private long idleNanosMax(Pass pass) {
+        return files.shared.isDiskShort() && !pass.isComplete() ? ABANDONED_NANOS : IDLE_NANOS_MAX;
     }
 
     void onDiscarded(HistoryFile.Id id) {

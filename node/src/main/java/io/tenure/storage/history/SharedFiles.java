@@ -73,6 +73,10 @@ public final class SharedFiles {
         return order.result();
     }
 
+    public boolean isDiskShort() {
+        return isDiskShort;
+    }
+
     boolean isStoring() {
         return bytesMax > 0 && !isDiskShort;
     }

@@ -74,7 +74,7 @@ public final class ClientPortTarget {
         while (more) {
             boolean hasTaken = !fixture.drainRing().isEmpty();
             hasTaken |= fixture.pastReads.drain(
-                            call -> fixture.replies.add(new Response.Past(call.ticket(), new byte[0])), 2)
+                            call -> fixture.replies.add(new Response.Past(call.ticket(), new byte[0], () -> {})), 2)
                     > 0;
             int backups = fixture.backups.drain(
                     read -> fixture.replies.add(new Response.BackupPart(read.ticket(), 1, false, 1, new byte[1])), 2);
