@@ -116,7 +116,7 @@ public final class GatewayFixture {
         this(limits, () -> {}, new ClusterView(clusterId, 1, CLUSTER::members));
     }
 
-    private GatewayFixture(GatewayLimits limits, Wakeable gatewayWakeup, ClusterView cluster) {
+    GatewayFixture(GatewayLimits limits, Wakeable gatewayWakeup, ClusterView cluster) {
         ring = new ClientRing(1 << 14, limits.valueBytesMax() + 4096);
         replies = new Inbox<>(64, gatewayWakeup);
         StoreReader store = new StoreReader() {

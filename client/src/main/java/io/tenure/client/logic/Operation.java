@@ -132,6 +132,9 @@ final class Operation {
     String lastCause;
     Outcome lastRefusal = Outcome.OUTCOME_UNSPECIFIED;
 
+    /** Whether only the leader's final response may complete this write. */
+    boolean awaitsLeader;
+
     // Only OperationQueue changes these.
     OperationQueue queue;
     Operation previousQueued;
@@ -191,7 +194,7 @@ final class Operation {
 
     /** Whether the next attempt may ask for a provisional response. It may not if an earlier attempt can be in the log. */
     boolean mayCompleteEarly() {
-        return (kind == OperationCase.SET || kind == OperationCase.TRANSACTION) && uncertain == 0;
+        return (kind == OperationCase.SET || kind == OperationCase.TRANSACTION) && uncertain == 0 && !awaitsLeader;
     }
 
     boolean isRead() {

@@ -50,6 +50,7 @@ public final class RequestLogic {
     private long seenIndex;
 
     private ForwardedCaller forwardedFor;
+    private boolean awaitsLeader;
     private long turnNanos;
     private boolean isTurnDue;
     private int earlyConfirmationCount;
@@ -271,7 +272,13 @@ public final class RequestLogic {
         forwardedFor = caller;
     }
 
+    /** Sets whether all later writes wait for the leader's final response, and so ask for no provisional one. */
+    public void setAwaitsLeader(boolean awaits) {
+        awaitsLeader = awaits;
+    }
+
     private long submit(long now, Operation operation) {
+        operation.awaitsLeader = awaitsLeader;
         operation.forwardedFor = forwardedFor;
         if (admit(operation)) {
             if (operation.mayChangeRequestId()) {

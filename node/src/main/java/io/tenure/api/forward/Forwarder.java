@@ -115,7 +115,7 @@ public final class Forwarder implements Stage {
 
     /** Returns the way for one Redis or HTTP client to send requests. */
     public Proxy onBehalfOf(Caller caller) {
-        return new Proxy(caller);
+        return new Proxy(caller, false);
     }
 
     /** Each request passes this node's gate with its original caller, and the node that serves it checks that caller again. */
@@ -125,9 +125,17 @@ public final class Forwarder implements Stage {
         /** Null while this node connects without TLS, because the field is only accepted with a node certificate. */
         private final ForwardedCaller forwarded;
 
-        private Proxy(Caller caller) {
+        private final boolean awaitsLeader;
+
+        private Proxy(Caller caller, boolean awaitsLeader) {
+ this.awaitsLeader = awaitsLeader;
             this.caller = caller;
             forwarded = dialsTls ? ForwardedCallers.encode(caller) : null;
+        }
+
+        /** Returns a proxy whose writes no follower confirms early. A message about such a write then follows the leader's commit. */
+        public Proxy awaitingLeader() {
+            return new Proxy(caller, true);
         }
 
         /** A plain SET of UTF-8, which works in format 1. It succeeds with {@link Result.Written}. */
@@ -244,7 +252,7 @@ public final class Forwarder implements Stage {
             }
             Pending request = new Pending(new CompletableFuture<>(), REQUEST_BYTES + bytes);
             long deadline = now() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-            if (!admission.offer(request.bytes(), () -> start(request, forwarded, start, deadline))) {
+            if (!admission.offer(request.bytes(), () -> start(request, this, start, deadline))) {
                 gateway.reports().onFailed(1);
                 return refused(
                         Result.Failure.NOT_DONE,
@@ -280,9 +288,10 @@ public final class Forwarder implements Stage {
         logic.useMembers(now(), addresses);
     }
 
-    private void start(Pending request, ForwardedCaller caller, Start start, long deadline) {
+    private void start(Pending request, Proxy sender, Start start, long deadline) {
         followMembers();
-        logic.forwardFor(caller);
+        logic.forwardFor(sender.forwarded);
+logic.setAwaitsLeader(sender.awaitsLeader);
         pending.put(start.start(now(), deadline), request);
         wakeup.wake();
     }

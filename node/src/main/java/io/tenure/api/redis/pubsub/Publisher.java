@@ -85,7 +85,7 @@ public final class Publisher {
                 caller.identity().kind() == Identity.Kind.USER ? withRightsChecks(transaction, messages) : transaction;
         CompletableFuture<Result> committed = isEmpty(checked)
                 ? CompletableFuture.completedFuture(new Result.Evaluated(-1, -1, 0, NO_TRANSACTION))
-                : forwarder.onBehalfOf(caller).transact(checked, timeoutMillis);
+                : forwarder.onBehalfOf(caller).awaitingLeader().transact(checked, timeoutMillis);
         return committed.thenCompose(
                 result -> broker.publishAfter(result, messages).thenApply(done -> result));
     }
