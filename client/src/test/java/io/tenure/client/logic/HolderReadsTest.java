@@ -2,6 +2,9 @@ package io.tenure.client.logic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.ScanRequest;
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Member;
@@ -32,6 +35,21 @@ final class HolderReadsTest {
                 script.now, List.of(prefixes.get(0), ByteString.copyFromUtf8(key)), ReadMode.LEASE, Long.MAX_VALUE);
         script.pass(0);
         assertThat(script.next().request().getGetMany().getMode()).isEqualTo(mode);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a/, a0, FOLLOWER", "a/b, a/c, FOLLOWER", "a, a0, LEASE", "a/, a00, LEASE", "a/, , LEASE", "a/, c/x, LEASE"})
+    void onlyAScanWithinOnePrefixGoesToAHolder(String start, String end, ReadMode mode) {
+        prefixes = List.of(ByteString.copyFromUtf8("a/"), ByteString.copyFromUtf8("c/"));
+        learn(Set.of(2), 90, 150, 1);
+        KeySpan.Builder span = KeySpan.newBuilder().setStart(ByteString.copyFromUtf8(start));
+        if (end != null) {
+            span.setEnd(ByteString.copyFromUtf8(end));
+        }
+        ScanRequest.Builder scan = ScanRequest.newBuilder().setSpan(span).setMode(ReadMode.LEASE);
+        script.logic.readSpan(script.now, ClientRequest.newBuilder().setScan(scan).build(), Long.MAX_VALUE);
+        script.pass(0);
+        assertThat(script.next().request().getScan().getMode()).isEqualTo(mode);
     }
 
     @Test
