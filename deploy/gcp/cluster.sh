@@ -46,7 +46,7 @@ These commands change the members of a running cluster, and are safe to repeat. 
   --http               for make and deploy: open port P+280+N for the HTTP API, metrics and health checks
                        They stay open until you deploy with --no-redis or --no-http. Without --secure, they have no passwords.
   --early-commit       let followers confirm writes to nearby clients; see docs/regions.md
-  --data-format 4      use data format 4, which is faster for binary values; version 0.2.0 cannot read it
+  --data-format 4      give a new cluster format 4, which is faster for binary values; version 0.2.0 cannot read it
   --read-lease-prefix PREFIX
                        give every node a read lease for the keys with this prefix; needs --data-format 4, and may be repeated
   --settings FILE      additional settings for every node, such as leader placement; see deploy/local/node0.yaml

@@ -37,7 +37,7 @@ Without a command, the script starts the cluster. The commands change a running 
                   connect as root. The directory stays secured from then on, even without this option.
   --early-commit  let followers confirm writes to nearby clients; see docs/regions.md
   --data-format 4
-                  use data format 4, which is faster for binary values; version 0.2.0 cannot read it
+                  give a new cluster format 4, which is faster for binary values; version 0.2.0 cannot read it
   --read-lease-prefix PREFIX
                   give every node a read lease for the keys with this prefix; needs --data-format 4, and may be repeated
   --wait SECONDS  how long to wait for a healthy cluster (default: 300); a start that takes longer stops the nodes

@@ -45,7 +45,7 @@ above all earlier ones, and the options of the last deploy. Delete the line of a
   --redis            open port P+260+N for Redis clients and P+270+N for Redis Cluster clients
   --http             open port P+280+N for the HTTP API, metrics and health checks
   --early-commit     let followers confirm writes to nearby clients; see docs/regions.md
-  --data-format 4    use data format 4, which is faster for binary values; version 0.2.0 cannot read it
+  --data-format 4    give a new cluster format 4, which is faster for binary values; version 0.2.0 cannot read it
   --read-lease-prefix PREFIX
                      give every node a read lease for the keys with this prefix; needs --data-format 4, and may be repeated
   --settings FILE    additional settings for every node; see deploy/local/node0.yaml

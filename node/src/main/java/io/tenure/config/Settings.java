@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * @param earlyCommit whether, while this node leads, distant followers may confirm writes to their nearby clients
  * @param clockDriftMax the largest error of a clock's rate, as a fraction (docs/internals/lease.md, 1.1)
  * @param formatMax the highest format of log and snapshots to which the cluster may upgrade
- * @param dataFormat the format to which this node upgrades the cluster when it leads; 1 if the file asks for none
+ * @param dataFormat the format of a cluster that this node founds; 1 if the file asks for none
  * @param security empty if the node has no TLS and no users
  * @param declinesSecurity whether the file says {@code security: none}, so that the node need not warn
  * @param dumpsValues whether {@code dump.txt} shows values ({@code dump.values})
@@ -310,7 +310,7 @@ public record Settings(
         security.ifPresent(tls -> text.append(tls.summary()).append('\n'));
         text.append(timingSummary()).append("\n");
         text.append("threading " + lower(threading) + ", log level " + lower(logLevel)
-                + (dataFormat > Format.FIRST ? ", upgrade to format " + dataFormat : "")
+                + (dataFormat > Format.FIRST ? ", format " + dataFormat + " for a new cluster" : "")
                 + (earlyCommit ? ", earlyCommit" : "")
                 + (formatMax < Format.LATEST ? ", no upgrade beyond format " + formatMax : "") + "\n");
         text.append(placement.summary(members)).append('\n');

@@ -155,7 +155,13 @@ public final class Replica {
         return new AdminRequests(
                 raft,
                 new MemberRequests(
-                        raft, upgrade, settings, published.placement, dependencies.random(), known::statedAddress),
+                        raft,
+                        upgrade,
+                        settings,
+                        storage.foundsFormat4,
+                        published.placement,
+                        dependencies.random(),
+                        known::statedAddress),
                 new UserRequests(
                         raft,
                         lines,

@@ -31,6 +31,8 @@ import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.ForwardingDisk;
+import io.tenure.storage.entry.Format;
+import io.tenure.storage.format.FoundingMark;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.format.StateFiles;
@@ -96,6 +98,9 @@ final class ReplicaStorage {
     /** The members and users after the previous batch. Only the applier's thread uses it. */
     private ClusterState lastAppliedCluster = ClusterState.NONE;
 
+    /** Whether the settings ask for format 4, and already did when this node founded the cluster. */
+    final boolean foundsFormat4;
+
     final Applier applier;
     final Stage log;
     final SnapshotStage snapshots;
@@ -134,7 +139,11 @@ final class ReplicaStorage {
         sessions = new SessionTable(limits.sessionsMax(), limits.requestWindow(), memory.requestIdsMax());
 
         Replay replay = new Replay(sessions, store, applier, dependencies.background());
+        FoundingMark mark = settings.dataFormat() < Format.FOURTH
+                ? null
+                : new FoundingMark(dependencies.disk(), settings.nodeFolder());
         journal = replay.openJournal(settings, dependencies);
+        foundsFormat4 = mark != null && mark.markIfNew();
         if (files.configuration().exists()) {
             files.members().learn(members.founding().founders());
         }

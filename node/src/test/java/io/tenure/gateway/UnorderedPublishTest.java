@@ -6,32 +6,32 @@ import com.google.protobuf.ByteString;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.api.redis.keys.Databases;
 import io.tenure.api.redis.pubsub.Broker;
+import io.tenure.api.redis.pubsub.Message;
 import io.tenure.api.redis.pubsub.Publisher;
 import io.tenure.cluster.ClusterView;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.model.request.TicketBits;
-import io.tenure.transport.ClientMemory;
-import io.tenure.transport.NettyStageRunner;
-import io.tenure.transport.Network;
-import io.tenure.transport.client.ClientServer;
-import io.tenure.transport.client.ClientServerLimits;
-import io.tenure.api.redis.pubsub.Message;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ChannelMessage;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.ClientMemory;
 import io.tenure.transport.FreePorts;
+import io.tenure.transport.NettyStageRunner;
+import io.tenure.transport.Network;
+import io.tenure.transport.client.ClientServer;
+import io.tenure.transport.client.ClientServerLimits;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,8 @@ final class UnorderedPublishTest {
     private static final int PATIENCE_MILLIS = 60_000;
     private static final GatewayLimits LIMITS = new GatewayLimits(100, 100, 64, 64, 1000);
     private static final TransactionRequest WRITE = TransactionRequest.newBuilder()
-            .addSteps(KeyStep.newBuilder().setKind(StepKind.DELETE).setKey(ByteString.copyFromUtf8("a"))).build();
+            .addSteps(KeyStep.newBuilder().setKind(StepKind.DELETE).setKey(ByteString.copyFromUtf8("a")))
+            .build();
 
     private final Network network =
             Network.open(Thread::new, System::nanoTime, Runnable::run, new ClientMemory(16 << 20, System::nanoTime));
@@ -60,7 +61,8 @@ final class UnorderedPublishTest {
         leader.lead(4);
         leader.published.earlyCommit.set(true);
         leader.published.confirmingNodes.set(Set.of(2));
-        server = new ClientServer(network, new NodeIdentity("test", 1, 101, 5, 9, false), leader.gateway, ClientServerLimits.of(10, 100));
+        server = new ClientServer(
+                network, new NodeIdentity("test", 1, 101, 5, 9, false), leader.gateway, ClientServerLimits.of(10, 100));
         server.open(members.get(1));
         ClusterView own = new ClusterView("test", 2, members);
         GatewayFixture follower = new GatewayFixture(LIMITS, () -> {}, own);
@@ -79,9 +81,11 @@ final class UnorderedPublishTest {
 
     @Test
     void aWriteWithAMessageAsksForNoProvisionalResponse() {
-        Broker broker = new Broker(new Broker.Node(network, Databases.ONLY_ZERO, publication -> {}, () -> 0, () -> 0, null));
+        Broker broker =
+                new Broker(new Broker.Node(network, Databases.ONLY_ZERO, publication -> {}, () -> 0, () -> 0, null));
         Publisher publisher = new Publisher(broker, forwarder, GatewayFixture.CALLER, PATIENCE_MILLIS);
-        Supplier<Future<?>> plain = () -> forwarder.onBehalfOf(GatewayFixture.CALLER).transact(WRITE, PATIENCE_MILLIS);
+        Supplier<Future<?>> plain =
+                () -> forwarder.onBehalfOf(GatewayFixture.CALLER).transact(WRITE, PATIENCE_MILLIS);
         ClusterWithPorts.await("a write without a message asks for one", () -> asksForProvisional(plain));
 
         List<Message> messages = List.of(new Message(ChannelMessage.getDefaultInstance()));

@@ -26,7 +26,8 @@ final class ConcerningEntriesTest {
     }
 
     private void appendTransaction(String secondKey, int valueBytes) {
-        byte[] line = ("TXN SET a " + "v".repeat(valueBytes) + " DEL " + secondKey + " 1\n").getBytes(StandardCharsets.UTF_8);
+        byte[] line =
+                ("TXN SET a " + "v".repeat(valueBytes) + " DEL " + secondKey + " 1\n").getBytes(StandardCharsets.UTF_8);
         log.append(TaggedLines.one(1, Entry.MANY_KEYS, Entry.NO_SESSION, 0, line, 0, line.length));
     }
 }

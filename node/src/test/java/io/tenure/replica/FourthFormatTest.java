@@ -80,6 +80,33 @@ final class FourthFormatTest {
     }
 
     @Test
+    void theSettingDoesNotUpgradeAnExistingCluster() {
+        start("", "", "");
+        for (int restart = 0; restart < 2; restart++) {
+            IntStream.range(0, 3).forEach(cluster::stop);
+            start("dataFormat: 4", "dataFormat: 4", "dataFormat: 4");
+            cluster.passMillis(1000);
+            assertFormat(1);
+        }
+        upgradeTo(4);
+        assertFormat(4);
+    }
+
+    @Test
+    void theFoundersSettingOutlastsWritesAndRestartsBeforeTheUpgrade() {
+        start("dataFormat: 4", "dataFormat: 4", "formatMax: 3");
+        deleteAKey();
+        assertFormat(2);
+        IntStream.range(0, 3).forEach(cluster::stop);
+        IntStream.range(0, 2).forEach(id -> cluster.start(settings(id, "dataFormat: 4")));
+        cluster.leader();
+        cluster.start(settings(2, ""));
+        cluster.shakeHands();
+        cluster.passMillis(1000);
+        assertFormat(4);
+    }
+
+    @Test
     void anOlderNodeCannotJoinAfterTheUpgrade() {
         start("", "", "");
         upgradeTo(4);

@@ -408,7 +408,7 @@ final class RaftAgentTest {
                 new AdminRequests(
                         raft,
                         new MemberRequests(
-                                raft, upgrade, settings, published.placement, new SplittableRandom(1), id -> ""),
+                                raft, upgrade, settings, false, published.placement, new SplittableRandom(1), id -> ""),
                         new UserRequests(raft, state.userLines(), upgrade, clock::get, true),
                         new ConsistencyCheck(
                                 settings,

@@ -2,15 +2,15 @@ package io.tenure.client.logic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.protocol.proto.ClientRequest;
-import io.tenure.protocol.proto.KeySpan;
-import io.tenure.protocol.proto.ScanRequest;
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScanRequest;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -38,7 +38,14 @@ final class HolderReadsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a/, a0, FOLLOWER", "a/b, a/c, FOLLOWER", "a, a0, LEASE", "a/, a00, LEASE", "a/, , LEASE", "a/, c/x, LEASE"})
+    @CsvSource({
+        "a/, a0, FOLLOWER",
+        "a/b, a/c, FOLLOWER",
+        "a, a0, LEASE",
+        "a/, a00, LEASE",
+        "a/, , LEASE",
+        "a/, c/x, LEASE"
+    })
     void onlyAScanWithinOnePrefixGoesToAHolder(String start, String end, ReadMode mode) {
         prefixes = List.of(ByteString.copyFromUtf8("a/"), ByteString.copyFromUtf8("c/"));
         learn(Set.of(2), 90, 150, 1);
@@ -47,7 +54,8 @@ final class HolderReadsTest {
             span.setEnd(ByteString.copyFromUtf8(end));
         }
         ScanRequest.Builder scan = ScanRequest.newBuilder().setSpan(span).setMode(ReadMode.LEASE);
-        script.logic.readSpan(script.now, ClientRequest.newBuilder().setScan(scan).build(), Long.MAX_VALUE);
+        script.logic.readSpan(
+                script.now, ClientRequest.newBuilder().setScan(scan).build(), Long.MAX_VALUE);
         script.pass(0);
         assertThat(script.next().request().getScan().getMode()).isEqualTo(mode);
     }

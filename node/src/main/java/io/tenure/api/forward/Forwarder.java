@@ -128,7 +128,7 @@ public final class Forwarder implements Stage {
         private final boolean awaitsLeader;
 
         private Proxy(Caller caller, boolean awaitsLeader) {
- this.awaitsLeader = awaitsLeader;
+            this.awaitsLeader = awaitsLeader;
             this.caller = caller;
             forwarded = dialsTls ? ForwardedCallers.encode(caller) : null;
         }
@@ -291,7 +291,7 @@ public final class Forwarder implements Stage {
     private void start(Pending request, Proxy sender, Start start, long deadline) {
         followMembers();
         logic.forwardFor(sender.forwarded);
-logic.setAwaitsLeader(sender.awaitsLeader);
+        logic.setAwaitsLeader(sender.awaitsLeader);
         pending.put(start.start(now(), deadline), request);
         wakeup.wake();
     }

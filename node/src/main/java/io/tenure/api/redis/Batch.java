@@ -128,7 +128,8 @@ final class Batch {
     }
 
     private CompletableFuture<Result> sendSteps() {
-        Forwarder.Proxy forwarder = messages == null ? session.forwarder() : session.forwarder().awaitingLeader();
+        Forwarder.Proxy forwarder =
+                messages == null ? session.forwarder() : session.forwarder().awaitingLeader();
         int timeoutMillis = session.port().timeoutMillis();
         if (isPlainSet()) {
             return forwarder.set(steps.get(0).getKey(), steps.get(0).getValue(), timeoutMillis);

@@ -47,17 +47,24 @@ public final class MemberRequests {
 
     private final boolean strictLease;
     private final int formatInSettings;
+    private final boolean foundsFormat4;
     private final List<Settings.Member> listed;
     private final IntFunction<String> statedAddress;
 
     /** The members to which the settings give a read lease. It is cleared if those leases are refused. */
     private Map<Integer, KeyPrefixes> holdersInSettings;
 
-    /** {@code random} draws the cluster UID. {@code statedAddress} returns the peer address in a member's handshake, or the empty string. */
+    private boolean hasWarnedOfFormat;
+
+    /**
+     * Only with {@code foundsFormat4} may the settings upgrade the format.
+     * {@code random} draws the cluster UID. {@code statedAddress} returns the peer address in a member's handshake, or the empty string.
+     */
     public MemberRequests(
             Raft raft,
             FormatUpgrade upgrade,
             Settings settings,
+            boolean foundsFormat4,
             PlacementState placement,
             RandomGenerator random,
             IntFunction<String> statedAddress) {
@@ -66,6 +73,7 @@ public final class MemberRequests {
         this.placement = placement;
         strictLease = settings.strictLease();
         formatInSettings = settings.dataFormat();
+        this.foundsFormat4 = foundsFormat4;
         holdersInSettings = settings.members().stream()
                 .filter(Settings.Member::readLease)
                 .collect(Collectors.toMap(Settings.Member::id, Settings.Member::readLeasePrefixes));
@@ -137,13 +145,24 @@ public final class MemberRequests {
 
     /** On the leader, takes the next step toward the format and the read leases that its settings ask for. */
     public void applySettings(Consumer<Input> step) {
-        if (upgrade.appliedFormat() < formatInSettings
-                && raft.role() == Role.LEADER
-                && obstacleToFourth() == null
-                && upgrade.membersBehind(Format.FOURTH).isEmpty()) {
-            upgrade.beginFourth(step, "the settings");
+        if (upgrade.appliedFormat() < formatInSettings && raft.role() == Role.LEADER && obstacleToFourth() == null) {
+            if (!foundsFormat4) {
+                warnOfIgnoredFormat();
+            } else if (upgrade.membersBehind(Format.FOURTH).isEmpty()) {
+                upgrade.beginFourth(step, "the settings");
+            }
         }
         applyReadLeases(step);
+    }
+
+    private void warnOfIgnoredFormat() {
+        if (!hasWarnedOfFormat) {
+            hasWarnedOfFormat = true;
+            LOGGER.warn(
+                    "the cluster keeps storage format {}, because dataFormat and readLeasePrefixes upgrade only a new cluster."
+                            + " Run \"kv upgrade-format --yes\" once you no longer need a rollback to version 0.2.0",
+                    upgrade.appliedFormat());
+        }
     }
 
     /**

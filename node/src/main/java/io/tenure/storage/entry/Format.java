@@ -19,7 +19,7 @@ public final class Format {
     /** Format 3 adds {@code MEMBERS}, {@code USER}, larger transactions, and the index of a restore in snapshots. */
     public static final int THIRD = 3;
 
-    /** Format 4 adds values in Base64 ({@link Base64Field}). */
+    /** Format 4 adds values in Base64 ({@link Base64Field}), and read leases for prefixes and on learners. */
     public static final int FOURTH = 4;
 
     /** The maximum number of changes in one {@code TXN} before format 3. */
