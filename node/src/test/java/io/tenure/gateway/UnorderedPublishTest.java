@@ -8,6 +8,7 @@ import io.tenure.api.redis.keys.Databases;
 import io.tenure.api.redis.pubsub.Broker;
 import io.tenure.api.redis.pubsub.Message;
 import io.tenure.api.redis.pubsub.Publisher;
+import io.tenure.client.logic.Result;
 import io.tenure.cluster.ClusterView;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.model.request.TicketBits;
@@ -84,7 +85,7 @@ final class UnorderedPublishTest {
         Broker broker =
                 new Broker(new Broker.Node(network, Databases.ONLY_ZERO, publication -> {}, () -> 0, () -> 0, null));
         Publisher publisher = new Publisher(broker, forwarder, GatewayFixture.CALLER, PATIENCE_MILLIS);
-        Supplier<Future<?>> plain =
+        Supplier<CompletableFuture<Result>> plain =
                 () -> forwarder.onBehalfOf(GatewayFixture.CALLER).transact(WRITE, PATIENCE_MILLIS);
         ClusterWithPorts.await("a write without a message asks for one", () -> asksForProvisional(plain));
 
@@ -94,8 +95,8 @@ final class UnorderedPublishTest {
     }
 
     /** Plays the leader's core until the write has ended. */
-    private boolean asksForProvisional(Supplier<Future<?>> write) {
-        Future<?> result = CompletableFuture.supplyAsync(write, network.loop()).join();
+    private boolean asksForProvisional(Supplier<CompletableFuture<Result>> write) {
+        Future<?> result = CompletableFuture.completedFuture(write).thenComposeAsync(Supplier::get, network.loop());
         List<Long> tickets = new CopyOnWriteArrayList<>();
         ClusterWithPorts.await("the write ends", () -> {
             network.loop().submit(() -> completeRequests(tickets)).get();
