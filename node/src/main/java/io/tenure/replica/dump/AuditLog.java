@@ -61,7 +61,7 @@ public final class AuditLog implements Audit, Stage {
     private long retryAtNanos = NEVER;
     private long summaryAtNanos = NEVER;
 
-    /** With less free disk space than {@code reserveBytes}, nothing is written. The file is created with its first line. */
+    /** Every write leaves {@code reserveBytes} of disk space free. The file is created with its first line. */
     public AuditLog(
             Disk disk, String directory, long reserveBytes, Clock clock, InstantSource wallClock, Wakeable wakeup) {
         this.file = new RotatedFile(disk, directory, "audit", FILE_BYTES_MAX, FILES_KEPT, reserveBytes);

@@ -93,7 +93,7 @@ public final class DumpWriter implements NodeListener, Stage {
      * Creates the stage. The file is created with its first line.
      *
      * @param directory the data directory, which must exist by the stage's first turn
-     * @param reserveBytes with less free disk space, nothing is written
+     * @param reserveBytes the disk space that every write must leave free
      * @param wakeup wakes this stage
      */
     public DumpWriter(

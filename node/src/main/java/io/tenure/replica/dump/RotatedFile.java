@@ -25,7 +25,7 @@ final class RotatedFile implements AutoCloseable {
     private DiskFile file;
     private long size = UNKNOWN;
 
-    /** An append fails while the disk has less free space than {@code reserveBytes}. */
+    /** An append fails if it would leave less free space than {@code reserveBytes}. */
     RotatedFile(Disk disk, String directory, String baseName, long fileBytesMax, int filesKept, long reserveBytes) {
         this.reserveBytes = reserveBytes;
         this.disk = disk;
@@ -40,9 +40,9 @@ final class RotatedFile implements AutoCloseable {
     void append(ByteBuffer lines) throws IOException {
         try {
             long usableBytes = disk.usableBytes(directory);
-            if (usableBytes < reserveBytes) {
+            if (usableBytes - lines.remaining() < reserveBytes) {
                 throw new DiskFullException(
-                        "the disk is full, " + usableBytes + " bytes left and " + reserveBytes + " reserved");
+                        "the disk is full, " + usableBytes + " bytes left and " + reserveBytes + " reserved, so " + lines.remaining() + " more do not fit");
             }
             if (file == null) {
                 open();

@@ -313,7 +313,13 @@ final class DumpWriterTest {
         writer.doWork();
         assertThat(names()).isEmpty();
 
-        disk.refuseAfterBytes(20_000);
+        int lineBytes = "Node 0 became the leader for term 3\n".length();
+        disk.refuseAfterBytes(10_000 + lineBytes - 1);
+        now = writer.wakeAtNanos();
+        writer.doWork();
+        assertThat(names()).as("the line would end in the reserve").isEmpty();
+
+        disk.refuseAfterBytes(10_000 + lineBytes);
         runUntilIdle(writer);
         assertThat(lines()).containsExactly("Node 0 became the leader for term 3");
     }
