@@ -76,6 +76,7 @@ public final class GatewayFixture {
     Runnable onFind = () -> {};
     int coreWakeups;
     public long lastTicket;
+    public Query lastQuery;
 
     /** A connection that records the calls that it gets. */
     static final class FakeConnection implements ClientConnection {
@@ -206,6 +207,7 @@ public final class GatewayFixture {
                                         .map(each -> new String(each, StandardCharsets.UTF_8))
                                         .collect(Collectors.joining(" "));
                         took(ticket);
+                        lastQuery = query;
                         taken.add("READ " + key + " " + mode + (leastIndex == 0 ? "" : " AT " + leastIndex));
                     }
 

@@ -41,8 +41,8 @@ final class RotatedFile implements AutoCloseable {
         try {
             long usableBytes = disk.usableBytes(directory);
             if (usableBytes - lines.remaining() < reserveBytes) {
-                throw new DiskFullException(
-                        "the disk is full, " + usableBytes + " bytes left and " + reserveBytes + " reserved, so " + lines.remaining() + " more do not fit");
+                throw new DiskFullException("the disk is full, " + usableBytes + " bytes left and " + reserveBytes
+                        + " reserved, so " + lines.remaining() + " more do not fit");
             }
             if (file == null) {
                 open();
