@@ -7,6 +7,7 @@ import io.tenure.cli.common.Format;
 import io.tenure.cli.common.PrintedCommand;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.WhenConverter;
+import io.tenure.cli.keys.KeyAnswers;
 import io.tenure.cli.keys.RangeOptions;
 import io.tenure.cli.keys.Spelling;
 import io.tenure.cli.terminal.Progress;
@@ -171,9 +172,9 @@ public final class HistoryCommand extends Subcommand {
         json.writeNumberField("revision", change.revision());
         json.writeStringField("time", change.time().map(Instant::toString).orElse(null));
         json.writeStringField("change", nameOf(change.kind()));
-        spelling.write(json, "key", change.keyBytes());
+        KeyAnswers.writeTextOrBase64(json, spelling, "key", change.keyBytes());
         if (change.kind() == KeyChange.Kind.SET) {
-            spelling.write(json, "value", change.valueBytes());
+            KeyAnswers.writeTextOrBase64(json, spelling, "value", change.valueBytes());
         }
         json.writeBooleanField("hasTtl", change.hasTimeToLive());
     }

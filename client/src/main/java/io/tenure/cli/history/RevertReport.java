@@ -3,6 +3,7 @@ package io.tenure.cli.history;
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.Format;
 import io.tenure.cli.common.Invocation;
+import io.tenure.cli.keys.KeyAnswers;
 import io.tenure.cli.keys.Spelling;
 import io.tenure.cli.terminal.Progress;
 import java.util.ArrayList;
@@ -73,7 +74,7 @@ final class RevertReport {
         byte[] key = wanted.key();
         Answers.Fields fields = json -> {
             json.writeStringField("action", action.label());
-            spelling.write(json, "key", key);
+            KeyAnswers.writeTextOrBase64(json, spelling, "key", key);
         };
         if (kv.format() == Format.TEXT) {
             String value = isLeftAlone || wanted.value() == null

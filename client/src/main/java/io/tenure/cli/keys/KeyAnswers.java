@@ -173,16 +173,27 @@ public record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelli
 
     /** Writes the fields of a scanned or watched key. A deletion has a null value; the revision is null before the format upgrade. */
     void write(JsonGenerator json, KeyEntry entry, boolean withValue) throws IOException {
-        spelling.write(json, "key", entry.keyBytes());
+        writeTextOrBase64(json, spelling, "key", entry.keyBytes());
         if (entry.isDeleted()) {
             json.writeNullField("value");
         } else if (withValue) {
-            spelling.write(json, "value", entry.valueBytes());
+            writeTextOrBase64(json, spelling, "value", entry.valueBytes());
         }
         if (entry.revision() == Versioned.NO_REVISION) {
             json.writeNullField("revision");
         } else {
             json.writeNumberField("revision", entry.revision());
+        }
+    }
+
+    /** Writes a JSON field, whose name ends in Base64 if the bytes cannot be printed. */
+    public static void writeTextOrBase64(JsonGenerator json, Spelling spelling, String name, byte[] bytes)
+            throws IOException {
+        Optional<String> printed = spelling.printed(bytes);
+        if (printed.isPresent()) {
+            json.writeStringField(name, printed.get());
+        } else {
+            json.writeBinaryField(name + "Base64", bytes);
         }
     }
 

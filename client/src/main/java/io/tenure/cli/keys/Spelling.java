@@ -1,6 +1,5 @@
 package io.tenure.cli.keys;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -65,16 +64,6 @@ public final class Spelling {
             end--; // Text that is cut inside a character would be escaped as binary.
         }
         return field(Arrays.copyOf(start, end)) + "... (" + length + " bytes)";
-    }
-
-    /** Writes a JSON field, whose name ends in Base64 if the bytes cannot be printed. */
-    public void write(JsonGenerator json, String name, byte[] bytes) throws IOException {
-        Optional<String> printed = printed(bytes);
-        if (printed.isPresent()) {
-            json.writeStringField(name, printed.get());
-        } else {
-            json.writeBinaryField(name + "Base64", bytes);
-        }
     }
 
     /** Empty if the bytes are not UTF-8. */
