@@ -246,6 +246,9 @@ final class RevertTest {
         assertThat(listed.err()).endsWith("revert a/ --to " + before + " --until " + last + "\n");
         assertThat(kv(0, "history a/ --limit 2").out()).hasLineCount(3).contains("43 keys");
         assertThat(kv(0, "history a/ -o json --limit 1000").out()).hasLineCount(147);
+        long newest = client.delete("a/other").index();
+        assertThat(kv(0, "history a/ --deleted").err())
+                .containsSubsequence("--until " + newest + "\n", "earlier bulk deletion", "--until " + last + "\n");
 
         assertThat(kv(0, "get a/10 --at " + before).out()).isEqualTo("v10\n");
         kv(4, "get a/0 --require --at " + before);

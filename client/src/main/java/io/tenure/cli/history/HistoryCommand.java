@@ -19,7 +19,9 @@ import io.tenure.protocol.When;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -65,8 +67,8 @@ public final class HistoryCommand extends Subcommand {
 
     private long rows;
 
-    /** The newest bulk deletion that was listed, or otherwise the newest deletion; null if there is none. */
-    private ChangeGroup suspect;
+    /** The newest deletion that was listed, and the newest bulk deletion if that is another. Either may be the mistake. */
+    private final List<ChangeGroup> suspects = new ArrayList<>();
 
     @Override
     public Integer call() throws IOException {
@@ -88,13 +90,20 @@ public final class HistoryCommand extends Subcommand {
                             + revision);
         }
         end.ifPresent(note -> kv.err().println("kv: " + note));
-        if (suspect != null && !listsEach) {
-            long last = suspect.newest.revision();
-            String options = "--to " + (suspect.oldest.revision() - 1) + " --until " + last;
-            kv.err().println("kv: to preview undoing the deletion at revision " + last + ", run:");
-            kv.err().println("  " + PrintedCommand.revert(kv, keys.words(spelling), options));
+        if (!listsEach) {
+            for (ChangeGroup suspect : suspects) {
+ printUndo(suspect);
+}
         }
         return ExitCode.DONE;
+    }
+
+    private void printUndo(ChangeGroup deletion) throws IOException {
+        long last = deletion.newest.revision();
+        String options = "--to " + (deletion.oldest.revision() - 1) + " --until " + last;
+        String name = deletion.isBulk() && suspects.size() > 1 ? "earlier bulk deletion" : "deletion";
+        kv.err().println("kv: to preview undoing the " + name + " at revision " + last + ", run:");
+        kv.err().println("  " + PrintedCommand.revert(kv, keys.words(spelling), options));
     }
 
     /** Returns why the list ends, unless it has reached the cluster's first write. */
@@ -148,8 +157,8 @@ public final class HistoryCommand extends Subcommand {
                         nameOf(row.kind()),
                         describe(row)));
         kv.out().flush();
-        if (row.kind() == KeyChange.Kind.DELETED && (suspect == null || (row.isBulk() && !suspect.isBulk()))) {
-            suspect = row;
+        if (row.kind() == KeyChange.Kind.DELETED && (suspects.isEmpty() || (row.isBulk() && suspects.stream().noneMatch(ChangeGroup::isBulk)))) {
+            suspects.add(row);
         }
     }
 
