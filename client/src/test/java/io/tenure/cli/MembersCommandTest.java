@@ -126,6 +126,17 @@ class MembersCommandTest {
     }
 
     @Test
+    void aPrefixThatLooksLikeAListOrAPatternGetsAWarning() {
+        leaderResponds(number -> done());
+        kv("members update 1 --read-lease-prefix config/,flags/");
+        assertThat(err.toString()).contains("warning: the comma is part of the prefix");
+        kv("members update 1 --read-lease-prefix config/*");
+        assertThat(err.toString()).contains("warning: the * is part of the prefix");
+        kv("members update 1 --read-lease-prefix config/ --read-lease-prefix flags/");
+        assertThat(err.toString()).doesNotContain("warning");
+    }
+
+    @Test
     void eachCommandSendsItsArguments() {
         leaderResponds(number -> done());
         assertThat(kv("-o json members add 3 9999")).isZero();
@@ -238,6 +249,7 @@ class MembersCommandTest {
                 "members update 3|give at least one of --peer, --client, --region, --priority, --read-lease and --read-lease-prefix",
                 "members update 3 --peer h5|the peer address \"h5\" has no port",
                 "members update 3 --client h5:0|the client address \"h5:0\" has port 0",
+                "members update 3 --read-lease config/|for a prefix, use --read-lease-prefix",
                 "members add 3 --wait 0|must be from 1 ms to 1 day"
             })
     void badInputIsRefusedWithoutARequest(String words, String message) {

@@ -92,8 +92,8 @@ public final class HistoryCommand extends Subcommand {
         end.ifPresent(note -> kv.err().println("kv: " + note));
         if (!listsEach) {
             for (ChangeGroup suspect : suspects) {
- printUndo(suspect);
-}
+                printUndo(suspect);
+            }
         }
         return ExitCode.DONE;
     }
@@ -157,7 +157,8 @@ public final class HistoryCommand extends Subcommand {
                         nameOf(row.kind()),
                         describe(row)));
         kv.out().flush();
-        if (row.kind() == KeyChange.Kind.DELETED && (suspects.isEmpty() || (row.isBulk() && suspects.stream().noneMatch(ChangeGroup::isBulk)))) {
+        if (row.kind() == KeyChange.Kind.DELETED
+                && (suspects.isEmpty() || (row.isBulk() && suspects.stream().noneMatch(ChangeGroup::isBulk)))) {
             suspects.add(row);
         }
     }

@@ -10,6 +10,7 @@ import io.tenure.client.members.ChangeOptions;
 import io.tenure.client.members.Member;
 import io.tenure.client.members.MemberChange;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -90,6 +91,11 @@ public final class MembersCommand extends Subcommand {
             return false;
         }
 
+        /** Returns a warning for each argument that is valid, but probably a mistake. */
+        List<String> warnings() {
+            return List.of();
+        }
+
         @Override
         public Integer call() {
             Invocation kv = parent.kv;
@@ -104,6 +110,7 @@ public final class MembersCommand extends Subcommand {
             } catch (IllegalArgumentException e) {
                 throw new ParameterException(spec.commandLine(), e.getMessage(), e);
             }
+            warnings().forEach(warning -> kv.err().println("kv: warning: " + warning));
             List<Member> members = kv.client().changeMembers(change, options);
             kv.recordWrite(true);
             parent.print(members);
@@ -227,6 +234,18 @@ public final class MembersCommand extends Subcommand {
         private List<String> prefixes;
 
         @Override
+        List<String> warnings() {
+            List<String> warnings = new ArrayList<>();
+            if (prefixes != null && prefixes.stream().anyMatch(prefix -> prefix.contains(","))) {
+                warnings.add("the comma is part of the prefix; for several prefixes, repeat --read-lease-prefix");
+            }
+            if (prefixes != null && prefixes.stream().anyMatch(prefix -> prefix.endsWith("*"))) {
+                warnings.add("the * is part of the prefix, not a wildcard; leave it out unless your keys contain it");
+            }
+            return warnings;
+        }
+
+        @Override
         MemberChange change() {
             if (peer == null
                     && client == null
@@ -238,7 +257,8 @@ public final class MembersCommand extends Subcommand {
                         "give at least one of --peer, --client, --region, --priority, --read-lease and --read-lease-prefix");
             }
             if (readLease != null && !List.of("on", "off").contains(readLease)) {
-                throw new IllegalArgumentException("--read-lease must be on or off");
+                throw new IllegalArgumentException(
+                        "--read-lease must be on or off; for a prefix, use --read-lease-prefix");
             }
             if (prefixes != null && "off".equals(readLease)) {
                 throw new IllegalArgumentException("--read-lease-prefix cannot be combined with --read-lease off");
