@@ -193,6 +193,9 @@ final class Main implements Callable<Integer> {
             throws InterruptedException, RanException {
         logFrom(settings.logLevel());
         LOG.info("tenure {} is starting with {}, {}", TenureVersion.current(), file, settings.timingSummary());
+        if (settings.earlyCommit()) {
+            LOG.info("earlyCommit is on: while this node leads, distant followers confirm the writes of their clients");
+        }
         JitWarmup warmup = JitWarmup.begin(settings.toParameters());
         NodeProcess node = start(settings);
         warmup.onStarted();
