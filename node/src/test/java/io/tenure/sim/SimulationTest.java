@@ -17,7 +17,11 @@ import org.junit.jupiter.api.Timeout;
 /** A few seeds of the simulator in {@code mvn verify}, and about forty with {@code -Pfull}. {@code node/sim.sh} runs more. */
 class SimulationTest {
     private static final int SEEDS = 14;
-    private static final int FIRST_SEEDS = 4;
+
+    /** Some seeds draw no transactions, so the averages of fewer seeds depend on one or two runs. */
+    private static final int FIRST_SEEDS = 7;
+
+    private static final int SEEDS_WITH_COPIES = 4;
     private static final LongAdder TRANSACTIONS = new LongAdder();
     private static final LongAdder EXPIRED = new LongAdder();
     private static final LongAdder WATCHED = new LongAdder();
@@ -59,7 +63,7 @@ class SimulationTest {
     @Tag("full")
     void oldCopiesAndClonesDoNoHarm() {
         Copies.Tally tally = new Copies.Tally(0, 0, 0);
-        for (long seed = 0; seed < FIRST_SEEDS; seed++) {
+        for (long seed = 0; seed < SEEDS_WITH_COPIES; seed++) {
             Simulation.Result result = Simulation.runWithCopies(seed, 5, new Story(0, false));
             assertThat(result.failure()).as("seed %d", seed).isEmpty();
             tally = tally.plus(result.report().copies());
