@@ -41,16 +41,16 @@ public final class EveryOperation {
     private static void keys(KeysApi api) throws Exception {
         String text = "{\"city\": \"東京\"}\n";
         long revision = api.putKey(KEY, text, null, null, "*").getRevision();
-        expect(api.getKey(KEY, null, null, null).getValue(), text);
+        expect(api.getKey(KEY, null, null, null, null).getValue(), text);
         api.putKey(KEY, "Sam", BEYOND_32_BITS, "\"" + revision + "\"", null);
         expect(statusOf(() -> api.putKey(KEY, "Sam", null, null, "*")), 412);
         expect(statusOf(() -> api.putKey(KEY, null, null, null, null)), 0);
-        expect(api.getKey(KEY, null, null, null).getValue(), "Sam");
+        expect(api.getKey(KEY, null, null, null, null).getValue(), "Sam");
         expect(api.getTtl(KEY).getTtlMillis() > Integer.MAX_VALUE, true);
         expect(api.setTtl(BEYOND_32_BITS, KEY, null, null).getTtlMillis(), BEYOND_32_BITS);
         expect(api.removeTtl(KEY, null, null).getTtlMillis(), null);
         expect(
-                api.listKeys("app/", null, null, 10L, false, false, null)
+                api.listKeys("app/", null, null, 10L, false, false, null, null)
                         .getKeys()
                         .get(0)
                         .getKey(),
@@ -62,7 +62,7 @@ public final class EveryOperation {
         expect(api.transact(add).getResults().get(0).getSum(), Long.MAX_VALUE);
         expect(statusOf(() -> api.transact(add)), 409);
         expect(api.deleteKey(KEY, null, null).getDeleted(), true);
-        expect(statusOf(() -> api.getKey(KEY, null, null, null)), 404);
+        expect(statusOf(() -> api.getKey(KEY, null, null, null, null)), 404);
     }
 
     private static void node(NodeApi api) throws ApiException {
