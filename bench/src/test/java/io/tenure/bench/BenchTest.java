@@ -75,7 +75,7 @@ final class BenchTest {
                 "geo --local gcp3 --read-leases us-east1 | geo: --read-leases must name a region other than the leader's,"
                         + " which is us-east1",
                 "geo --local gcp3 --read-leases --faults partition | geo: the fault partition cannot be combined with"
-                        + " --read-leases",
+                        + " --read-leases, --read-lease-prefix or --early-commit",
                 "geo --local gcp3 --faults holder | geo: the fault holder needs --read-leases",
                 "geo --local gcp3 --faults cuts | geo: matrix gcp3 cuts nothing; say what, with lines like: FROM > TO cut",
                 "geo --local gcp3 --faults x   | geo: there is no fault x; known are crash, silence, stop, transfer,"
