@@ -45,7 +45,11 @@ public final class PeerProcesses {
     /** This process has responded at its member's address, to a connection that was begun at {@code revisionBefore}. */
     public void onResponse(KnownPeer process, boolean isRejoining, int revisionBefore) {
         Objection objection = known.objectionTo(process, isRejoining, revisionBefore);
-        responses.put(process.id(), new Response(process, revisionBefore, objection == null));
+        Response earlier = responses.put(process.id(), new Response(process, revisionBefore, objection == null));
+        if (earlier == null || !earlier.process().equals(process)) {
+            // Repairs have no boot ID, so the member's next repair would seem to have run beside this process.
+            sightings.keySet().removeIf(seen -> seen.id() == process.id() && seen.bootId() == 0);
+        }
         claims.remove(process.id());
         known.banIfOld(process, objection);
     }

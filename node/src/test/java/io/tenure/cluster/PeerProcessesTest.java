@@ -1,0 +1,45 @@
+package io.tenure.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.protocol.proto.PeerRefusal;
+import io.tenure.storage.entry.Format;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class PeerProcessesTest {
+    /** A node that has lost its metadata knows neither its directory nor its boot. */
+    private static final KnownPeer REPAIRING = new KnownPeer(2, 0, 0, 0);
+
+    private final KnownPeers known = new KnownPeers(List.of(), changed -> {}, Format.LATEST);
+    private final PeerProcesses processes = known.processes();
+
+    @Test
+    void aSecondRepairIsNotMistakenForAnotherProcess() {
+        respond(new KnownPeer(2, 7, 1, 11));
+        assertThat(connectWhileRepairing().kind()).isEqualTo(PeerRefusal.UNCONFIRMED_PROCESS);
+
+        respond(new KnownPeer(2, 7, 2, 12));
+
+        assertThat(connectWhileRepairing().kind()).isEqualTo(PeerRefusal.UNCONFIRMED_PROCESS);
+    }
+
+    @Test
+    void aRepairIsRefusedWhileTheMemberStillResponds() {
+        KnownPeer member = new KnownPeer(2, 7, 1, 11);
+        respond(member);
+        assertThat(connectWhileRepairing().kind()).isEqualTo(PeerRefusal.UNCONFIRMED_PROCESS);
+
+        respond(member);
+
+        assertThat(connectWhileRepairing().reason()).startsWith("another process is already running as node 2");
+    }
+
+    private void respond(KnownPeer process) {
+        processes.onResponse(process, false, known.revision());
+    }
+
+    private Objection connectWhileRepairing() {
+        return processes.admit(REPAIRING, false, known.revision());
+    }
+}
