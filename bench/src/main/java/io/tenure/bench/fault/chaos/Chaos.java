@@ -126,7 +126,7 @@ public final class Chaos {
         loads.start();
         arena.awaitServed(EACH_BETWEEN);
         if (plan.mixed()) {
-            // Only now, so that there can be keys from before the switch of formats.
+            // This starts late, so that some keys are older than the format upgrade.
             AtomicInteger clients = new AtomicInteger();
             mixed.start(() -> ClientOptions.of(arena.machines().addressesFor(clients.getAndIncrement())));
         }
