@@ -86,7 +86,29 @@ final class LeaderSearch {
         if (target == NONE) {
             choose(now);
         }
-        return target == NONE ? null : nodes.get(target);
+        if (target == NONE) {
+            return null;
+        }
+        preferGivenAddress(now, nodes.get(target));
+        return nodes.get(target);
+    }
+
+    /**
+     * Changes to the address that the user gave for the same node, because an advertised one may take a longer route. It waits until
+     * nothing is in flight, so that no request overtakes another.
+     */
+    private void preferGivenAddress(long now, Node current) {
+        if (current.isGiven || current.id < 0 || current.owesResponse()) {
+            return;
+        }
+        for (Node node : nodes) {
+            boolean isUsable = node.state == Node.State.CONNECTED && node.availableAtNanos() <= now;
+            if (node.isGiven && node.id == current.id && isUsable) {
+                // The cursor stays, or the round robin would never get past the advertised address.
+                target = node.position;
+                return;
+            }
+        }
     }
 
     private void choose(long now) {

@@ -38,6 +38,7 @@ class FollowsMembersTest {
     private final List<Integer> askedNodes = new ArrayList<>();
     private final List<ClientRequest> requests = new ArrayList<>();
     private RequestLogic logic = newLogic("h0:1", "h1:1", "h2:1");
+    private String lastReadAddress;
     private long configurationIndex;
     private int nextNodeId = 3;
     private long now;
@@ -104,6 +105,26 @@ class FollowsMembersTest {
         logic = newLogic("h0:1");
         logic.refreshMembers(now);
         assertThat(members).containsKey(read(mode));
+    }
+
+    @Test
+    void aGivenAddressOfTheLeaderIsPreferredToTheAdvertisedOne() {
+        running.put("private0:1", 0);
+        silent.add("private0:1");
+        logic = newLogic("private0:1", "h1:1");
+        read(ReadMode.LEASE);
+        assertThat(lastReadAddress).isEqualTo("h0:1");
+
+        silent.clear();
+        pass(10_000);
+        read(ReadMode.LEASE);
+        pass(10);
+        read(ReadMode.LEASE);
+        assertThat(lastReadAddress).isEqualTo("private0:1");
+
+        stop("private0:1");
+        read(ReadMode.LEASE);
+        assertThat(lastReadAddress).isEqualTo("h0:1");
     }
 
     @Test
@@ -254,6 +275,9 @@ class FollowsMembersTest {
             int node = running.get(connections.get(send.connection()));
             now += 1_000;
             askedNodes.add(node);
+            if (send.request().hasGet()) {
+                lastReadAddress = connections.get(send.connection());
+            }
             requests.add(send.request());
             logic.reply(
                     now,
