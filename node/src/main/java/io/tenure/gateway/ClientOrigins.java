@@ -47,7 +47,8 @@ final class ClientOrigins {
         for (RoundTrip each : roundTrips) {
             if (isMember.test(each.getNodeId()) && each.getMicros() > 0) {
                 long micros = Math.min(each.getMicros(), Limits.ROUND_TRIP_MICROS_MAX);
-                nanos.put(each.getNodeId(), micros * NANOS_PER_MICRO);
+                // A client may know a member by two addresses.
+                nanos.merge(each.getNodeId(), micros * NANOS_PER_MICRO, Math::min);
                 boolean nearer = nearest < 0 || nanos.get(each.getNodeId()) < nanos.get(nearest);
                 nearest = nearer ? each.getNodeId() : nearest;
             }

@@ -34,6 +34,13 @@ final class ClientOriginsTest {
     }
 
     @Test
+    void theShorterOfTwoRoutesToAMemberCounts() {
+        origins.add(0, List.of(roundTrip(0, 10), roundTrip(1, 20), roundTrip(0, 30)), 1, 0);
+        assertThat(origins.groups())
+                .containsExactly(new ClientGroup(0, 1, 0, new TreeMap<>(Map.of(0, 10_000L, 1, 20_000L))));
+    }
+
+    @Test
     void olderRequestsCountForLess() {
         origins.add(0, roundTrips(10, 20, 30), 100, 0);
         origins.add(MINUTE, roundTrips(20, 10, 30), 100, 0);

@@ -102,7 +102,8 @@ final class LeaderSearch {
             return;
         }
         for (Node node : nodes) {
-            boolean isUsable = node.state == Node.State.CONNECTED && node.availableAtNanos() <= now;
+            boolean isUsable =
+                    node.state == Node.State.CONNECTED && node.suspicions == 0 && node.availableAtNanos() <= now;
             if (node.isGiven && node.id == current.id && isUsable) {
                 // The cursor stays, or the round robin would never get past the advertised address.
                 target = node.position;

@@ -28,7 +28,7 @@ class FollowsMembersTest {
     private final TreeMap<Integer, String> members = new TreeMap<>(Map.of(0, "h0:1", 1, "h1:1", 2, "h2:1"));
     /** The node that runs at each address. Other addresses refuse connections. */
     private final Map<String, Integer> running = new HashMap<>(Map.of("h0:1", 0, "h1:1", 1, "h2:1", 2));
-    /** Addresses at which a connection attempt gets no response at all. */
+    /** Addresses at which connection attempts and requests get no response at all. */
     private final Set<String> silent = new HashSet<>();
     /** The status of nodes that no longer receive the log. */
     private final Map<Integer, NodeStatus> frozen = new HashMap<>();
@@ -122,9 +122,14 @@ class FollowsMembersTest {
         read(ReadMode.LEASE);
         assertThat(lastReadAddress).isEqualTo("private0:1");
 
-        stop("private0:1");
+        silent.add("private0:1");
         read(ReadMode.LEASE);
-        assertThat(lastReadAddress).isEqualTo("h0:1");
+        for (int i = 0; i < 50; i++) {
+            pass(100);
+            long start = now;
+            read(ReadMode.LEASE);
+            assertThat(now - start).as("it does not return to a silent address").isLessThan(100 * MILLIS);
+        }
     }
 
     @Test
@@ -271,7 +276,7 @@ class FollowsMembersTest {
                 logic.connected(
                         now, connect.connection(), LogicScript.hello(node).build());
             }
-        } else if (action instanceof Action.Send send) {
+        } else if (action instanceof Action.Send send && !silent.contains(connections.get(send.connection()))) {
             int node = running.get(connections.get(send.connection()));
             now += 1_000;
             askedNodes.add(node);
