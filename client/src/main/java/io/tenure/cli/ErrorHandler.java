@@ -95,6 +95,9 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
                 && !(line.getCommand() instanceof MembersCommand.Change)
                 && !(line.getCommand() instanceof UpgradeFormatCommand)
                 && !line.getCommandSpec().qualifiedName().startsWith("kv user");
+        if (first.equals("--at") || first.startsWith("--at=")) {
+            return "unknown option '--at'; only get, scan and export read the past, as in: kv get KEY --at 10m";
+        }
         if (first.startsWith("-")) {
             return "unknown option '" + first + "'" + (takesText ? "; " + END_OF_OPTIONS + usage(line) : "");
         }

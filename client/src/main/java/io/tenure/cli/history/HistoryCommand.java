@@ -40,8 +40,7 @@ import picocli.CommandLine.Option;
         footerHeading = Subcommand.EXAMPLES,
         footer = {"  kv history app/", "  kv history app/ --deleted", "  kv history --key app/limit --until 1h"})
 public final class HistoryCommand extends Subcommand {
-    /** The widths are fixed, because rows are printed while the search continues. */
-    private static final String ROW = "%-20s  %-10s  %-10s  %-7s  %s";
+    private static final int REVISION_CHARS_MIN = 10;
 
     @Mixin
     private RangeOptions keys;
@@ -66,6 +65,7 @@ public final class HistoryCommand extends Subcommand {
     private boolean listsEach;
 
     private long rows;
+    private String rowFormat;
 
     /** The newest deletion that was listed, and the newest bulk deletion if that is another. Either may be the mistake. */
     private final List<ChangeGroup> suspects = new ArrayList<>();
@@ -142,7 +142,8 @@ public final class HistoryCommand extends Subcommand {
             return;
         }
         if (rows == 1) {
-            kv.out().println(String.format(ROW, "TIME", "BEFORE", "REVISION", "CHANGE", "KEY"));
+            rowFormat = rowFormat(row.newest.revision());
+            kv.out().println(String.format(rowFormat, "TIME", "BEFORE", "REVISION", "CHANGE", "KEY"));
         }
         String time = row.oldest
                 .time()
@@ -150,7 +151,7 @@ public final class HistoryCommand extends Subcommand {
                 .orElse("-");
         kv.out()
                 .println(String.format(
-                        ROW,
+                        rowFormat,
                         time,
                         row.oldest.revision() - 1,
                         row.newest.revision(),
@@ -161,6 +162,13 @@ public final class HistoryCommand extends Subcommand {
                 && (suspects.isEmpty() || (row.isBulk() && suspects.stream().noneMatch(ChangeGroup::isBulk)))) {
             suspects.add(row);
         }
+    }
+
+    /** Rows are printed while the search continues, so the first one sets the widths. A restored cluster has very long revisions. */
+    private static String rowFormat(long newestRevision) {
+        String revision = "%-"
+                + Math.max(REVISION_CHARS_MIN, Long.toString(newestRevision).length()) + "s";
+        return String.join("  ", "%-20s", revision, revision, "%-7s", "%s");
     }
 
     private String describe(ChangeGroup row) {

@@ -35,10 +35,11 @@ public final class HistoryGaps {
     /** Returns the error message for a request that has ended in this gap. */
     public static String explain(HistoryRequest request, HistoryGap gap) {
         if (request.hasChanges()) {
-            return "the history does not have the changes of revision "
+            return "no node that responded has the changes of revision "
                     + request.getChanges().getUntilRevision()
                     + (gap.hasBefore()
-                            ? "; it continues at revision " + gap.getBefore().getRevision()
+                            ? "; the history continues at revision "
+                                    + gap.getBefore().getRevision()
                             : " and before");
         }
         String wanted = request.hasScan()

@@ -52,7 +52,10 @@ final class HistoryRoutingTest {
         Result.Failed failed = (Result.Failed) read(STATE, gap(10, 60), gap(10, 60));
         assertThat(failed.failure()).isEqualTo(Result.Failure.NOT_DONE);
         assertThat(failed.reason()).contains("revision 60", "h2:7202");
-        assertThat(historyOf(read(CHANGES, gap(10, 60), gap(10, 60))).hasGap()).isTrue();
+        HistoryGap end = historyOf(read(CHANGES, gap(10, 60), gap(10, 60))).getGap();
+        assertThat(HistoryGaps.explain(CHANGES, end))
+                .isEqualTo(
+                        "no node that responded has the changes of revision 50; the history continues at revision 10");
     }
 
     @Test
