@@ -55,6 +55,8 @@ public enum FuzzTarget {
     IMPORT_REDIS,
     /** A file of time marks in a node's history. */
     TIME_MARKS,
+    /** The revision, age or time by which a user names a past state. */
+    WHEN,
     /** The first line of a backup. */
     BACKUP_HEADER,
     /** The Redis publications of a peer, through its queue or in arbitrary frames. */
@@ -76,6 +78,7 @@ public enum FuzzTarget {
             case LOG_LINE -> LogLineTarget.run(input);
             case INDEX_RECORD -> IndexRecordTarget.run(input);
             case TIME_MARKS -> MarksTarget.run(input);
+            case WHEN -> WhenTarget.run(input);
             case METADATA -> MetadataTarget.run(input);
             case LOG_FOLDER -> LogDirectoryTarget.run(input);
             case SNAPSHOT -> SnapshotTarget.run(input);

@@ -57,7 +57,7 @@ final class ConfirmationScripts {
         script.write(3, 1);
         expect(
                 script.client.provisionalResponses() == 0
-                        && world.witness().offers().earlyCommits() == 0,
+                        && world.witness().offers().offers() == 0,
                 "early commit is used on a LAN");
     }
 
