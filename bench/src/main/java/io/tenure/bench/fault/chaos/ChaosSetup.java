@@ -23,12 +23,11 @@ public record ChaosSetup(
     static final String NODE_JAR = "node/target/node.jar";
     static final String KV_JAR = "client/target/kv.jar";
 
-    /** Says so if too few writes were confirmed early to prove anything. An old node confirms none, and offers none while it leads. */
+    /** Says so if too few writes were confirmed early to prove anything. */
     Optional<String> lackOfEarlyWrites(long early, long all) {
-        int percentMin = oldBuild.isPresent() ? 5 : 25;
-        return earlyCommit && 100 * early < percentMin * all
-                ? Optional.of("fewer than " + percentMin
-                        + "% of the writes were confirmed early, so this run has not checked early commit")
+        return earlyCommit && 4 * early < all
+                ? Optional.of(
+                        "less than a quarter of the writes was confirmed early, so this run has not checked early commit")
                 : Optional.empty();
     }
 }

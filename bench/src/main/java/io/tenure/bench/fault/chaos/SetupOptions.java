@@ -23,8 +23,7 @@ final class SetupOptions {
 
     @Option(
             names = "--early-commit",
-            description =
-                    "switch early commit on; fails unless a quarter of the writes is confirmed early, or a twentieth with --old-build")
+            description = "switch early commit on; fails unless a quarter of the writes is confirmed early")
     private boolean earlyCommit;
 
     @Option(
@@ -50,6 +49,11 @@ final class SetupOptions {
 
     /** Refuses options that contradict each other. */
     ChaosSetup setup(ClusterOptions cluster) throws IOException {
+        if (earlyCommit && oldBuild != null && cluster.nodes() < 5) {
+            throw cluster.refusal(
+                    "--early-commit with --old-build needs --nodes 5, because too few writes are confirmed early"
+                            + " if one of fewer nodes is old");
+        }
         if (earlyCommit && regions == null) {
             throw cluster.refusal("--early-commit needs --regions, because it does nothing without delays");
         }
