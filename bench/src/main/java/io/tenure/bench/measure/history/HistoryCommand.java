@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,6 +48,10 @@ public final class HistoryCommand implements Callable<Integer> {
     /** With fewer keys, the revert would end before the leader can be killed. */
     private static final int KEYS_MIN = 20_000;
 
+    /** The node that serves the measured reads of the past. */
+    private static final int READER = 0;
+
+    private static final int CHECK_CPU_SECONDS_PER_NODE = 1;
     private static final int CONFLICTS_EXIT_CODE = 6;
 
     @Mixin
@@ -55,7 +60,7 @@ public final class HistoryCommand implements Callable<Integer> {
     @Option(
             names = "--keys",
             paramLabel = "N",
-            description = "keys, each written twice with 100 bytes (${DEFAULT-VALUE})")
+            description = "keys, each written at least twice with 100 bytes (${DEFAULT-VALUE})")
     private int keys = 1_000_000;
 
     private ClusterPlan plan;
@@ -81,8 +86,8 @@ public final class HistoryCommand implements Callable<Integer> {
             processes.startAll();
             processes.awaitLeader(PATIENCE);
             String before = Long.toString(writeKeys());
-            kv("before", "export", PREFIX);
-            measure("a consistency check of all nodes", plan.nodes(), "check", "check");
+            kv(processes.addresses(), "before", "export", PREFIX);
+            measure("a consistency check of all nodes", CHECK_CPU_SECONDS_PER_NODE * plan.nodes(), "check", "check");
             flush(ports);
             readThePast(before);
             revert(before);
@@ -91,12 +96,32 @@ public final class HistoryCommand implements Callable<Integer> {
         return isGood ? 0 : 1;
     }
 
-    /** The second round makes a reader replay a log as well as a snapshot. Returns the last revision. */
-    private long writeKeys() throws InterruptedException {
+    /** Returns the last revision. With a million keys, it is the costliest to read: almost 128 MiB of log follow the reader's snapshot. */
+    private long writeKeys() throws IOException, InterruptedException {
         client.setExpiring("lock", "first holder", LOCK_TTL);
         Preload.each(keys, i -> client.setAsync(key(i), value(i, "a")), began -> {});
         Preload.each(keys, i -> client.setAsync(key(i), value(i, "b")), began -> {});
-        return client.set("corrected", "old").index();
+        long missing = snapshotIndex() + keys + keys / 10 - client.currentRevision(KeyRange.all());
+        Preload.each(
+                (int) Math.max(0, missing), i -> client.setAsync(key(i % keys), value(i % keys, "b")), began -> {});
+        long revision = client.set("corrected", "old").index();
+        System.out.printf(Locale.ROOT, "a past read replays %,d log entries%n", revision - snapshotIndex());
+        return revision;
+    }
+
+    /** The last index of the reader's snapshot, or 0 if it has none. */
+    private long snapshotIndex() throws IOException, InterruptedException {
+        Path unfinished = processes.dataFolder(READER).resolve("snapshot.tmp");
+        Await.await(PATIENCE, () -> Files.exists(unfinished) ? null : Boolean.TRUE, () -> "the end of " + unfinished);
+        Path snapshot = unfinished.resolveSibling("snapshot.txt");
+        if (!Files.exists(snapshot)) {
+            return 0;
+        }
+        try (Stream<String> lines = Files.lines(snapshot)) {
+            String last =
+                    lines.filter(line -> line.startsWith("last ")).findFirst().orElseThrow();
+            return Long.parseLong(last.split(" ", -1)[1]);
+        }
     }
 
     /** Multiplying by an odd number keeps the keys distinct, and puts them into the log out of order. */
@@ -152,7 +177,7 @@ public final class HistoryCommand implements Callable<Integer> {
             double seconds = revert.await(CONFLICTS_EXIT_CODE);
             report(seconds <= 120, "the revert of %,d keys: %.1f s", keys, seconds);
         }
-        kv("after", "export", PREFIX);
+        kv(processes.addresses(), "after", "export", PREFIX);
         report(isAsBefore("after") && restored() == keys, "the export is identical again");
         report(has("corrected", "new") && has("added", "later"), "later writes were left alone");
         report(has("lock", "second holder") && client.timeToLive("lock").isPresent(), "the held lock was left alone");
@@ -173,10 +198,14 @@ public final class HistoryCommand implements Callable<Integer> {
     /** Counts the CPU time of all node processes together, including their heartbeats, GC and JIT compilers. */
     private void measure(String what, int cpuSecondsMax, String output, String... arguments)
             throws IOException, InterruptedException {
+        // Otherwise kv would also learn the leader's address, and might read there.
+        if (processes.awaitLeader(PATIENCE).id() != READER) {
+            client.transfer(READER);
+        }
         awaitIdle();
         long term = processes.awaitLeader(PATIENCE).term();
         double cpuBefore = cpuSeconds();
-        double seconds = kv(output, arguments);
+        double seconds = kv(processes.address(READER), output, arguments);
         double cpu = cpuSeconds() - cpuBefore;
         long elections = processes.awaitLeader(PATIENCE).term() - term;
         report(
@@ -204,8 +233,8 @@ public final class HistoryCommand implements Callable<Integer> {
                 / 1e3;
     }
 
-    private double kv(String output, String... arguments) throws IOException, InterruptedException {
-        try (KvProcess kv = new KvProcess(processes.addresses(), file(output), arguments)) {
+    private double kv(String addresses, String output, String... arguments) throws IOException, InterruptedException {
+        try (KvProcess kv = new KvProcess(addresses, file(output), arguments)) {
             return kv.await(0);
         }
     }
