@@ -34,7 +34,10 @@ record FastWrites(boolean earlyCommit, List<String> prefixes) {
     static final Line OTHER_GET = line("GET of other keys", Workload.GET, UNWRITTEN);
     static final Line OTHER_SCAN =
             line("Scan of other keys", Workload.GET, UNWRITTEN.atLeader().by(Line.Client.SCAN));
+
+    /** Its pace is not that of the writes, so that reads arrive at all moments between two writes. */
     static final Line HOT_GET = line("GET of a hot key", Workload.GET, HOT).withPace(87);
+
     private static final Line HOT_SET =
             line("SET of a hot key", Workload.SET, HOT).withPace(100);
 

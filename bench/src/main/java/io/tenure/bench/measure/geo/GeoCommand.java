@@ -187,7 +187,7 @@ public final class GeoCommand implements Callable<Integer> {
             tell("starting " + nodes.nodes() + " nodes");
             try (Wan wan = networkOf(matrix);
                     TenureSystem system = new TenureSystem(wan, nodes, plan.holders(), plan.fastWrites())) {
-                system.switchOnHolders();
+                system.configure();
                 systems.add(new SystemRun(system, wan, plan, home, GeoCommand::tell).run());
             }
             if (others.contains("etcd")) {

@@ -58,7 +58,7 @@ final class GeoReport {
         page.picture(picture, "latencies by region, and what clients saw of each fault");
     }
 
-    /** The table of the README. Tenure's reads and writes come from the same window. */
+    /** The table of the README. Tenure's writes and its first column of reads come from the same window. */
     private void summary() {
         SystemResults tenure = results.systems().get(0);
         List<SystemResults> others =
@@ -69,12 +69,18 @@ final class GeoReport {
         List<String> head = new ArrayList<>(List.of("Clients in", "Tenure SET"));
         others.forEach(other -> head.add(other.note().name() + " SET"));
         head.add("Tenure GET" + (hasPrefix ? " of `" + read.access().keyPrefix() + "`" : ""));
+        if (hasPrefix) {
+            head.add("Tenure GET of other keys");
+        }
         others.forEach(other -> head.add(other.note().name() + " GET"));
         List<List<String>> rows = new ArrayList<>();
         for (String region : trips.regions()) {
             List<String> row = new ArrayList<>(List.of(region, p50(tenure, region, write)));
             others.forEach(other -> row.add(p50(other, region, Line.SET)));
             row.add(p50(tenure, region, read));
+            if (hasPrefix) {
+                row.add(p50(tenure, region, FastWrites.OTHER_GET));
+            }
             others.forEach(other -> row.add(p50(other, region, Line.QUORUM_GET)));
             rows.add(row);
         }
@@ -98,7 +104,7 @@ final class GeoReport {
         page.paragraph(
                 results.systems().get(0).fastWrites().inUse()
                         ? "The limits and Tenure's floors take early commit and read leases into account. Other keys are read while all regions"
-                                + " write, and the hot key gets 100 writes a second. For a fault, the worst region counts."
+                                + " write, and the hot key gets about 100 writes a second. Reads and scans use 10 keys. For a fault, the worst region counts."
                         : "Read leases were switched on in "
                                 + String.join(", ", results.systems().get(0).holders())
                                 + ". The floor of Tenure's writes therefore includes the round trip from the leader to the farthest holder,"
@@ -174,7 +180,7 @@ final class GeoReport {
         return List.of(
                 line.name(),
                 figures.region(),
-                line.pace(),
+                paceOf(system, line),
                 millis(floor),
                 millis(figures.p50Millis()),
                 millis(figures.p50Millis() - floor),
@@ -183,6 +189,11 @@ final class GeoReport {
                 millis(figures.maxMillis()),
                 String.format(Locale.ROOT, "%,.0f", figures.opsPerSecond()),
                 Long.toString(figures.errors() + figures.unknown()));
+    }
+
+    /** The loads for fast writes have a SET of their own. Other systems run the ordinary load of that name. */
+    private static String paceOf(SystemResults system, Line line) {
+        return (system.fastWrites().inUse() ? line : Line.named(line.name()).orElse(line)).pace();
     }
 
     private void sideBySide() {

@@ -63,7 +63,7 @@ final class TenureSystem implements GeoSystem {
 
     private final Map<Integer, Integer> peerRelayPorts = new HashMap<>();
 
-    /** Starts the nodes. {@link #switchOnHolders} gives read leases to those in the regions {@code holders}. */
+    /** Starts the nodes. {@link #configure} gives read leases to those in the regions {@code holders}. */
     TenureSystem(Wan wan, ClusterPlan plan, List<String> holders, FastWrites fastWrites) throws IOException {
         this.fastWrites = fastWrites;
         this.wan = wan;
@@ -134,7 +134,7 @@ final class TenureSystem implements GeoSystem {
         }
     }
 
-    void switchOnHolders() throws IOException, InterruptedException {
+    void configure() throws IOException, InterruptedException {
         if (changesMembers()) {
             awaitWhole();
             advertiseRelays();

@@ -22,7 +22,7 @@ final class TenureSystemIT {
         try (Wan wan = new Wan(Matrix.of(matrix.toString()), 1);
                 TenureSystem system = new TenureSystem(
                         wan, ClassArchive.plan(3, directory.resolve("nodes"), "geo"), List.of("c"), FastWrites.OFF)) {
-            system.switchOnHolders();
+            system.configure();
             system.lead("a");
             // A client that began its search for the leader at a random address would take the detour in one of three
             // cases.
