@@ -192,8 +192,12 @@ final class GeoReport {
     }
 
     /** The loads for fast writes have a SET of their own. Other systems run the ordinary load of that name. */
-    private static String paceOf(SystemResults system, Line line) {
-        return (system.fastWrites().inUse() ? line : Line.named(line.name()).orElse(line)).pace();
+    private String paceOf(SystemResults system, Line line) {
+        if (!results.systems().get(0).fastWrites().inUse()) {
+            return line.pace();
+        }
+        Line own = system.fastWrites().inUse() ? line : Line.named(line.name()).orElse(line);
+        return own.scaledTo(trips.regions().size()).pace();
     }
 
     private void sideBySide() {

@@ -17,7 +17,7 @@ final class Goals {
     private static final double READ_SLOWDOWN_MILLIS_MAX = 1;
     private static final double HOT_READ_ABOVE_COMMIT_MILLIS_MAX = 12;
 
-    /** A tenth above what version 0.2.0 takes on gcp3 without read leases, because elections are random. */
+    /** What a failover takes on gcp3 with the default settings, rounded up. */
     private static final double LEADER_CRASH_WITHOUT_HOLDERS_MILLIS_MAX = 1_600;
 
     private static final String ALL_REGIONS = "all";

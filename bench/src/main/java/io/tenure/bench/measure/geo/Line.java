@@ -138,6 +138,16 @@ record Line(
         return new Line(name, workload, reads, perSecond, outstanding, floor, access);
     }
 
+    /**
+     * Slows the load down for more than three regions. Every node works for the clients of every region, and all share one machine, so
+     * the full pace would measure waits for its cores instead of distances.
+     */
+    Line scaledTo(int regions) {
+        return regions <= 3 || access.isOnlyAtLeader()
+                ? this
+                : withPace(Math.ceil(opsPerSecond * 9 / (regions * regions)));
+    }
+
     /** The regions in which this load runs. */
     List<String> regions(List<String> all, String leader) {
         return access.isOnlyAtLeader() ? List.of(leader) : all;

@@ -24,7 +24,9 @@ import java.util.stream.Collectors;
 /** Everything that is measured of one system, with its leader in one region. */
 final class SystemRun {
     private static final int ATTEMPTS_MAX = 3;
-    private static final int WARMUP_WINDOWS = 4;
+
+    /** The JIT compilers of all nodes share the machine's cores. */
+    private static final int WARMUP_WINDOWS_PER_FOLLOWER = 2;
 
     /** In the warm-up, all regions together issue so many times the operations that one region issues later. */
     private static final double WARMUP_FACTOR = 12;
@@ -59,7 +61,7 @@ final class SystemRun {
         List<RegionFigures> figures = new ArrayList<>();
         for (List<Line> lines : windows()) {
             progress.accept(name + ": " + names(lines));
-            figures.addAll(measureAtHome(lines));
+            figures.addAll(measureAtHome(plan.fastWrites().inUse() ? scaled(lines) : lines));
         }
         List<Timeline> timelines = new ArrayList<>();
         for (Fault fault : plan.faults()) {
@@ -69,6 +71,11 @@ final class SystemRun {
         }
         return new SystemResults(
                 system.note(), home, figures, timelines, troubles, system.holders(), system.fastWrites());
+    }
+
+    private List<Line> scaled(List<Line> lines) {
+        int regions = wan.matrix().regions().size();
+        return lines.stream().map(line -> line.scaledTo(regions)).toList();
     }
 
     private void warmUp() throws IOException, InterruptedException {
@@ -93,8 +100,9 @@ final class SystemRun {
                 }
             }
         }
-        double factor = WARMUP_FACTOR / wan.matrix().regions().size();
-        for (int window = 0; window < WARMUP_WINDOWS; window++) {
+        int regions = wan.matrix().regions().size();
+        double factor = WARMUP_FACTOR / regions;
+        for (int window = 0; window < WARMUP_WINDOWS_PER_FOLLOWER * (regions - 1); window++) {
             measure(lines.stream()
                     .map(line -> line.withPace(line.opsPerSecond() * factor))
                     .toList());
