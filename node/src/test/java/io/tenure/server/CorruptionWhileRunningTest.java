@@ -97,9 +97,11 @@ class CorruptionWhileRunningTest {
 
         cluster.stopAll();
         flip(pathOf(0, "members.txt"), 0);
+        Files.writeString(pathOf(0, "configuration.txt"), "x");
         assertThat(problems(0))
                 .as("what the verify command reports")
-                .anyMatch(problem -> problem.file().endsWith("members.txt") && problem.isRepairedAtStart());
+                .anyMatch(problem -> problem.file().endsWith("members.txt") && problem.isRepairedAtStart())
+                .anyMatch(problem -> problem.file().endsWith("configuration.txt") && problem.isRepairedAtStart());
     }
 
     /** Nobody has a good copy: the node stops, having changed nothing, and says what is wrong and where. */

@@ -109,6 +109,11 @@ final class ChecksummedFile {
         }
     }
 
+    /** Makes {@link #repair} leave a file without lines, instead of none, until the next write. */
+    void repairAsEmpty() {
+        expected = "";
+    }
+
     /** Deletes the file durably, if it exists. */
     void delete() throws IOException {
         expected = null;

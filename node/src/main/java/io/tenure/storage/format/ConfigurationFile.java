@@ -48,6 +48,8 @@ public final class ConfigurationFile {
                 LOGGER.warn(
                         "Corrupt data: {}. The node rebuilds the file from its log. Check the disk, which may be failing",
                         read.file.path());
+                // If the log has no configuration yet, only this file's existence shows that the members have changed.
+                read.file.repairAsEmpty();
             }
         } catch (IOException e) {
             throw StorageException.unusable(directory, e);
@@ -74,7 +76,7 @@ public final class ConfigurationFile {
         return exists;
     }
 
-    /** Returns the stored configuration, or null if the file is missing, is corrupt or records only this node's removal. */
+    /** Returns the stored configuration, or null if the file is missing, corrupt or empty, or records only this node's removal. */
     public Configuration configuration() {
         return configuration;
     }

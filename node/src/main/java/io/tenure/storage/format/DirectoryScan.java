@@ -38,10 +38,11 @@ public final class DirectoryScan {
         return disk.exists(file) ? new SnapshotReader(disk, file).read(visitor) : null;
     }
 
-    /** Returns the paths of those of {@code members.txt}, {@code formats.txt} and {@code time.txt} that are corrupt. */
+    /** Returns the paths of the {@link StateFiles} that are corrupt. */
     public List<String> corruptStateFiles() throws IOException {
         List<String> corrupt = new ArrayList<>();
-        for (String name : List.of(LogDirectory.MEMBERS, LogDirectory.FORMATS, LogDirectory.TIME)) {
+        for (String name :
+                List.of(LogDirectory.MEMBERS, LogDirectory.CONFIGURATION, LogDirectory.FORMATS, LogDirectory.TIME)) {
             ChecksummedFile file = new ChecksummedFile(disk, directory.path(), name);
             if (file.isCorrupt()) {
                 corrupt.add(file.path());

@@ -65,6 +65,20 @@ final class StateFilesTest {
         assertThat(file).content().startsWith("time 3000 term 2\n");
     }
 
+    /** Without the file, a node that has joined but has no log yet would take the members in its settings for the founders. */
+    @Test
+    void aConfigurationThatWasCorruptAtTheStartStillShowsThatTheMembersHaveChanged() throws IOException {
+        Files.writeString(directory.resolve("configuration.txt"), "x");
+        stateFiles = StateFiles.of(new FileDisk(), directory.toString(), 0);
+        assertThat(stateFiles.verify()).hasSize(1);
+        stateFiles.repair();
+        assertThat(stateFiles.verify()).isEmpty();
+
+        ConfigurationFile afterRestart = ConfigurationFile.read(new FileDisk(), directory.toString());
+        assertThat(afterRestart.exists()).isTrue();
+        assertThat(afterRestart.configuration()).isNull();
+    }
+
     @Test
     void aFileThatTheNodeDeletedIsNotBroughtBack() throws IOException {
         stateFiles.time().delete();
