@@ -81,9 +81,11 @@ final class HistoryRouting {
         operation.recordCause(
                 reply.getNodeId(), reply.getTerm(), record(responses, attempt.node(), request, reply.getHistory()));
         boolean haveAllResponded = !findOtherNode(responses.lacking);
-        // Most lists are read to their end, which must not fail just because a node is down.
         boolean isEndOfList = request.hasChanges() && !operation.isInFirstRound() && responses.busy.isEmpty();
-        if (responses.gap != null && (haveAllResponded || isEndOfList)) {
+        // A list without a lower bound is read to the end of the history, which must not fail just because a node is
+        // down.
+        boolean mayEndAnywhere = isEndOfList && request.getChanges().getAfterRevision() == 0;
+        if (responses.gap != null && (haveAllResponded || mayEndAnywhere)) {
             HistoryReply.Builder merged = HistoryReply.newBuilder().setGap(responses.gap);
             delivery.end(
                     operation,

@@ -105,7 +105,7 @@ final class LeaderSearch {
             boolean isUsable =
                     node.state == Node.State.CONNECTED && node.suspicions == 0 && node.availableAtNanos() <= now;
             if (node.isGiven && node.id == current.id && isUsable) {
-                // The cursor stays, or the round robin would never get past the advertised address.
+                // Unlike aim(), this leaves the cursor. Moving it back would keep the search from reaching later nodes.
                 target = node.position;
                 return;
             }

@@ -59,6 +59,18 @@ final class HistoryRoutingTest {
     }
 
     @Test
+    void whileANodeIsDownAListThatMustReachARevisionIsNotReportedAsLost() {
+        script.down.add(2);
+        HistoryRequest bounded = HistoryRequest.newBuilder()
+                .setChanges(ChangesRequest.newBuilder().setAfterRevision(20).setUntilRevision(50))
+                .build();
+        assertThat(read(bounded, gap(10, 60), gap(10, 60)))
+                .isInstanceOfSatisfying(
+                        Result.Failed.class,
+                        failed -> assertThat(failed.failure()).isEqualTo(Result.Failure.NOT_DONE));
+    }
+
+    @Test
     void aNodeThatIsBusyOrLagsMayStillHaveTheHistory() {
         ClientReply.Builder lags =
                 done(HistoryReply.newBuilder().setGap(HistoryGap.newBuilder().setCause(HistoryGap.Cause.NOT_REACHED)));
