@@ -96,7 +96,8 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
                 && !(line.getCommand() instanceof UpgradeFormatCommand)
                 && !line.getCommandSpec().qualifiedName().startsWith("kv user");
         if (first.equals("--at") || first.startsWith("--at=")) {
-            return "unknown option '--at'; only get, scan and export read the past, as in: kv get KEY --at 10m";
+            return "unknown option '--at'; get, scan and export accept it, as in: kv get KEY --at 10m."
+                    + " For history use --until, and for revert use --to";
         }
         if (first.startsWith("-")) {
             return "unknown option '" + first + "'" + (takesText ? "; " + END_OF_OPTIONS + usage(line) : "");

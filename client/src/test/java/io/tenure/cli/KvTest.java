@@ -436,7 +436,7 @@ class KvTest {
                 "set a --flag|kv: unknown option '--flag'; put -- before arguments that begin with a dash, as in: kv set -- KEY VALUE",
                 "set a -Xmx1g|kv: unknown option '-Xmx1g'; put -- before arguments that begin with a dash, as in: kv set -- KEY VALUE",
                 "get --flag|kv: unknown option '--flag'; put -- before arguments that begin with a dash, as in: kv get -- KEY",
-                "mget a --at 10m|kv: unknown option '--at'; only get, scan and export read the past, as in: kv get KEY --at 10m",
+                "mget a --at 10m|kv: unknown option '--at'; get, scan and export accept it, as in: kv get KEY --at 10m. For history use --until, and for revert use --to",
                 "import|kv: name one source: a FILE, - for standard input, or --from-redis URL",
                 "import f --from-redis redis://127.0.0.1|kv: name one source: a FILE, - for standard input, or --from-redis URL",
                 "import redis://:secret@127.0.0.1|kv: put --from-redis before a Redis URL",

@@ -97,6 +97,9 @@ final class ReadLeasesTest {
             }
             assertThat(get(cluster.httpPort(holder), "/cluster"))
                     .contains("\"readLeasePrefixes\":[\"a b\",\"config/\"]");
+            ClusterWithPorts.await(
+                    "an estimate that names the kind of the lease",
+                    () -> KvRun.of(client, "placement").out().matches("(?s).*\n" + holder + " +prefixes only +\\d.*"));
         }
     }
 

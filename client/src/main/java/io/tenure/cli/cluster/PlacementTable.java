@@ -77,7 +77,7 @@ final class PlacementTable {
         Member.ReadLeaseEffect effect = member.readLeaseEffect().orElseThrow();
         return List.of(
                 String.valueOf(member.id()),
-                member.readLease() ? "on" : "off",
+                !member.readLease() ? "off" : member.readLeasePrefixes().isEmpty() ? "on" : "prefixes only",
                 String.format(Locale.ROOT, "%.1f", millis(effect.readGain())),
                 String.format(Locale.ROOT, "%.1f", millis(effect.writeCost())));
     }
