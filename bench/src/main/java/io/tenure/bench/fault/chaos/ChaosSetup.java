@@ -27,7 +27,7 @@ public record ChaosSetup(
     Optional<String> lackOfEarlyWrites(long early, long all) {
         return earlyCommit && 4 * early < all
                 ? Optional.of(
-                        "less than a quarter of the writes was confirmed early, so this run has not checked early commit")
+                        "fewer than a quarter of the writes were confirmed early, so this run has not checked early commit")
                 : Optional.empty();
     }
 }

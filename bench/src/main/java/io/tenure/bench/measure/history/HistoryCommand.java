@@ -105,7 +105,8 @@ public final class HistoryCommand implements Callable<Integer> {
         Preload.each(
                 (int) Math.max(0, missing), i -> client.setAsync(key(i % keys), value(i % keys, "b")), began -> {});
         long revision = client.set("corrected", "old").index();
-        System.out.printf(Locale.ROOT, "a past read replays %,d log entries%n", revision - snapshotIndex());
+        long replayed = revision - snapshotIndex();
+        report(replayed >= keys, "a past read replays %,d log entries", replayed);
         return revision;
     }
 
