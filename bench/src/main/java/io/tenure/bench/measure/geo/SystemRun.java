@@ -28,7 +28,7 @@ final class SystemRun {
     /** The JIT compilers of all nodes share the machine's cores. */
     private static final int WARMUP_WINDOWS_PER_FOLLOWER = 2;
 
-    /** In the warm-up, all regions together issue so many times the operations that one region issues later. */
+    /** At the end of the warm-up, all regions together issue so many times the operations that one region issues later. */
     private static final double WARMUP_FACTOR = 12;
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -101,11 +101,18 @@ final class SystemRun {
             }
         }
         int regions = wan.matrix().regions().size();
-        double factor = WARMUP_FACTOR / regions;
-        for (int window = 0; window < WARMUP_WINDOWS_PER_FOLLOWER * (regions - 1); window++) {
+        int windows = WARMUP_WINDOWS_PER_FOLLOWER * (regions - 1);
+        for (int window = 1; window <= windows; window++) {
+            // The pace rises gradually, because cold nodes that share the machine's cores miss their heartbeats at the full pace.
+            double factor = WARMUP_FACTOR / regions * window / windows;
             measure(lines.stream()
                     .map(line -> line.withPace(line.opsPerSecond() * factor))
                     .toList());
+            // Otherwise the measured leader would have compiled only the code of a follower.
+            if (!system.leader().equals(home)) {
+                troubles.add("the leader changed in window " + window + " of the warm-up, and was moved back");
+                comeHome();
+            }
         }
     }
 
