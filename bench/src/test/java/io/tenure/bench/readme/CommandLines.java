@@ -19,8 +19,8 @@ final class CommandLines {
             awk cat cd cmp cp curl docker done export for git grep gunzip helm install keytool kill
             kubectl ln micromamba mkdir mvn redis-cli rm sha256sum systemctl tail tar unset useradd""".split("\\s"));
 
-    /** Folders that exist once a cluster has been set up, and the prefix of the keys in examples. */
-    private static final Pattern DATA = Pattern.compile("(assignment|data|certs|app)/");
+    /** Folders that exist once a cluster has been set up, and the prefixes of the keys in examples. */
+    private static final Pattern DATA = Pattern.compile("(assignment|data|certs|app|config)/");
 
     /** As in a shell, text in double quotes belongs to one word. */
     private static final Pattern WORD = Pattern.compile("(?:\"[^\"]*\"|\\S)+");

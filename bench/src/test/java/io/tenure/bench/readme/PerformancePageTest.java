@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The comparison in {@code docs/performance.md} has the figures of the committed report. */
+/** The comparisons in {@code docs/performance.md} have the figures of the committed reports. */
 final class PerformancePageTest {
 
     @Test
@@ -21,6 +21,18 @@ final class PerformancePageTest {
         assertThat(Readme.read("docs/performance.md").tableRows("## Comparison with other systems"))
                 .isNotEmpty()
                 .isSubsetOf(report);
+    }
+
+    @Test
+    void theTablesForRegionsAreThoseOfTheReports() {
+        List<List<String>> three = Readme.read("bench/results/gcp3/geo.md").tableRows("## Summary");
+        List<List<String>> five = Readme.read("bench/results/gcp5/geo.md").tableRows("## Summary");
+
+        assertThat(three).anyMatch(row -> row.get(0).equals("asia-northeast1"));
+        assertThat(Readme.read().tableRows("## Performance")).containsSequence(three);
+        assertThat(Readme.read("docs/performance.md").tableRows("## Across regions"))
+                .containsSequence(three)
+                .containsSequence(five);
     }
 
     @Test
