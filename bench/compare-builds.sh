@@ -21,6 +21,7 @@
 #   --sets N               SETs in one such measurement (default: 2000000).
 #   --kills N              Failovers of each build (default: 5).
 #   --warmup S             Seconds of warm-up for each build (default: 48).
+#   --setting LINE         A setting for the nodes of this checkout only, such as 'earlyCommit: true'. It may be repeated.
 #   --jvm-options OPTIONS  Additional JVM options for all nodes.
 #   --data DIR             A directory for the data and the output of the nodes, which is kept afterwards.
 #
@@ -59,7 +60,7 @@ for argument in "$@"; do
       sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "$0"
       exit 0
       ;;
-    --figures | --rounds | --seconds | --cost-rounds | --sets | --kills | --warmup | --jvm-options | --data) ;;
+    --figures | --rounds | --seconds | --cost-rounds | --sets | --kills | --warmup | --setting | --jvm-options | --data) ;;
     --*) fail "there is no option $argument; see --help" ;; # A typing error should not cost a build.
   esac
 done

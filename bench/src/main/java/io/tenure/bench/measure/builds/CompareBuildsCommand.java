@@ -76,6 +76,12 @@ public final class CompareBuildsCommand implements Callable<Integer> {
     @Option(names = "--warmup", paramLabel = "S", description = "seconds of warm-up per build (${DEFAULT-VALUE})")
     private double warmupSeconds = 48;
 
+    @Option(
+            names = "--setting",
+            paramLabel = "LINE",
+            description = "a setting for the nodes of this build only, such as 'earlyCommit: true'; may be repeated")
+    private List<String> currentSettings = new ArrayList<>();
+
     @Mixin
     private ProcessOptions processes;
 
@@ -100,8 +106,8 @@ public final class CompareBuildsCommand implements Callable<Integer> {
         ClusterPlan plan = processes.plan("compare-builds", NODES, List.of(), JvmOptions.deployed(2 * NODES));
         ProcessOptions.warnOfMemory(plan);
         List<FigureResult> results;
-        try (MeasuredCluster baseline = cluster(plan, "baseline", baselineJar);
-                MeasuredCluster current = cluster(plan, "current", plan.nodeJar())) {
+        try (MeasuredCluster baseline = cluster(plan, "baseline", baselineJar, List.of());
+                MeasuredCluster current = cluster(plan, "current", plan.nodeJar(), currentSettings)) {
             results = compare(baseline, current);
         } finally {
             processes.tidyUp(plan.folder());
@@ -113,7 +119,8 @@ public final class CompareBuildsCommand implements Callable<Integer> {
         return results.stream().anyMatch(result -> result.verdict() == Verdict.WORSE) ? 1 : 0;
     }
 
-    private MeasuredCluster cluster(ClusterPlan plan, String name, Path nodeJar) throws IOException {
+    private MeasuredCluster cluster(ClusterPlan plan, String name, Path nodeJar, List<String> ownSettings)
+            throws IOException {
         if (figures.contains(Figure.COST) && !Files.isRegularFile(CostMeter.sdkJarOf(nodeJar))) {
             throw processes.refusal("the cost is measured with each build's own SDK, but " + CostMeter.sdkJarOf(nodeJar)
                     + " is missing; build it with: mvn package -DskipTests");
@@ -122,7 +129,9 @@ public final class CompareBuildsCommand implements Callable<Integer> {
         if (Files.exists(folder)) {
             throw processes.refusal(folder + " exists already; name another directory with --data");
         }
-        return new MeasuredCluster(new ClusterPlan(NODES, nodeJar, folder, plan.settings(), plan.jvmOptions()));
+        List<String> settings = new ArrayList<>(plan.settings());
+        settings.addAll(ownSettings);
+        return new MeasuredCluster(new ClusterPlan(NODES, nodeJar, folder, settings, plan.jvmOptions()));
     }
 
     private List<FigureResult> compare(MeasuredCluster baseline, MeasuredCluster current)

@@ -103,7 +103,8 @@ final class SystemRun {
         int regions = wan.matrix().regions().size();
         int windows = WARMUP_WINDOWS_PER_FOLLOWER * (regions - 1);
         for (int window = 1; window <= windows; window++) {
-            // The pace rises gradually, because cold nodes that share the machine's cores miss their heartbeats at the full pace.
+            // The pace rises gradually, because cold nodes that share the machine's cores miss their heartbeats at the
+            // full pace.
             double factor = WARMUP_FACTOR / regions * window / windows;
             measure(lines.stream()
                     .map(line -> line.withPace(line.opsPerSecond() * factor))
