@@ -84,6 +84,10 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
 
     private static String message(ParameterException wrong, CommandLine line) {
         List<String> unmatched = line.getUnmatchedArguments();
+        if (!unmatched.isEmpty() && unmatched.get(0).matches("--at(=.*)?")) {
+            return "unknown option '--at'; get, scan and export accept it, as in: kv get KEY --at 10m."
+                    + " For history use --until, and for revert use --to";
+        }
         boolean isMissingText = wrong instanceof MissingParameterException missing
                 && missing.getMissing().stream().allMatch(arg -> arg.isPositional());
         if (unmatched.isEmpty() || !(isMissingText || wrong instanceof UnmatchedArgumentException)) {
@@ -95,10 +99,6 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
                 && !(line.getCommand() instanceof MembersCommand.Change)
                 && !(line.getCommand() instanceof UpgradeFormatCommand)
                 && !line.getCommandSpec().qualifiedName().startsWith("kv user");
-        if (first.equals("--at") || first.startsWith("--at=")) {
-            return "unknown option '--at'; get, scan and export accept it, as in: kv get KEY --at 10m."
-                    + " For history use --until, and for revert use --to";
-        }
         if (first.startsWith("-")) {
             return "unknown option '" + first + "'" + (takesText ? "; " + END_OF_OPTIONS + usage(line) : "");
         }

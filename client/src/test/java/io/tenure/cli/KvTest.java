@@ -437,6 +437,7 @@ class KvTest {
                 "set a -Xmx1g|kv: unknown option '-Xmx1g'; put -- before arguments that begin with a dash, as in: kv set -- KEY VALUE",
                 "get --flag|kv: unknown option '--flag'; put -- before arguments that begin with a dash, as in: kv get -- KEY",
                 "mget a --at 10m|kv: unknown option '--at'; get, scan and export accept it, as in: kv get KEY --at 10m. For history use --until, and for revert use --to",
+                "revert a --at 10m|kv: unknown option '--at'; get, scan and export accept it, as in: kv get KEY --at 10m. For history use --until, and for revert use --to",
                 "import|kv: name one source: a FILE, - for standard input, or --from-redis URL",
                 "import f --from-redis redis://127.0.0.1|kv: name one source: a FILE, - for standard input, or --from-redis URL",
                 "import redis://:secret@127.0.0.1|kv: put --from-redis before a Redis URL",
