@@ -56,6 +56,7 @@ final class Pass extends SnapshotReader.Ignoring {
     private void load(OpenedFile file) throws IOException {
         if (snapshot == null) {
             snapshot = file.snapshotReader();
+            snapshot.skipPartsBefore(slice.range.span().getStart().toByteArray());
         }
         isLoaded = snapshot.step(this, FileCursor.STEP_BYTES) || hasPassedRange();
         loadedShare += (double) FileCursor.STEP_BYTES / snapshot.bytes();

@@ -96,11 +96,18 @@ public final class SnapshotReader implements AutoCloseable {
     private long values;
     private long claimedValues;
     private byte[] lastValue;
+    /** Null if the visitor needs all keys. */
+    private byte[] firstNeededKey;
 
     /** A reader can read the file only once. */
     public SnapshotReader(Disk disk, String path) {
         this.disk = disk;
         this.path = path;
+    }
+
+    /** Lets the reader verify only the checksum of a part whose keys all precede this one. The visitor may still get smaller keys. */
+    public void skipPartsBefore(byte[] key) {
+        firstNeededKey = key;
     }
 
     /**
@@ -134,9 +141,27 @@ public final class SnapshotReader implements AutoCloseable {
                 checkEnd();
                 return true;
             }
-            visitPart(visitor);
+            if (!skipPart()) {
+                visitPart(visitor);
+            }
         }
         return false;
+    }
+
+    /** Returns false if the part must be visited. Before the first value it may have sessions, and format 1 sorts keys differently. */
+    private boolean skipPart() {
+        if (firstNeededKey == null || lastValue == null || switchIndex == 0) {
+            return false;
+        }
+        int lines = lineEnds.size();
+        byte[] lastOfPart = value(lines == 1 ? 0 : lineEnds.getInt(lines - 2), lineEnds.getInt(lines - 1));
+        if (KeyOrder.BYTES.compare(lastOfPart, firstNeededKey, 0, firstNeededKey.length) >= 0) {
+            return false;
+        }
+        lastValue = lastOfPart;
+        values += lines;
+        line += lines + 1;
+        return true;
     }
 
     /**

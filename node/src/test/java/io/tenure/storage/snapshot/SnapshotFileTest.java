@@ -4,6 +4,7 @@ import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.model.snapshot.ClusterState;
 import io.tenure.model.snapshot.SessionRecord;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.Entry;
@@ -22,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -115,6 +117,33 @@ public final class SnapshotFileTest {
                         "=é",
                         "name1=Sam",
                         "name3=Aujla Singh");
+    }
+
+    @Test
+    void skippingPartsOmitsNoKeyFromTheNeededOneOn() throws IOException {
+        SnapshotHeader upgraded = new SnapshotHeader(HEADER.last(), 2500, 30, 12, 5, 0, 0, ClusterState.NONE);
+        List<String> keys = IntStream.range(10, 40).mapToObj(i -> "key" + i).toList();
+        try (SnapshotWriter writer = new SnapshotWriter(disk, DIRECTORY, upgraded)) {
+            for (String key : keys) {
+                // A part has several short lines, or only one long line.
+                String value = "v".repeat(key.startsWith("key2") ? 70_000 : 20_000);
+                writer.value(KeyValue.stamp(KeyValue.of(key, value), 7, 0));
+            }
+            writer.finish();
+        }
+        for (int i = 0; i < keys.size(); i++) {
+            List<String> seen = new ArrayList<>();
+            SnapshotReader reader = new SnapshotReader(disk, FILE);
+            reader.skipPartsBefore(keys.get(i).getBytes(StandardCharsets.UTF_8));
+            reader.read(new SnapshotReader.Ignoring() {
+                @Override
+                public void value(byte[] keyValue) {
+                    seen.add(KeyValue.key(keyValue));
+                }
+            });
+            List<String> needed = keys.subList(i, keys.size());
+            assertThat(seen).containsSequence(needed).hasSizeLessThan(needed.size() + 8);
+        }
     }
 
     /** Covers many parts, values larger than a part and than the write buffer, and every kind of character. */
