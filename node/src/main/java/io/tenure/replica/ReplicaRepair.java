@@ -53,7 +53,11 @@ public final class ReplicaRepair {
                 settings.nodeFolder(),
                 new DirectoryIdentity(settings.clusterId(), settings.nodeId()),
                 new LostMetadata(
-                        dependencies.random().nextLong(1, Long.MAX_VALUE), forgotten, members.othersLead(), lastIndex));
+                        dependencies.random().nextLong(1, Long.MAX_VALUE),
+                        forgotten,
+                        members.othersLead(),
+                        members.othersMayLead(),
+                        lastIndex));
         if (isAlone && !repair.isDone() && !repair.isWaitingForSpace()) {
             repair.close();
             throw new StorageException("Corrupt data: " + repair.problems().get(0)

@@ -3,7 +3,9 @@ package io.tenure.sim;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Schedules in which simpler ways to change members lose data or stop for good, played by {@link Script}. */
 final class MemberTrapScripts {
@@ -188,6 +190,37 @@ final class MemberTrapScripts {
         cluster.await("node 0 is back", cluster.node(0)::isAlive);
         ScriptedCluster.check(
                 cluster.node(0).raft.isRejoining(), "node 0 takes part though it has forgotten its votes");
+    }
+
+    /** A node loses its metadata while its configuration.txt, as after a full disk, lacks the third voter. It must still rejoin. */
+    static void metadataLostWithAnOutdatedConfiguration(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 2);
+        SimNode node = cluster.node(0);
+        cluster.change(List.of(1), List.of());
+        cluster.settle();
+        byte[] twoVoters = node.disk.copyFolder(node.folder).get("configuration.txt");
+        cluster.change(List.of(2), List.of());
+        cluster.settle();
+        cluster.letAnyoneStand();
+        world.forgetting().loseMetadata(0, 0);
+        Map<String, byte[]> files = new HashMap<>(node.disk.copyFolder(node.folder));
+        files.put("configuration.txt", twoVoters);
+        node.disk.replaceFolder(node.folder, files);
+        cluster.await("node 0 has rejoined", () -> !world.forgetting().isUnderWay());
+    }
+
+    /** Node 1 has only the joint configuration that adds a third voter when it loses its metadata. The others have completed the change. */
+    static void metadataLostWhileJoint(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 2);
+        cluster.change(List.of(1), List.of());
+        long joint = cluster.node(0).log.lastIndex() + 1;
+        world.post().limitEntries((from, to) -> to == 1 ? joint : Long.MAX_VALUE);
+        cluster.tellCore(0, List.of(2), List.of());
+        cluster.awaitVoters(0, 1, 2);
+        cluster.letAnyoneStand();
+        world.forgetting().loseMetadata(1, 0);
+        world.post().limitEntries((from, to) -> Long.MAX_VALUE);
+        cluster.await("node 1 has rejoined", () -> !world.forgetting().isUnderWay());
     }
 
     /** The data outgrow the memory of a learner. Writes go on, and the learner is not promoted. */

@@ -462,6 +462,14 @@ enum Script {
     FOUNDER_LOSES_ITS_METADATA(
             () -> Scenario.calm(1, 2, 300, Scenario.SMALL), MemberTrapScripts::founderLosesItsMetadata),
 
+    /** The log can show more voters than configuration.txt does. */
+    METADATA_LOST_WITH_AN_OUTDATED_CONFIGURATION(
+            () -> Scenario.calm(1, 2, 300, Scenario.SMALL), MemberTrapScripts::metadataLostWithAnOutdatedConfiguration),
+
+    /** The peers can know of a third voter that a node's own log does not show yet. */
+    METADATA_LOST_WHILE_JOINT(
+            () -> Scenario.calm(1, 2, 300, Scenario.SMALL), MemberTrapScripts::metadataLostWhileJoint),
+
     /** A learner does not limit the data. */
     LEARNER_WITH_A_SMALL_HEAP(
             () -> Scenario.calm(3, 1, 300, Scenario.SMALL).memory(3, 1500), MemberTrapScripts::learnerWithASmallHeap),

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.IntPredicate;
 
 /**
  * The members that a data directory records, as known before its log is replayed.
@@ -49,9 +50,15 @@ public record StoredMembers(Configuration founding, Configuration cached, Sorted
         StateFiles files = StateFiles.of(disk, settings.nodeFolder(), settings.nodeId());
         ConfigurationFile file = requireNotRemoved(settings, files.configuration());
         Configuration known = file.configuration();
+        IntPredicate isOther = id -> id != settings.nodeId();
+        // A full disk can leave configuration.txt outdated, so only the log can show that this node is alone, or needed
+        // for a majority.
         if (known == null || known.members().size() == 1) {
-            // A full disk can leave configuration.txt outdated, so only the log can show that this node is alone.
             known = LoggedMembers.find(disk, settings.nodeFolder()).orElse(known);
+        } else if (!known.isQuorum(isOther)) {
+            known = LoggedMembers.findSince(disk, settings.nodeFolder(), known)
+                    .filter(logged -> logged.leaveJoint().isQuorum(isOther))
+                    .orElse(known);
         }
         if (known != null) {
             return of(settings, known.founders(), known).view();

@@ -25,10 +25,12 @@ import java.util.List;
  * @param incarnation a new random ID, so that peers treat the directory as a different one
  * @param hardState the vote and promises to assume without metadata
  * @param othersLead whether the other members can elect a leader without this node, which a rejoin requires
+ * @param othersMayLead whether they can, or could after a change of members whose end this node may have missed
  * @param lastIndex the last durable entry when this process found the corruption, which shows how much a truncated file
  *     has lost; 0 if unknown
  */
-public record LostMetadata(long incarnation, HardState hardState, boolean othersLead, long lastIndex) {
+public record LostMetadata(
+        long incarnation, HardState hardState, boolean othersLead, boolean othersMayLead, long lastIndex) {
     private static final int CHUNK_BYTES = 1 << 16;
     private static final String NO_LEADER =
             "with fewer than three voters, the others can't elect a leader to restore it. Nothing"
@@ -37,7 +39,7 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
 
     /** Clears the last index, which is stale once uncommitted entries were truncated or a snapshot has replaced the log. */
     LostMetadata withoutLastIndex() {
-        return new LostMetadata(incarnation, hardState, othersLead, 0);
+        return new LostMetadata(incarnation, hardState, othersLead, othersMayLead, 0);
     }
 
     /** Scans a directory, with substitute metadata if both copies are lost. The substitute is written now only if no rejoin is needed. */
@@ -97,7 +99,7 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
      * @throws StorageException if the node must rejoin, but the others cannot elect a leader without it
      */
     private Metadata newMetadata(DirectoryIdentity identity, CorruptDirectory scan) throws IOException {
-        if (hardState.rejoining() && !othersLead) {
+        if (hardState.rejoining() && !othersMayLead) {
             throw new StorageException("Corrupt data: both copies of the metadata in " + scan.directory.path()
                     + ". This node's vote is lost, and " + NO_LEADER);
         }

@@ -37,6 +37,14 @@ public final class RepairMembers {
         return areQuorumWithoutSelf(id -> true);
     }
 
+    /**
+     * Whether they can now, or after the change of members that is in progress. The others can complete that change without this node,
+     * so only they know whether it has ended.
+     */
+    public boolean othersMayLead() {
+        return othersLead() || stored.current().leaveJoint().isQuorum(id -> id != self);
+    }
+
     /** Records a peer's report that this node was removed from the cluster. Any thread may call it. */
     public void onRemoved() {
         isRemoved = true;

@@ -170,7 +170,7 @@ final class OperatorMistakeTest {
     }
 
     private static LostMetadata knowing(long lastIndex) {
-        return new LostMetadata(77, HardState.forgotten(3000), true, lastIndex);
+        return new LostMetadata(77, HardState.forgotten(3000), true, true, lastIndex);
     }
 
     private void assertOpensIntact(CrashDisk disk) {
