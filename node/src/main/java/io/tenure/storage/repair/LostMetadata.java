@@ -169,7 +169,7 @@ public record LostMetadata(
         if (segment.result.isTruncated() && (!othersLead || isDone)) {
             return false;
         }
-        if (!othersLead) {
+        if (!othersMayLead) {
             throw new StorageException("Corrupt data: the disk can't read " + segment.text + " from byte "
                     + kept.textBytes() + " on. That part may contain acknowledged writes, and " + NO_LEADER);
         }

@@ -71,10 +71,13 @@ record RepairFeasibility(MissingData need, long lowestSnapshotIndex, List<Repair
 
     /** Explains to the operator why the repair cannot succeed. */
     String reason() {
-        return need instanceof MissingData.Majority
-                ? "The lost data may include acknowledged writes, and too few intact members are left to restore them: "
-                        + responses()
-                : "No member can provide " + wanted() + ": " + responses();
+        if (!(need instanceof MissingData.Majority)) {
+            return "No member can provide " + wanted() + ": " + responses();
+        }
+        String cause = members.othersLead()
+                ? "too few intact members are left to restore them"
+                : "the other voters can't elect a leader to restore them without this node";
+        return "The lost data may include acknowledged writes, and " + cause + ": " + responses();
     }
 
     /** Describes the missing data, for the operator. */

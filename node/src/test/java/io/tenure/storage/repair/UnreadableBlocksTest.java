@@ -207,6 +207,18 @@ final class UnreadableBlocksTest {
         assertThat(files.contents()).isEqualTo(before);
     }
 
+    @Test
+    void whileAThirdVoterIsBeingAddedThePeersAreAskedFirst() {
+        CrashDisk files = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
+        BadBlocksDisk left = new BadBlocksDisk(files);
+        left.spoil(TEXT, disk.content(TEXT).length / BLOCK);
+        LostMetadata whileJoint = new LostMetadata(77, HardState.forgotten(3000), false, true, 0);
+        try (Repair repair = Repair.open(left, DIRECTORY, JournalFixture.IDENTITY, whileJoint)) {
+            assertThat(repair.needs()).singleElement().isInstanceOf(MissingData.Majority.class);
+        }
+        assertThat(files.content(TEXT)).isEqualTo(disk.content(TEXT));
+    }
+
     /** A rejoining node would wait for a leader, which cannot be elected without its vote. */
     @Test
     void withTwoMembersLostMetadataIsNotRecreated() {
