@@ -28,6 +28,7 @@ public final class Upgrades {
             "limits: {segmentBytes: 128 KiB}",
             "snapshots: {everyLogBytes: 256 KiB, keepLogBytes: 256 KiB}");
 
+    private static final long VERSION_0_3_0 = 3_000;
     private static final double WRITES_PER_SECOND = 1_000;
     private static final Duration LOCK_TIME_TO_LIVE = Duration.ofSeconds(10);
 
@@ -73,7 +74,10 @@ public final class Upgrades {
         }
     }
 
-    /** Upgrades a cluster in format 3 once and rolls it back, while an old client stays connected. Returns what is wrong. */
+    /**
+     * Upgrades a cluster once and rolls it back, while an old client stays connected. The cluster starts in format 3.
+     * If the older release reads format 4, the newer one enters that before the rollback. Returns what is wrong.
+     */
     public static List<String> upgradeAndRollBack(
             ClusterPlan older, ClusterPlan newer, Path oldKvJar, Consumer<String> progress)
             throws IOException, InterruptedException {
@@ -84,10 +88,15 @@ public final class Upgrades {
             Upgrades upgrades = new Upgrades(older, newer, cluster, loaded, progress);
             loaded.operator().changeMembers(MemberChange.update(0).withRegion("eu"));
             upgrades.check("the start", 3, client, Optional.empty());
+            int format = upgrades.numberOfLeader(TenureVersion.NUMBER_NAME).orElse(0L) >= VERSION_0_3_0 ? 4 : 3;
             upgrades.restartAs(newer);
             upgrades.check("the upgrade", 3, client, Optional.empty());
+            if (format == 4) {
+                loaded.operator().upgradeFormat(format);
+                upgrades.check("the format upgrade", format, client, Optional.empty());
+            }
             upgrades.restartAs(older);
-            upgrades.check("the rollback", 3, client, Optional.empty());
+            upgrades.check("the rollback", format, client, Optional.empty());
             return upgrades.finish(client);
         }
     }
