@@ -7,32 +7,38 @@ package io.tenure.raft;
  * @param term the term concerned, if the message names one
  */
 public record Event(Kind kind, int node, long term) {
-    /** The kinds before {@link #FOLLOWER_LOST_ENTRIES} go to {@code dump.txt}, and the others only to the server log. */
+    /** A statement goes to {@code dump.txt}, and any other kind only to the server log. */
     public enum Kind {
-        HEARTBEAT,
-        LEASE_RENEWAL_FAILED,
-        WAITING_FOR_OLD_LEASE,
-        ELECTION_TIMEOUT,
-        BECAME_LEADER,
-        APPEND_ACCEPTED,
-        APPEND_REJECTED,
-        VOTE_GRANTED,
-        VOTE_DENIED,
-        STEPPING_DOWN,
+        HEARTBEAT(true),
+        LEASE_RENEWAL_FAILED(true),
+        WAITING_FOR_OLD_LEASE(true),
+        ELECTION_TIMEOUT(true),
+        BECAME_LEADER(true),
+        APPEND_ACCEPTED(true),
+        APPEND_REJECTED(true),
+        VOTE_GRANTED(true),
+        VOTE_DENIED(true),
+        STEPPING_DOWN(true),
         /** A follower no longer holds what it acknowledged to this leader in this term. */
-        FOLLOWER_LOST_ENTRIES,
+        FOLLOWER_LOST_ENTRIES(false),
         /** This node has caught up, and votes again from the next term on. */
-        REJOINED,
+        REJOINED(false),
         /** The leader steps down because it cannot commit the pending writes. */
-        COMMITS_NOTHING,
+        COMMITS_NOTHING(false),
         /** This empty or rejoining node cannot campaign until more members respond. See {@link Raft#awaitedMembers}. */
-        AWAITS_MEMBERS,
+        AWAITS_MEMBERS(false),
         /** A follower with a read lease has delayed a commit for too long, and gets no new read lease for a while. */
-        HOLDER_SUSPENDED;
+        HOLDER_SUSPENDED(false);
+
+        private final boolean isStatement;
+
+        Kind(boolean isStatement) {
+            this.isStatement = isStatement;
+        }
 
         /** Whether the event is written to {@code dump.txt}. */
         public boolean isStatement() {
-            return compareTo(FOLLOWER_LOST_ENTRIES) < 0;
+            return isStatement;
         }
     }
 }

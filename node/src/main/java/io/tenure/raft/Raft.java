@@ -374,6 +374,8 @@ public final class Raft {
             if (role instanceof Follower follower && synced.term() == node.term()) {
                 follower.onSynced(from, synced);
             }
+        } else {
+            throw new IllegalArgumentException("unhandled message " + message);
         }
     }
 

@@ -358,6 +358,9 @@ final class RaftAgent implements Stage {
         publishStatus();
         meter.endTurn(now, publishedLease, output);
         for (Event event : output.events()) {
+            if (event.kind() == Event.Kind.FOLLOWER_LOST_ENTRIES) {
+                queues.sender().shutOut(event.node());
+            }
             if (event.kind().isStatement()) {
                 listener.event(event);
             } else {
@@ -381,6 +384,7 @@ final class RaftAgent implements Stage {
         leadership.endTurn(now, publishedLease, published.readLease.get(), output.events());
     }
 
+    /** The switch has no default, so that the build fails for a new kind without a message. */
     private void log(Event event) {
         switch (event.kind()) {
             case REJOINED ->
@@ -400,10 +404,18 @@ final class RaftAgent implements Stage {
                         event.node(),
                         event.node());
             case AWAITS_MEMBERS -> logAwaited(raft.awaitedMembers());
-            default -> {
+            case FOLLOWER_LOST_ENTRIES ->
                 LOGGER.warn("node {} has lost entries that it acknowledged in term {}", event.node(), event.term());
-                queues.sender().shutOut(event.node());
-            }
+            case HEARTBEAT,
+                    LEASE_RENEWAL_FAILED,
+                    WAITING_FOR_OLD_LEASE,
+                    ELECTION_TIMEOUT,
+                    BECAME_LEADER,
+                    APPEND_ACCEPTED,
+                    APPEND_REJECTED,
+                    VOTE_GRANTED,
+                    VOTE_DENIED,
+                    STEPPING_DOWN -> throw new IllegalArgumentException(event + " belongs in dump.txt");
         }
     }
 
