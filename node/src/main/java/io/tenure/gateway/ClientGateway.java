@@ -9,8 +9,8 @@ import io.tenure.kv.watch.Watcher;
 import io.tenure.kv.watch.Watches;
 import io.tenure.model.request.BackupRead;
 import io.tenure.protocol.ClusterIdentity;
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.Limits;
-import io.tenure.protocol.PublishParts;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.proto.BackupRequest;
 import io.tenure.protocol.proto.ChannelMessage;
@@ -539,7 +539,7 @@ public final class ClientGateway implements Stage {
                     client,
                     responses.busy(id, "an earlier part of the request was refused, or the users have changed since"));
         } else if (publications == null || !publications.isOrdered()) {
-            sender.sendDirect(client, responses.invalid(id, PublishParts.NOT_ORDERED));
+            sender.sendDirect(client, responses.invalid(id, FixedReasons.NOT_ORDERED));
         } else if (!publications.hasRoom()) {
             sender.sendDirect(client, responses.busy(id, "too many published messages are waiting for delivery"));
         } else if (!refuse(client, id, upload.add(part))) {

@@ -3,6 +3,7 @@ package io.tenure.gateway;
 import com.google.protobuf.ByteString;
 import io.tenure.model.ByteStrings;
 import io.tenure.model.request.KeyInterval;
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.Folders;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.SetFrame;
@@ -65,7 +66,8 @@ final class RequestValidator {
             case USERS -> UserRules.wrongWith(request.getUsers());
             case SET, OPEN_SESSION, TRANSFER, SCRIPT, CHECK -> null;
             case OPERATION_NOT_SET ->
-                "a request needs an operation: set, get, transaction, get_many, scan, watch, history, open_session, transfer, status, backup, members, users, script, publish or check";
+                FixedReasons.NO_OPERATION
+                        + ": set, get, transaction, get_many, scan, watch, history, open_session, transfer, status, backup, members, users, script, publish or check";
         };
     }
 

@@ -3,6 +3,7 @@ package io.tenure.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.PublishParts;
 import io.tenure.protocol.proto.ChannelMessage;
@@ -318,7 +319,7 @@ final class MessageOrderTest {
     @Test
     void aChangeOfThePathDisconnectsSubscribers() {
         nodes.pubSub(leader).onLinkUp(3, false);
-        assertThat(call(leader, message("refused")).getReason()).isEqualTo(PublishParts.NOT_ORDERED);
+        assertThat(call(leader, message("refused")).getReason()).isEqualTo(FixedReasons.NOT_ORDERED);
         cluster.passMillis(1);
         assertReceived(leader, false);
 

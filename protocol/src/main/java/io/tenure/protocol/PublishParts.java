@@ -9,9 +9,6 @@ import java.util.List;
 
 /** Cuts a {@code PublishRequest} into parts that fit the smallest frame limit, and that take little time to check. */
 public final class PublishParts {
-    /** The reason with which a request is invalid while a member runs version 0.2.0. The sender then publishes the messages itself. */
-    public static final String NOT_ORDERED = "the leader does not order messages until all nodes are upgraded";
-
     /** Only keyspace notifications are sent on the channels that start with this. */
     public static final ByteString RESERVED_PREFIX = ByteString.copyFromUtf8("__key");
 

@@ -11,6 +11,7 @@ import io.tenure.client.driver.CredentialFiles;
 import io.tenure.protocol.BackupHeader;
 import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.ClusterIdentity;
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.BackupReply;
 import io.tenure.protocol.proto.BackupRequest;
@@ -145,7 +146,7 @@ public final class Backup {
             throw new Denied("denied: " + reply.getReason());
         }
         if (reply.getOutcome() != Outcome.DONE) {
-            boolean isOld = reply.getReason().startsWith("a request needs an operation");
+            boolean isOld = FixedReasons.isUnknownRequest(reply);
             throw new IOException(isOld ? "its version cannot serve backups, so upgrade it" : reply.getReason());
         }
         return reply.getBackup();

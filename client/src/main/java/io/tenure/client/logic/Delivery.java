@@ -2,7 +2,7 @@ package io.tenure.client.logic;
 
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Operation.State;
-import io.tenure.protocol.PublishParts;
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
@@ -571,7 +571,7 @@ final class Delivery {
                 ? Outcomes.tooLongAt(node, operation)
                 : Outcomes.whyNoScriptAt(node, operation);
         if (operation.publish != null && !node.ordersMessages) {
-            wrong = PublishParts.NOT_ORDERED;
+            wrong = FixedReasons.NOT_ORDERED;
         }
         if (wrong != null) {
             end(operation, Outcomes.invalid(operation, wrong));

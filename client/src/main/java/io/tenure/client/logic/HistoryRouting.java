@@ -1,5 +1,6 @@
 package io.tenure.client.logic;
 
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.HistoryGap;
 import io.tenure.protocol.proto.HistoryReply;
@@ -57,7 +58,7 @@ final class HistoryRouting {
     /** Returns false if the reply is to be handled like that to any other read. */
     boolean handles(long now, Attempt attempt, ClientReply reply) {
         Operation operation = attempt.operation();
-        if (Outcomes.isUnknownRequest(reply) || reply.getHistory().hasGap()) {
+        if (FixedReasons.isUnknownRequest(reply) || reply.getHistory().hasGap()) {
             if (operation.current == attempt) {
                 onLacking(now, attempt, reply);
             }

@@ -2,6 +2,7 @@ package io.tenure.client.logic;
 
 import io.tenure.client.logic.Result.Failed;
 import io.tenure.client.logic.Result.Failure;
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.ClientReply;
@@ -243,7 +244,7 @@ final class Outcomes {
 
     /** Explains an INVALID reply. An old node sees an unknown kind of request as an empty one, so its reason is replaced. */
     static String whyInvalid(Operation operation, ClientReply reply) {
-        if (!isUnknownRequest(reply)) {
+        if (!FixedReasons.isUnknownRequest(reply)) {
             return reply.getReason();
         }
         if (operation.kind == OperationCase.CHECK) {
@@ -258,11 +259,6 @@ final class Outcomes {
                         ? " runs an old version that cannot list or change members; upgrade all nodes first"
                         : " runs an old version that supports only SET and GET of one key;"
                                 + " this operation is refused until all nodes are upgraded");
-    }
-
-    /** Whether the node's version does not know this kind of request. */
-    static boolean isUnknownRequest(ClientReply reply) {
-        return reply.getOutcome() == Outcome.INVALID && reply.getReason().startsWith("a request needs an operation");
     }
 
     /** Describes a reply other than DONE, for an error message. */

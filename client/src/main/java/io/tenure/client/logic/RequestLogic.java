@@ -3,6 +3,7 @@ package io.tenure.client.logic;
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Result.Failure;
 import io.tenure.protocol.ClusterIdentity;
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.CheckRequest;
 import io.tenure.protocol.proto.ClientReply;
@@ -462,7 +463,7 @@ public final class RequestLogic {
     private static boolean isOldFollower(Attempt attempt, ClientReply reply) {
         OperationCase kind = attempt.operation().kind;
         return (kind == OperationCase.MEMBERS || kind == OperationCase.CHECK)
-                && Outcomes.isUnknownRequest(reply)
+                && FixedReasons.isUnknownRequest(reply)
                 && reply.getLeaderId() != reply.getNodeId();
     }
 

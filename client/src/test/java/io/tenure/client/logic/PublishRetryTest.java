@@ -2,7 +2,7 @@ package io.tenure.client.logic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.protocol.PublishParts;
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.KeyStep;
@@ -42,7 +42,7 @@ final class PublishRetryTest {
 
     @Test
     void anOlderLeaderIsSentNothing() {
-        assertThat(publishWithoutResponse(with(StepKind.SET), false).reason()).isEqualTo(PublishParts.NOT_ORDERED);
+        assertThat(publishWithoutResponse(with(StepKind.SET), false).reason()).isEqualTo(FixedReasons.NOT_ORDERED);
         assertThat(copies).isZero();
     }
 

@@ -11,6 +11,7 @@ import io.tenure.api.redis.pubsub.Message;
 import io.tenure.api.redis.pubsub.Publisher;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.client.logic.Result;
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
@@ -108,7 +109,7 @@ final class Batch {
     private boolean needsFormat2(Result result) {
         return result instanceof Result.Failed failed
                 && failed.failure() == Result.Failure.INVALID
-                && failed.reason().contains("data are refused until")
+                && FixedReasons.isNeedsFormat2(failed.reason())
                 && plansWithData == 1
                 && (isPlainSet() || (!writes && conditions.isEmpty()));
     }

@@ -3,6 +3,7 @@ package io.tenure.replica.members;
 import io.tenure.cluster.MemberFormats;
 import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Input;
@@ -112,8 +113,7 @@ public final class FormatUpgrade {
         String who = last == 0
                 ? "node " + behind.get(0) + " is"
                 : "nodes " + String.join(", ", behind.subList(0, last)) + " and " + behind.get(last) + " are";
-        return "deletes, conditions, counters, transactions and binary (non-UTF-8) data are refused until " + who
-                + " upgraded and started without formatMax: " + Format.FIRST;
+        return FixedReasons.needsFormat2(who + " upgraded and started without formatMax: " + Format.FIRST);
     }
 
     /** Proposes {@code FORMAT 2} on behalf of the pending transaction that needs it. */

@@ -2,6 +2,7 @@ package io.tenure.server.join;
 
 import io.tenure.config.Settings;
 import io.tenure.protocol.BlockingLink;
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.tls.Dialer;
@@ -70,7 +71,7 @@ public final class AddressWatch {
                 return isOwnCluster && hello.getNodeId() > settings.nodeId();
             }
         } catch (IOException e) {
-            return UnjoinedPort.isRefusal(String.valueOf(e.getMessage()), settings.clusterId());
+            return FixedReasons.isUnjoined(String.valueOf(e.getMessage()), settings.clusterId());
         }
     }
 }

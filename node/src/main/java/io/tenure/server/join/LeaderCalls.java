@@ -2,6 +2,7 @@ package io.tenure.server.join;
 
 import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.ClusterIdentity;
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -134,7 +135,7 @@ final class LeaderCalls implements AutoCloseable {
         try {
             connect(address);
             ClientReply reply = link.call(ClientRequest.newBuilder().setMembers(request));
-            boolean isOld = reply.getReason().startsWith("a request needs an operation");
+            boolean isOld = FixedReasons.isUnknownRequest(reply);
             if (reply.getOutcome() == Outcome.DENIED || (reply.getOutcome() == Outcome.INVALID && !isOld)) {
                 throw new JoinException(reply.getReason(), false);
             }
@@ -172,7 +173,7 @@ final class LeaderCalls implements AutoCloseable {
     /** Whether each address has said, in the last call, that its node has never found a cluster. */
     boolean allHaveNeverJoined() {
         return addresses.stream()
-                .allMatch(address -> problems.getOrDefault(address, "").endsWith(UnjoinedPort.neverJoined(clusterId)));
+                .allMatch(address -> FixedReasons.isNeverJoined(problems.getOrDefault(address, ""), clusterId));
     }
 
     /** Why the last call has found no leader. The text does not depend on the order in which the addresses were tried. */

@@ -2,6 +2,7 @@ package io.tenure.server.join;
 
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.HostPort;
 import io.tenure.server.AbsentAddressException;
 import io.tenure.server.NodeSecurity;
@@ -61,20 +62,6 @@ final class UnjoinedPort implements AutoCloseable {
         }
     }
 
-    /** Other nodes compare the reason of a refusal with this text, so it must stay the same in all releases. */
-    static String neverJoined(String clusterId) {
-        return "this node has no data, and is waiting to join cluster \"" + clusterId + '"';
-    }
-
-    private static String joining(String clusterId) {
-        return "this node is joining cluster \"" + clusterId + '"';
-    }
-
-    /** Whether a connection that failed with this message was refused by such a port. */
-    static boolean isRefusal(String message, String clusterId) {
-        return message.endsWith(neverJoined(clusterId)) || message.endsWith(joining(clusterId));
-    }
-
     /** From now on, the node may have been registered. */
     void onClusterFound() {
         hasFoundCluster = true;
@@ -108,7 +95,7 @@ final class UnjoinedPort implements AutoCloseable {
     }
 
     private String reason() {
-        return hasFoundCluster ? joining(clusterId) : neverJoined(clusterId);
+        return hasFoundCluster ? FixedReasons.joining(clusterId) : FixedReasons.neverJoined(clusterId);
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.tenure.api.redis.pubsub;
 import com.google.protobuf.ByteString;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.client.logic.Result;
-import io.tenure.protocol.PublishParts;
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
@@ -55,7 +55,7 @@ public final class Publisher {
                     if (result instanceof Result.Published done) {
                         return CompletableFuture.completedFuture(counted(done.reply(), messages));
                     }
-                    boolean isNotOrdered = ((Result.Failed) result).reason().equals(PublishParts.NOT_ORDERED);
+                    boolean isNotOrdered = FixedReasons.isNotOrdered(((Result.Failed) result).reason());
                     return isNotOrdered
                             ? publishHere(transaction, messages)
                             : CompletableFuture.completedFuture(result);
