@@ -11,6 +11,7 @@ import io.tenure.client.driver.HostNames;
 import io.tenure.client.driver.RequestDriver;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
+import io.tenure.client.logic.SessionPolicy;
 import io.tenure.protocol.Channels;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.proto.HelloReply;
@@ -69,6 +70,7 @@ final class ClientLoop implements RequestDriver.Owner {
     private volatile List<String> clusterWarnings = List.of();
     private volatile KnownCluster known;
     private volatile boolean closed;
+    private volatile SessionPolicy sessionPolicy = SessionPolicy.USUAL;
 
     // Event loop only.
     private final RequestLogic logic;
@@ -153,6 +155,11 @@ final class ClientLoop implements RequestDriver.Owner {
         if (index > sessionIndex.get()) {
             sessionIndex.accumulateAndGet(index, Math::max);
         }
+    }
+
+    /** Applies to the calls that are made from now on. Any thread. */
+    void useSessions(SessionPolicy policy) {
+        sessionPolicy = policy;
     }
 
     /** When a call made now must have its outcome. */
@@ -272,10 +279,12 @@ final class ClientLoop implements RequestDriver.Owner {
             adopt(parent.known);
         }
         for (Call<?> call = inbox.poll(); call != null; call = inbox.poll()) {
+            logic.useSessions(sessionPolicy);
             calls.put(call.start(logic, now()), call);
         }
         long now = now(); // All of these calls were made before this turn.
         for (Call<?> call = ownInbox.poll(); call != null; call = ownInbox.poll()) {
+            logic.useSessions(sessionPolicy);
             calls.put(call.start(logic, now), call);
         }
         onInput();

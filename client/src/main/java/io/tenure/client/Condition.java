@@ -66,6 +66,11 @@ public final class Condition {
         return new Condition(of(Utf8.copy("key", key)).setDeadlineMillis(0));
     }
 
+    /** Returns a condition that succeeds if the key still has this {@link KeyEntry#expiryMillis}. */
+    public static Condition hasExpiry(byte[] key, long expiryMillis) {
+        return new Condition(of(Utf8.copy("key", key)).setDeadlineMillis(expiryMillis));
+    }
+
     private static KeyCondition.Builder of(ByteString key) {
         return KeyCondition.newBuilder().setKey(key);
     }
@@ -87,7 +92,8 @@ public final class Condition {
                 + switch (wire.getTestCase()) {
                     case PRESENT -> wire.getPresent() ? " is present" : " is absent";
                     case VALUE -> " has the given value";
-                    case DEADLINE_MILLIS -> " has no TTL";
+                    case DEADLINE_MILLIS ->
+                        wire.getDeadlineMillis() == 0 ? " has no TTL" : " has the given expiry time";
                     default -> " has revision " + wire.getRevision();
                 };
     }

@@ -83,6 +83,16 @@ public final class KeyChange {
         return wire.getDeadlineMillis() > 0;
     }
 
+    /** Returns whether one of the sessions that were passed to {@link KeyHistory#withOrigins} made the change. */
+    public boolean isInSession() {
+        return wire.getInSession();
+    }
+
+    /** Returns whether {@code kv revert} or another undo made the change. It needs {@link KeyHistory#withOrigins}. */
+    public boolean isUndo() {
+        return wire.getUndo();
+    }
+
     /** Returns a description that omits the value, which may be long. */
     @Override
     public String toString() {

@@ -75,6 +75,11 @@ public final class KeyEntry {
         return wire.getVersion().getDeadlineMillis() > 0;
     }
 
+    /** Returns when the key expires, or 0 if it has no TTL. It is in the cluster's own time, so only compare it. */
+    public long expiryMillis() {
+        return wire.getVersion().getDeadlineMillis();
+    }
+
     /** Returns the key's revision; see {@link Versioned#revision}. A delete has a higher revision than the value that it removed. */
     public long revision() {
         return Versioned.of(wire.getVersion()).revision();

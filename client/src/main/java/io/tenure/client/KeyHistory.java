@@ -4,6 +4,8 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ChangesReply;
 import io.tenure.protocol.proto.ChangesRequest;
 import io.tenure.protocol.proto.HistoryRequest;
+import io.tenure.protocol.proto.OriginsRequest;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -17,9 +19,13 @@ public final class KeyHistory {
     private final HistoryRequests requests;
     private final ChangesRequest query;
 
+    /** Null unless origins are wanted. */
+    private final OriginsRequest origins;
+
     KeyHistory(TenureClient client, KeyRange range) {
         this(
                 new HistoryRequests(client),
+                null,
                 ChangesRequest.newBuilder()
                         .setSpan(range.wire)
                         .setAfterRevision(UNSET)
@@ -27,8 +33,9 @@ public final class KeyHistory {
                         .setLimit(Limits.KEYS_A_REQUEST_MAX));
     }
 
-    private KeyHistory(HistoryRequests requests, ChangesRequest.Builder query) {
+    private KeyHistory(HistoryRequests requests, OriginsRequest origins, ChangesRequest.Builder query) {
         this.requests = requests;
+        this.origins = origins;
         this.query = query.build();
     }
 
@@ -37,12 +44,26 @@ public final class KeyHistory {
      * ends before all of them are listed.
      */
     public KeyHistory after(long revision) {
-        return new KeyHistory(requests, query.toBuilder().setAfterRevision(HistoryRequests.checkedRevision(revision)));
+        return new KeyHistory(
+                requests, origins, query.toBuilder().setAfterRevision(HistoryRequests.checkedRevision(revision)));
     }
 
     /** Returns a copy that lists only the changes up to and including this revision. The default is the current revision. */
     public KeyHistory until(long revision) {
-        return new KeyHistory(requests, query.toBuilder().setUntilRevision(HistoryRequests.checkedRevision(revision)));
+        return new KeyHistory(
+                requests, origins, query.toBuilder().setUntilRevision(HistoryRequests.checkedRevision(revision)));
+    }
+
+    /**
+     * Returns a copy whose changes also report {@link KeyChange#isInSession} and {@link KeyChange#isUndo}. Its stream
+     * throws {@link InvalidRequestException} if all nodes are older than version 0.4.0.
+     *
+     * @param sessions up to 1,000 IDs from {@link WriteTrace#sessions}. If there are any, the history ends near a
+     *     change whose session no node knows.
+     */
+    public KeyHistory withOrigins(List<Long> sessions) {
+        return new KeyHistory(
+                requests, OriginsRequest.newBuilder().addAllSessions(sessions).build(), query.toBuilder());
     }
 
     /** Returns a copy that truncates values to this length, which must be 0 or more. */
@@ -50,7 +71,7 @@ public final class KeyHistory {
         if (bytes < 0) {
             throw new IllegalArgumentException("the length is " + bytes + "; it must be 0 or more");
         }
-        return new KeyHistory(requests, query.toBuilder().setValueBytesMax(bytes));
+        return new KeyHistory(requests, origins, query.toBuilder().setValueBytesMax(bytes));
     }
 
     /**
@@ -75,10 +96,16 @@ public final class KeyHistory {
                 .map(KeyChange::new);
     }
 
+    private HistoryRequest.Builder wire(ChangesRequest page) {
+        HistoryRequest.Builder request = HistoryRequest.newBuilder();
+        return origins == null
+                ? request.setChanges(page)
+                : request.setOrigins(origins.toBuilder().setChanges(page));
+    }
+
     private ChangesReply read(ChangesRequest request) {
         try {
-            return requests.send(HistoryRequest.newBuilder().setChanges(request))
-                    .getChanges();
+            return requests.send(wire(request)).getChanges();
         } catch (HistoryUnavailableException e) {
             if (query.getAfterRevision() != UNSET) {
                 throw e;

@@ -349,6 +349,16 @@ public final class TenureClient implements AutoCloseable {
                 .index();
     }
 
+    /** Begins to trace this client's writes, so that they can be undone without those of other clients. */
+    public WriteTrace traceWrites() {
+        return new WriteTrace(loop, 1);
+    }
+
+    /** Like {@link #traceWrites}, for writes that undo earlier ones. {@link KeyChange#isUndo} is true for them. */
+    public WriteTrace traceUndo() {
+        return new WriteTrace(loop, Limits.UNDO_NUMBER_MIN);
+    }
+
     /** Returns a query for the past changes of a range. This method does not contact the cluster. */
     public KeyHistory history(KeyRange range) {
         return new KeyHistory(this, Objects.requireNonNull(range, "range is null"));

@@ -212,7 +212,11 @@ final class RequestValidator {
                 history.getTimeMillis() < 0 ? "time_millis " + history.getTimeMillis() + " is before 1970" : null;
             case SCAN -> wrongWithPastPage(scan.getRevision(), scan.getLimit(), scan.getSpan());
             case CHANGES -> wrongWith(history.getChanges());
-            case QUERY_NOT_SET -> "a history request needs a query: time_millis, scan or changes";
+            case ORIGINS ->
+                history.getOrigins().getSessionsCount() > Limits.ORIGIN_SESSIONS_MAX
+                        ? "a history request may name at most " + Limits.ORIGIN_SESSIONS_MAX + " sessions"
+                        : wrongWith(history.getOrigins().getChanges());
+            case QUERY_NOT_SET -> FixedReasons.NO_HISTORY_QUERY + ": time_millis, scan, changes or origins";
         };
     }
 

@@ -76,6 +76,8 @@ public interface Needs {
         return switch (history.getQueryCase()) {
             case SCAN -> visitor -> visitor.readsRange(history.getScan().getSpan());
             case CHANGES -> visitor -> visitor.readsRange(history.getChanges().getSpan());
+            case ORIGINS ->
+                visitor -> visitor.readsRange(history.getOrigins().getChanges().getSpan());
             case TIME_MILLIS, QUERY_NOT_SET -> of(Privilege.IDENTITY);
         };
     }

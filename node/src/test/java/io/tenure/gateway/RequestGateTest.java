@@ -30,6 +30,7 @@ import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.MemberUpdate;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.OpenSessionRequest;
+import io.tenure.protocol.proto.OriginsRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.PastScanRequest;
 import io.tenure.protocol.proto.PublishRequest;
@@ -191,6 +192,9 @@ final class RequestGateTest {
         Map<ClientRequest.Builder, String> allowed = new HashMap<>();
         allowed.put(request().setHistory(HistoryRequest.newBuilder().setTimeMillis(1)), IDENTIFIED);
         Map.of(APP, READERS, APP.toBuilder().clearEnd().build(), ADMINS).forEach((span, callers) -> {
+            OriginsRequest.Builder origins = OriginsRequest.newBuilder()
+                    .setChanges(ChangesRequest.newBuilder().setSpan(span).setLimit(1));
+            allowed.put(request().setHistory(HistoryRequest.newBuilder().setOrigins(origins)), callers);
             allowed.put(
                     request()
                             .setHistory(HistoryRequest.newBuilder()

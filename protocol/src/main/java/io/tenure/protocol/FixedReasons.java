@@ -11,6 +11,9 @@ public final class FixedReasons {
     /** Begins the reason for a request whose operation the node does not know. */
     public static final String NO_OPERATION = "a request needs an operation";
 
+    /** Begins the reason for a request for the past whose query the node does not know. */
+    public static final String NO_HISTORY_QUERY = "a history request needs a query";
+
     /** Refuses messages while a member runs version 0.2.0. The sender then publishes them itself. */
     public static final String NOT_ORDERED = "the leader does not order messages until all nodes are upgraded";
 
@@ -20,7 +23,9 @@ public final class FixedReasons {
 
     /** Whether the node's version does not know this kind of request. */
     public static boolean isUnknownRequest(ClientReply reply) {
-        return reply.getOutcome() == Outcome.INVALID && reply.getReason().startsWith(NO_OPERATION);
+        return reply.getOutcome() == Outcome.INVALID
+                && (reply.getReason().startsWith(NO_OPERATION)
+                        || reply.getReason().startsWith(NO_HISTORY_QUERY));
     }
 
     public static boolean isNotOrdered(String reason) {

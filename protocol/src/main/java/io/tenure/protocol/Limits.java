@@ -26,6 +26,12 @@ public final class Limits {
     /** The steps of a transaction, and its conditions. Caches write each key with one step, and set its TTL with another. */
     public static final int STEPS_MAX = 2 * ATOMIC_KEYS_MAX;
 
+    /** A session that undoes earlier writes begins with this request number, so the log shows what is an undo. */
+    public static final long UNDO_NUMBER_MIN = 1L << 48;
+
+    /** The sessions that one request for the origins of changes may name. */
+    public static final int ORIGIN_SESSIONS_MAX = 1000;
+
     /** A bound of a span of keys: what comes right after the longest key is a byte longer. */
     public static final int BOUND_BYTES_MAX = KEY_BYTES_MAX + 1;
 

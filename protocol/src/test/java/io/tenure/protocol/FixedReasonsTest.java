@@ -11,6 +11,7 @@ class FixedReasonsTest {
     @Test
     void unknownRequest() {
         ClientReply.Builder reply = ClientReply.newBuilder().setOutcome(Outcome.INVALID);
+        assertThat(FixedReasons.NO_HISTORY_QUERY).isEqualTo("a history request needs a query");
         assertThat(FixedReasons.NO_OPERATION).isEqualTo("a request needs an operation");
         assertThat(FixedReasons.isUnknownRequest(
                         reply.setReason("a request needs an operation: set").build()))

@@ -1,5 +1,6 @@
 package io.tenure.client.logic;
 
+import io.tenure.protocol.proto.ChangesRequest;
 import io.tenure.protocol.proto.HistoryGap;
 import io.tenure.protocol.proto.HistoryRequest;
 import io.tenure.protocol.proto.PastMoment;
@@ -34,6 +35,14 @@ public final class HistoryGaps {
 
     /** Returns the error message for a request that has ended in this gap. */
     public static String explain(HistoryRequest request, HistoryGap gap) {
+        if (request.hasOrigins()) {
+            ChangesRequest changes = request.getOrigins().getChanges();
+            return "no node of version 0.4.0 or later knows which sessions made the changes from revision "
+                    + (changes.getAfterRevision() + 1) + " to " + changes.getUntilRevision()
+                    + (gap.getCause() == HistoryGap.Cause.SESSION_LOST
+                            ? ", because that was lost in a power failure or a repair"
+                            : ", because they are not all in the history");
+        }
         if (request.hasChanges()) {
             return "no node that responded has the changes of revision "
                     + request.getChanges().getUntilRevision()

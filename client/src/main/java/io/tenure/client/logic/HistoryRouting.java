@@ -22,7 +22,9 @@ final class HistoryRouting {
     static final long WAIT_NANOS = 1_000_000_000;
 
     private static final int REMEMBERED_MAX = 64;
-    private static final String OLD_VERSION = "an old version that keeps no history";
+
+    /** If all other nodes lack a state, one that is down is waited for this long, even with a longer timeout. */
+    private static final long ABSENT_NODE_WAIT_NANOS = 3_000_000_000L;
 
     /** What the nodes have responded to one operation, by node ID. */
     static final class Responses {
@@ -82,7 +84,8 @@ final class HistoryRouting {
         operation.recordCause(
                 reply.getNodeId(), reply.getTerm(), record(responses, attempt.node(), request, reply.getHistory()));
         boolean haveAllResponded = !findOtherNode(responses.lacking);
-        boolean isEndOfList = request.hasChanges() && !operation.isInFirstRound() && responses.busy.isEmpty();
+        boolean areOthersSilent = !operation.isInFirstRound() && responses.busy.isEmpty();
+        boolean isEndOfList = request.hasChanges() && areOthersSilent;
         // A list without a lower bound is read to the end of the history, which must not fail just because a node is
         // down.
         boolean mayEndAnywhere = isEndOfList && request.getChanges().getAfterRevision() == 0;
@@ -96,13 +99,19 @@ final class HistoryRouting {
                             .build()));
         } else if (haveAllResponded) {
             delivery.end(
-                    operation, Outcomes.invalid(operation, "all nodes run " + OLD_VERSION + "; upgrade them first"));
-        } else if (isEndOfList) {
+                    operation,
+                    Outcomes.invalid(operation, "all nodes run " + oldVersion(request) + "; upgrade them first"));
+        } else if (isEndOfList || (areOthersSilent && now - operation.startedAtNanos > ABSENT_NODE_WAIT_NANOS)) {
             delivery.giveUp(now, operation);
         } else {
             operation.tried(attempt.node());
             delivery.submit(operation);
         }
+    }
+
+    private static String oldVersion(HistoryRequest request) {
+        return "an old version that "
+                + (request.hasOrigins() ? "cannot select changes by session" : "keeps no history");
     }
 
     /** Returns whether there is a node besides these. The client may have been given only some addresses, so this adds those that it needs. */
@@ -139,7 +148,7 @@ final class HistoryRouting {
             responses.gap = responses.gap == null ? reply.getGap() : HistoryGaps.merge(responses.gap, reply.getGap());
         }
         return responses.gap == null
-                ? node.name() + " runs " + OLD_VERSION
+                ? node.name() + " runs " + oldVersion(request)
                 : "not all nodes could be asked, and on the others " + HistoryGaps.explain(request, responses.gap);
     }
 }

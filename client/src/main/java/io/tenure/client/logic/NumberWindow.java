@@ -14,11 +14,13 @@ final class NumberWindow {
     /** The numbers whose writes may still be sent, modulo the window. */
     private final BitSet open = new BitSet();
     /** The start of the window. No lower number will be sent again. */
-    private long oldest = 1;
+    private long oldest;
 
-    private long next = 1;
+    private long next;
 
-    NumberWindow(long window) {
+    NumberWindow(long window, long first) {
+        oldest = first;
+        next = first;
         this.window = (int) Math.max(1, Math.min(window, WINDOW_MAX));
     }
 

@@ -268,6 +268,11 @@ public final class RequestLogic {
         seenIndex = Math.max(seenIndex, index);
     }
 
+    /** Makes later writes use a new session, unless this policy applies already. */
+    public void useSessions(SessionPolicy policy) {
+        delivery.numbers.use(policy);
+    }
+
     /** Sets the client on whose behalf a node forwards all later operations on keys; null for none. */
     public void forwardFor(ForwardedCaller caller) {
         forwardedFor = caller;

@@ -18,6 +18,16 @@ final class SessionNumbers {
     /** Sessions lost since a write was last done. */
     private int losses;
 
+    private SessionPolicy policy = SessionPolicy.USUAL;
+
+    @SuppressWarnings("ReferenceEquality") // It runs for every call, and each trace has its own policy.
+    void use(SessionPolicy wanted) {
+        if (wanted != policy) {
+            policy = wanted;
+            session = null;
+        }
+    }
+
     boolean isSessionWanted() {
         return session == null && !unnumbered.isEmpty();
     }
@@ -55,7 +65,8 @@ final class SessionNumbers {
     void opened(SessionOpened newSession, int openingConnection) {
         connection = openingConnection;
         session = newSession;
-        window = new NumberWindow(newSession.getWindow());
+        window = new NumberWindow(newSession.getWindow(), policy.firstNumber());
+        policy.listener().accept(newSession.getSession());
     }
 
     /** Assigns an ID to the oldest waiting write and returns that write, or null if there is none or the window is full. */

@@ -8,6 +8,7 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HistoryGap;
 import io.tenure.protocol.proto.HistoryReply;
 import io.tenure.protocol.proto.HistoryRequest;
+import io.tenure.protocol.proto.OriginsRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.PastMoment;
 import io.tenure.protocol.proto.PastScanRequest;
@@ -26,6 +27,7 @@ final class HistoryRoutingTest {
 
     private final LogicScript script = new LogicScript(1);
     private final List<Integer> asked = new ArrayList<>();
+    private long timeoutMillis = 500;
 
     @Test
     void oldNodesAndGapsAreSkippedAndTheNextRequestGoesToTheNodeThatHasTheState() {
@@ -87,12 +89,39 @@ final class HistoryRoutingTest {
         assertThat(asked).hasSize(3);
     }
 
+    @Test
+    void aLongTimeoutIsNotSpentOnANodeThatIsDown() {
+        script.down.add(2);
+        timeoutMillis = 30_000;
+        for (HistoryRequest request :
+                List.of(STATE, HistoryRequest.newBuilder().setTimeMillis(1).build())) {
+            long start = script.now;
+            Result.Failed failed = (Result.Failed) read(request, gap(10, 60), gap(10, 60));
+            assertThat(failed.failure()).isEqualTo(Result.Failure.NOT_DONE);
+            assertThat(failed.reason()).contains("revision 60", "h2:7202");
+            assertThat(script.now - start).isLessThan(5_000 * LogicScript.MILLIS);
+        }
+    }
+
+    @Test
+    void originsSkipNodesThatKnowOnlyTheOlderQueries() {
+        HistoryRequest origins = HistoryRequest.newBuilder()
+                .setOrigins(OriginsRequest.newBuilder().addSessions(7))
+                .build();
+        ClientReply.Builder older = old().setReason("a history request needs a query: time_millis, scan or changes");
+        assertThat(((Result.Failed) read(origins, older, older, old())).reason())
+                .contains("cannot select changes by session; upgrade");
+        ClientReply.Builder newer = done(HistoryReply.newBuilder().setProgressPercent(7));
+        assertThat(historyOf(read(origins, older, newer, older)).getProgressPercent())
+                .isEqualTo(7);
+    }
+
     private Result read(HistoryRequest request, ClientReply.Builder... replyByNode) {
         asked.clear();
         long read = script.logic.readSpan(
                 script.now,
                 ClientRequest.newBuilder().setHistory(request).build(),
-                script.now + 500 * LogicScript.MILLIS);
+                script.now + timeoutMillis * LogicScript.MILLIS);
         while (!script.results.containsKey(read)) {
             LogicScript.Sent sent = script.sent.poll();
             if (sent == null) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ChangesReply;
 import io.tenure.protocol.proto.ChangesRequest;
+import io.tenure.protocol.proto.HistoryRequest;
 import io.tenure.protocol.proto.PastChange;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineParser;
@@ -13,6 +14,7 @@ import io.tenure.storage.history.Times;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Set;
 
 /** Collects one page of changes. It reads the log backwards in short windows, and can stop after any of them. */
 final class ChangeSearch {
@@ -30,14 +32,29 @@ final class ChangeSearch {
 
     private int listed;
 
+    /** Null unless the request asks for origins. */
+    private final Set<Long> sessions;
+
+    private boolean lacksSession;
+
     /** The request's last revision must be settled. */
-    ChangeSearch(ReadableFiles files, Times times, ChangesRequest request) {
+    ChangeSearch(ReadableFiles files, Times times, HistoryRequest query) {
         this.cursor = new FileCursor(files);
-        this.request = request;
+        this.request = changesOf(query);
+        this.sessions = query.hasOrigins() ? Set.copyOf(query.getOrigins().getSessionsList()) : null;
         this.range = new KeyFilter(request.getSpan());
         this.times = times;
         this.untilRevision = request.getUntilRevision();
         this.listed = request.getSkip();
+    }
+
+    static ChangesRequest changesOf(HistoryRequest query) {
+        return query.hasOrigins() ? query.getOrigins().getChanges() : query.getChanges();
+    }
+
+    /** Whether it has found a change that may or may not be from the requested sessions. The page is then invalid. */
+    boolean lacksSession() {
+        return lacksSession;
     }
 
     boolean hasEnded() {
@@ -61,7 +78,7 @@ final class ChangeSearch {
             next += file.entries().visit(next, untilRevision, FileCursor.STEP_BYTES, (index, session, line) -> {
                 for (boolean more = line.hasChange(); more; more = line.nextChange()) {
                     if (range.contains(line)) {
-                        newestFirst.push(changeOf(index, session, line));
+                        newestFirst.push(withOrigin(changeOf(index, session, line), session, file));
                     }
                 }
             });
@@ -94,6 +111,15 @@ final class ChangeSearch {
     private void moveTo(long revision) {
         listed = revision == untilRevision ? listed : 0;
         untilRevision = revision;
+    }
+
+    private PastChange.Builder withOrigin(PastChange.Builder change, long tag, OpenedFile file) {
+        if (sessions == null) {
+            return change;
+        }
+        lacksSession |= tag == 0 && !sessions.isEmpty();
+        return change.setInSession(tag != SessionTag.LEADER && sessions.contains(SessionTag.session(tag)))
+                .setUndo(file.entries().visitedNumber() >= Limits.UNDO_NUMBER_MIN);
     }
 
     private PastChange.Builder changeOf(long index, long session, LineParser line) {

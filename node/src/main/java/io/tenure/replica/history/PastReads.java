@@ -101,7 +101,7 @@ final class PastReads {
         }
         long revision = request.hasScan()
                 ? request.getScan().getRevision()
-                : request.getChanges().getUntilRevision();
+                : ChangeSearch.changesOf(request).getUntilRevision();
         // Rights are checked against the applied users, so a later entry may have been written after a revocation.
         long appliedIndex = present.appliedIndex().getAsLong();
         long newest = Math.min(appliedIndex, files.shared.settledIndex());
@@ -175,7 +175,7 @@ final class PastReads {
     }
 
     private Response changes(HistoryCall call, boolean isDue, long now) {
-        ChangesRequest request = call.request().getChanges();
+        ChangesRequest request = ChangeSearch.changesOf(call.request());
         long until = request.getUntilRevision();
         if (until == request.getAfterRevision()) {
             return done(
@@ -185,6 +185,9 @@ final class PastReads {
                             .build());
         }
         if (search != null && call.ticket() == searchTicket) {
+            if (search.lacksSession()) {
+                return done(call, moments.gap(HistoryGap.Cause.SESSION_LOST, Catalog.NONE, Catalog.NONE));
+            }
             if (search.hasAdvanced() && (isDue || search.hasEnded())) {
                 return done(
                         call,
@@ -204,7 +207,7 @@ final class PastReads {
         if (search != null || sampler.willDate(until)) {
             return progress(call, isDue, 0);
         }
-        search = new ChangeSearch(files, times, request);
+        search = new ChangeSearch(files, times, call.request());
         searchTicket = call.ticket();
         return null;
     }

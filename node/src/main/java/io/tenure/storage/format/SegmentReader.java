@@ -86,6 +86,11 @@ public final class SegmentReader {
         }
     }
 
+    /** Returns the request number of the entry that a {@link Visitor} is receiving. */
+    public long visitedNumber() {
+        return record.number();
+    }
+
     /** Returns the size of the lines that the last {@link #verify} checked. */
     public long verifiedBytes() {
         return lineBytes;
