@@ -149,6 +149,11 @@ profile: lan
 # history:
 #   bytesMax: 1 GiB                    # The disk space for old log segments and snapshots. 0 keeps none.
 
+# The connections to other members (docs/regions.md).
+# links:
+#   congestionControl: system          # With bbr, the default of the profile geo, lost packets cost little throughput. It needs Linux.
+#   compress: false                    # With true, compress entries and snapshots between regions. Their lengths show through TLS.
+
 # Placement moves leadership automatically, without client errors (docs/regions.md). Use the same values on all nodes.
 # placement:
 #   preferredRegion: us-east1          # Prefer members in this region, whatever their priority. By default, no region is preferred.

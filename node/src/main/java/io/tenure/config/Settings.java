@@ -59,6 +59,7 @@ public record Settings(
         SettingsScrub scrub,
         SettingsCheck check,
         SettingsHistory history,
+        SettingsLinks links,
         SettingsPlacement placement,
         SettingsRedis redis,
         SettingsHttp http,
@@ -318,6 +319,7 @@ public record Settings(
                 .append(dump.enabled() && !dumpsValues ? ", without values" : "")
                 .append('\n');
         text.append(snapshots.summary()).append('\n');
+        text.append(links.summary()).append('\n');
         text.append(check.summary()).append('\n');
         text.append(history.summary()).append('\n');
         text.append(scrub.summary()).append('\n').append(limits.summary());

@@ -31,6 +31,7 @@ public final class SettingsKeys {
             "scrub",
             "check",
             "history",
+            "links",
             "placement",
             "redis",
             "http",
@@ -50,6 +51,7 @@ public final class SettingsKeys {
 
     static final List<String> CHECK = componentsOf(SettingsCheck.class);
     static final List<String> HISTORY = componentsOf(SettingsHistory.class);
+    static final List<String> LINKS = componentsOf(SettingsLinks.class);
     static final List<String> PLACEMENT = componentsOf(SettingsPlacement.class);
 
     static final List<String> REDIS = componentsOf(SettingsRedis.class);
@@ -70,6 +72,7 @@ public final class SettingsKeys {
             Map.entry("security.", SECURITY),
             Map.entry("electionTimeoutMillis.", RANGE),
             Map.entry("check.", CHECK),
+            Map.entry("links.", LINKS),
             Map.entry("history.", HISTORY)));
 
     /** Names that differ in more letters than this are not alike. */

@@ -130,6 +130,7 @@ final class SettingsParser {
                 SettingsScrub.read(top.section("scrub", SettingsKeys.SCRUB)),
                 SettingsCheck.read(top.section("check", SettingsKeys.CHECK)),
                 SettingsHistory.read(top.section("history", SettingsKeys.HISTORY)),
+                SettingsLinks.read(top.section("links", SettingsKeys.LINKS), profile),
                 SettingsPlacement.read(
                         top.section("placement", SettingsKeys.PLACEMENT),
                         listsAll ? members : List.of(),

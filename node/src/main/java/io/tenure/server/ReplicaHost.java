@@ -16,6 +16,7 @@ import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.disk.QuotaDisk;
 import io.tenure.storage.wal.JournalFailure;
+import io.tenure.transport.CongestionControl;
 import io.tenure.transport.NettyStageRunner;
 import io.tenure.transport.Network;
 import java.util.List;
@@ -78,7 +79,8 @@ final class ReplicaHost implements AutoCloseable {
         this.settings = settings;
         this.security = security;
         this.process = process;
-        network = process.network().with(security.tls());
+        Network secured = process.network().with(security.tls());
+        network = settings.links().usesBbr() ? secured.with(new CongestionControl("bbr")) : secured;
         this.fsyncTimes = fsyncTimes;
         this.onFailure = onFailure;
         listeners = new Listeners(settings, network, this::fail);

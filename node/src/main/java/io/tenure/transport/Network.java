@@ -1,5 +1,6 @@
 package io.tenure.transport;
 
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.tenure.protocol.Channels;
 import io.tenure.protocol.Transport;
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
  * @param memory the budget for clients, which all event loops of a process share
  * @param traffic counts the bytes of client connections
  * @param tls empty unless the node has the {@code security} setting
+ * @param onConnected sets the options of each outgoing connection
  */
 public record Network(
         EventLoop loop,
@@ -29,10 +31,20 @@ public record Network(
         ClientTurns turns,
         ClientMemory memory,
         Traffic traffic,
-        Optional<NodeTls> tls) {
+        Optional<NodeTls> tls,
+        Consumer<Channel> onConnected) {
     /** Uses a running event loop. */
     public Network(EventLoop loop, Transport transport, Clock clock, Executor resolver, ClientMemory memory) {
-        this(loop, transport, clock, resolver, new ClientTurns(loop, clock), memory, new Traffic(), Optional.empty());
+        this(
+                loop,
+                transport,
+                clock,
+                resolver,
+                new ClientTurns(loop, clock),
+                memory,
+                new Traffic(),
+                Optional.empty(),
+                channel -> {});
     }
 
     /** Uses a running event loop, without a memory budget. */
@@ -53,7 +65,12 @@ public record Network(
 
     /** The same event loop and budgets, for a node whose ports and outgoing connections use {@code nodeTls}. */
     public Network with(Optional<NodeTls> nodeTls) {
-        return new Network(loop, transport, clock, resolver, turns, memory, traffic, nodeTls);
+        return new Network(loop, transport, clock, resolver, turns, memory, traffic, nodeTls, onConnected);
+    }
+
+    /** Returns the same network, whose outgoing connections use this congestion control. */
+    public Network with(CongestionControl algorithm) {
+        return new Network(loop, transport, clock, resolver, turns, memory, traffic, tls, algorithm);
     }
 
     /** Why others refuse the node's certificate by now. It is empty without TLS. Any thread may call it. */
@@ -62,7 +79,7 @@ public record Network(
     }
 
     public Channels channels() {
-        return new Channels(loop, transport, tls.map(NodeTls::dialer).orElse(Dialer.PLAINTEXT));
+        return new Channels(loop, transport, tls.map(NodeTls::dialer).orElse(Dialer.PLAINTEXT), onConnected);
     }
 
     /** Creates a runner that gives a stage its turns on the event loop; {@code fatal} receives what a turn throws. */

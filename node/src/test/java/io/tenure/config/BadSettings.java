@@ -116,7 +116,7 @@ public final class BadSettings {
                 "xyzzy: 1",
                 ":7: xyzzy is not a setting; allowed: nodeId, clusterId, members, bindAddress, dataDir, profile, "
                         + "heartbeatMillis, leaseMillis, electionTimeoutMillis, adaptiveTiming, strictLease, earlyCommit, clockDriftMax, formatMax, dataFormat, threading, "
-                        + "limits, snapshots, scrub, check, history, placement, redis, http, security, dump, logLevel");
+                        + "limits, snapshots, scrub, check, history, links, placement, redis, http, security, dump, logLevel");
         added("\"\": 1", ":7: \"\" is not a setting; allowed: " + String.join(", ", SettingsKeys.TOP));
         replaced(
                 "{id: 0, ",

@@ -171,6 +171,7 @@ final class SettingsTest {
                                 + " requests, rotated at 64 MiB, 2 older files kept",
                         "a snapshot every 128 MiB of log, 64 MiB of log kept below it, written and sent at up to 64 MiB "
                                 + "per second",
+                        "links to members use the system's congestion control, without compression",
                         "consistency check every 3600000 ms",
                         "up to 1 GiB of history kept",
                         "all files verified every 30000 ms at up to 4 MiB per second",
@@ -243,6 +244,7 @@ final class SettingsTest {
                         SettingsKeys.SNAPSHOTS,
                         SettingsKeys.CHECK,
                         SettingsKeys.HISTORY,
+                        SettingsKeys.LINKS,
                         placement,
                         SettingsKeys.DUMP)
                 .flatMap(List::stream)
@@ -271,6 +273,16 @@ final class SettingsTest {
                 .contains(SettingsKeys.SECURITY.stream()
                         .map(key -> ">   " + key + ":")
                         .toList());
+    }
+
+    @Test
+    void theProfileGeoUsesBbrUnlessItIsDeclined() {
+        String geo = BadSettings.GOOD + "profile: geo\n";
+        assertThat(Settings.parse("test.yaml", geo).links())
+                .isEqualTo(new SettingsLinks(SettingsLinks.CongestionControl.BBR, false));
+        assertThat(Settings.parse("test.yaml", geo + "links: {congestionControl: system, compress: true}")
+                        .links())
+                .isEqualTo(new SettingsLinks(SettingsLinks.CongestionControl.SYSTEM, true));
     }
 
     @Test

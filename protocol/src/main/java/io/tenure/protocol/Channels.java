@@ -2,7 +2,9 @@ package io.tenure.protocol;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -16,10 +18,17 @@ import java.util.function.Consumer;
 /**
  * Creates every TCP channel of a node and of the SDK, so that all of them get the same options. Each method takes the code that sets
  * up the pipeline of a new connection.
+ *
+ * @param onConnected sets further options on each outgoing connection once it is established
  */
-public record Channels(EventLoop loop, Transport transport, Dialer dialer) {
+public record Channels(EventLoop loop, Transport transport, Dialer dialer, Consumer<Channel> onConnected) {
     private static final int BACKLOG = 1024;
     private static final WriteBufferWaterMark ACCEPTED_WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
+
+    /** Sets no further options. */
+    public Channels(EventLoop loop, Transport transport, Dialer dialer) {
+        this(loop, transport, dialer, channel -> {});
+    }
 
     /** Connects without TLS. */
     public Channels(EventLoop loop, Transport transport) {
@@ -38,7 +47,12 @@ public record Channels(EventLoop loop, Transport transport, Dialer dialer) {
                     dialer.secure(channel, (InetSocketAddress) address);
                     setUp.accept(channel);
                 }))
-                .connect(address);
+                .connect(address)
+                .addListener((ChannelFutureListener) attempt -> {
+                    if (attempt.isSuccess()) {
+                        onConnected.accept(attempt.channel());
+                    }
+                });
     }
 
     /** Starts to listen. */

@@ -44,7 +44,8 @@ final class RedisConnectionTest {
                     new ClientTurns(loop.eventLoop(), clock),
                     new ClientMemory(BUDGET_BYTES, clock),
                     new Traffic(),
-                    Optional.empty()),
+                    Optional.empty(),
+                    channel -> {}),
             false,
             0);
     private final List<EmbeddedChannel> channels = new ArrayList<>();
