@@ -15,6 +15,7 @@
 # --stepped-reads N, --strict 0|1 (strictLease), --distinct 0|1 (nodes that differ in name alone are told apart).
 # --change 1|2|3 adds one change of members: grow from one voter to three, shrink from three to one, or replace a node.
 # --holder 1 makes node 0 the holder of a read lease. A step of time is then 600 ms, so that a read lease ends after two steps.
+# --pulses 1 delivers the pulses that a leader sends when time has passed without a reply. Otherwise they are lost.
 # --offers 1 has the leader offer each write for early commit. A write then counts as seen once a follower has committed it.
 # --settled 1 begins after the first election: node 1 leads, its first entry is committed, and no message is on its way.
 # The limits: --states N, --seconds N.

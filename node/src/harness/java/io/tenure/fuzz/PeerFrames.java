@@ -44,7 +44,7 @@ public final class PeerFrames {
     public PeerFrame next(int termMax) {
         long term = choices.below(termMax + 1);
         return codec.encode(
-                switch (choices.below(14)) {
+                switch (choices.below(16)) {
                     case 0, 1 -> append(term);
                     case 2 -> reply(term);
                     case 3 -> new Message.RequestVote(term, choices.flip(), id(term));
@@ -62,6 +62,9 @@ public final class PeerFrames {
                         new Message.ReadIndexReply(
                                 term, 1 + choices.below(8), choices.below(INDEX_MAX) - 1L, choices.below(INDEX_MAX));
                     case 10 -> new Message.RequestVote(term, false, id(term), term > 0 ? release(term - 1) : null);
+                    case 14 -> new Message.Pulse(term, choices.below(256), choices.below(3), 1 + choices.below(64), 0);
+                    case 15 ->
+                        new Message.PulseReply(term, choices.below(64), choices.flip(), (long) choices.below(8) << 15);
                     default -> voteReply(term);
                 });
     }

@@ -25,4 +25,14 @@ public interface PeerSender {
     default String refusal() {
         return "";
     }
+
+    /** Returns a running total of the bytes sent to the peer and received from it. */
+    default long bytesCarried(int peer) {
+        return 0;
+    }
+
+    /** Returns the bytes for the peer that the kernel has not accepted yet. */
+    default long bytesQueued(int peer) {
+        return 0;
+    }
 }

@@ -32,15 +32,21 @@ final class CommitWatchdog {
     void checkProgress(long majorityIndex, boolean waiting) {
         long stored = 0;
         boolean loads = false;
+        boolean advances = false;
+        long recentNanos = node.now - node.timing().electionTimeoutMaxNanos();
         for (Progress follower : followers.voters()) {
             // The bytes are summed, so that progress in any snapshot transfer counts.
             stored += follower.sending() == null ? 0 : follower.sending().storedBytes();
-            // The last report of a follower that is gone explains no delay.
-            loads |= follower.isReachable() && (follower.isLoading() || follower.isDiskFull());
+            // Pulses keep the lease while the main connection is stalled, so an old report explains no delay.
+            loads |= follower.isReachable()
+                    && follower.hasReportedSince(recentNanos)
+                    && (follower.isLoading() || follower.isDiskFull());
+            // A voter that is already ahead of the majority does not bring the next commit closer.
+            advances |= follower.takeAdvance() && follower.matchIndex() <= majorityIndex;
         }
         boolean nothingWaits = majorityIndex == node.log.lastIndex() || followers.voters().length == 0;
         isWaiting = !(nothingWaits || waiting || loads || node.diskFull);
-        if (!isWaiting || majorityIndex != reached || stored != snapshotBytes) {
+        if (!isWaiting || advances || majorityIndex != reached || stored != snapshotBytes) {
             progressNanos = node.now;
         }
         reached = majorityIndex;

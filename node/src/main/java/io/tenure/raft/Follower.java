@@ -137,6 +137,14 @@ final class Follower implements RoleState {
         return true;
     }
 
+    /** Renews the promise and the election timer. Cluster time and local reads depend on the log, so they are left alone. */
+    void onPulse(int from, Message.Pulse pulse) {
+        node.adaptiveTiming.follow(pulse.leaseMillis());
+        resetElectionTimer();
+        boolean granted = promiseLease(from, pulse.leaseMillis(), pulse.term(), pulse.leaseEpoch());
+        node.send(from, new Message.PulseReply(node.term(), pulse.seq(), granted, pulse.arrivedBytes()));
+    }
+
     /** Sends the second reply to an AppendEntry, once its entries are durable. */
     void onPersisted() {
         long durable = acknowledgeable();

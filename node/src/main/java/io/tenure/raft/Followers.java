@@ -28,6 +28,9 @@ final class Followers {
             Progress known = of(id);
             Progress follower = known == null ? new Progress(id, nextIndex, node.parameters.inflightBytesMax()) : known;
             follower.slot = configuration.slotOf(id);
+            if (known == null) {
+                follower.addedNanos = node.now;
+            }
             next.add(follower);
         }
         all = next.toArray(new Progress[0]);

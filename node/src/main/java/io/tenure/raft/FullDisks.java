@@ -139,6 +139,8 @@ final class FullDisks {
 
     /** Whether the follower last reported free space, and has promised a lease for a message sent at or after {@code sinceNanos}. */
     private boolean hasSpaceSince(Progress follower, long sinceNanos) {
-        return !follower.isDiskFull() && lease.hasPromisedSince(follower.slot, sinceNanos);
+        return !follower.isDiskFull()
+                && follower.hasAnsweredSince(sinceNanos)
+                && lease.hasPromisedSince(follower.slot, sinceNanos);
     }
 }

@@ -4,6 +4,7 @@ import io.tenure.raft.lease.LeaderLease;
 import io.tenure.raft.lease.Lease;
 import io.tenure.raft.lease.OldLeaseWait;
 import io.tenure.raft.lease.Release;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -268,11 +269,28 @@ final class Leader implements RoleState {
         }
     }
 
+    /** Handles a reply of this term. It renews the lease and confirms reads, but proves nothing about the follower's log. */
+    void onPulseReply(int from, Message.PulseReply reply) {
+        wait.heardFrom(from);
+        Progress follower = progressOf(from);
+        if (follower != null) {
+            renewLease(follower, reply.seq(), reply.leaseGranted());
+            follower.onBytesArrived(reply.arrivedBytes());
+        }
+    }
+
+    /** Handles what the replies to an AppendEntry and to a snapshot chunk have in common. */
     private void onReply(Progress follower, long seq, boolean granted) {
+        follower.onAnswered(node.now, seq, renewLease(follower, seq, granted));
+    }
+
+    /** Returns when the answered message was sent, or {@link LeaderLease#NEVER} if that is not known. */
+    private long renewLease(Progress follower, long seq, boolean granted) {
         long sentNanos = lease.onReply(follower.slot, seq, granted);
         if (sentNanos != LeaderLease.NEVER) {
             roundTrips.onReply(follower.slot, node.now, sentNanos);
         }
+        return sentNanos;
     }
 
     private void onReject(Progress follower, EntryId hint) {
@@ -344,10 +362,20 @@ final class Leader implements RoleState {
         return followers.all();
     }
 
-    /** Whether the follower is connected and has promised a lease within the last election timeout. */
+    /** Returns the IDs of the followers that get pulses. */
+    List<Integer> congestedFollowers() {
+        return Arrays.stream(followers.all())
+                .filter(replication::isCongested)
+                .map(follower -> follower.peer)
+                .toList();
+    }
+
+    /** Whether the follower is connected, receives the log, and has promised a lease within the last election timeout. */
     boolean hasRecentPromiseFrom(Progress follower) {
         long since = node.now - node.timing().electionTimeoutMinNanos();
-        return follower.isReachable() && lease.hasPromisedSince(follower.slot, since);
+        return follower.isReachable()
+                && follower.hasAnsweredSince(since)
+                && lease.hasPromisedSince(follower.slot, since);
     }
 
     /** Gives up the lease and sends TimeoutNow, with a release so that the successor need not wait for the lease to expire. */
@@ -513,6 +541,7 @@ final class Leader implements RoleState {
             if (heartbeat) {
                 follower.onHeartbeat();
             }
+            replication.pulseIfCongested(follower);
             replication.beat(follower);
         }
     }

@@ -180,6 +180,27 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
+     * A heartbeat that says nothing about the log, and so may overtake entries on a congested link. It requests a lease
+     * promise as {@link AppendEntry} does (docs/internals/lease.md, 3.1).
+     *
+     * @param arrivedBytes how much of the leader's unfinished frame on the main connection had arrived before this
+     *     pulse. The receiver's transport fills it in.
+     */
+    record Pulse(long term, long leaseMillis, long leaseEpoch, long seq, long arrivedBytes) implements Message {
+        public Pulse withArrivedBytes(long bytes) {
+            return new Pulse(term, leaseMillis, leaseEpoch, seq, bytes);
+        }
+    }
+
+    /**
+     * The reply to {@link Pulse}.
+     *
+     * @param seq the pulse's sequence number; 0 in a reply to an earlier term, which must not renew a lease
+     * @param arrivedBytes repeats {@link Pulse#arrivedBytes}, so that the leader can tell a slow link from a stalled one
+     */
+    record PulseReply(long term, long seq, boolean leaseGranted, long arrivedBytes) implements Message {}
+
+    /**
      * A follower requests the leader's commit index, to serve linearizable reads (docs/internals/lease.md, 8.3).
      *
      * @param number identifies the request, and is unique across the follower's restarts
@@ -249,8 +270,14 @@ public sealed interface Message extends PeerMessage {
     /**
      * Announces that the sender's leases have ended, because it stepped down or restarted (docs/internals/lease.md, 6.1). The receiver does
      * not adopt the term, because a restarted node may be in a term that no other node has reached.
+     *
+     * @param isUrgent whether the sender's transport should let it overtake queued entries; it is not transmitted
      */
-    record LeaseRelease(long term, Release release) implements Message {}
+    record LeaseRelease(long term, Release release, boolean isUrgent) implements Message {
+        public LeaseRelease(long term, Release release) {
+            this(term, release, false);
+        }
+    }
 
     /**
      * States that the sender has synced the log of this term's leader up to {@code index} (docs/internals/early-commit.md). A node in

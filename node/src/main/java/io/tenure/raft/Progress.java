@@ -10,12 +10,18 @@ import java.util.ArrayDeque;
 final class Progress {
     private static final int INFLIGHT_MESSAGES_MAX = 256;
 
+    /** So many more bytes of an unfinished frame count as progress. */
+    private static final int PROGRESS_BYTES_MIN = 64 << 10;
+
     private record Inflight(long lastIndex, long bytes) {}
 
     final int peer;
 
     /** The follower's position in the leader's newest configuration. */
     int slot;
+
+    /** When this leader began to replicate to the follower. */
+    long addedNanos;
 
     /** The highest index that the follower was offered (see {@link Offers}). */
     long offeredIndex;
@@ -58,6 +64,20 @@ final class Progress {
 
     /** The latest time at which the leader's log had only entries that this learner now has. */
     private long caughtUpNanos = LeaderLease.NEVER;
+
+    /** The send time of the newest AppendEntry or snapshot chunk that the follower has answered. Pulses do not count. */
+    private long answeredNanos = LeaderLease.NEVER;
+
+    /** The sequence number of the last AppendEntry until the follower has answered it, and 0 afterwards. */
+    private long unansweredSeq;
+
+    /** When the follower last reported whether it is full or lagging. */
+    private long reportedNanos = LeaderLease.NEVER;
+
+    /** The part of an unfinished frame that has counted as progress since the match index last rose. */
+    private long arrivedBytes;
+
+    private boolean hasAdvanced;
 
     Progress(int peer, long nextIndex, long inflightBytesMax) {
         this.peer = peer;
@@ -114,8 +134,54 @@ final class Progress {
         return lagging || (sending != null && sending.isSent());
     }
 
+    void onAppendSent(long seq) {
+        unansweredSeq = seq;
+    }
+
+    /** Whether the follower owes a reply, and has answered nothing that was sent at or after that time. */
+    boolean isOverdueSince(long sinceNanos) {
+        return unansweredSeq > 0 && sinceNanos - addedNanos > 0 && !hasAnsweredSince(sinceNanos);
+    }
+
+    /** Records a reply to the AppendEntry or snapshot chunk with that sequence number and send time. */
+    void onAnswered(long now, long seq, long sentNanos) {
+        answeredNanos = Math.max(answeredNanos, sentNanos);
+        if (seq >= unansweredSeq) {
+            unansweredSeq = 0;
+        }
+        if (sending != null) {
+            sending.onAnswered(now, seq);
+        }
+    }
+
+    /** Whether the follower has answered an AppendEntry or snapshot chunk that was sent at or after that time. */
+    boolean hasAnsweredSince(long sinceNanos) {
+        return answeredNanos != LeaderLease.NEVER && answeredNanos - sinceNanos >= 0;
+    }
+
+    /** Whether {@link #isLoading} and {@link #isDiskFull} rest on a reply that arrived at or after that time. */
+    boolean hasReportedSince(long sinceNanos) {
+        return reportedNanos != LeaderLease.NEVER && reportedNanos - sinceNanos >= 0;
+    }
+
+    /** Records how much of an unfinished frame has arrived. A frame that is sent again must get further than before. */
+    void onBytesArrived(long bytes) {
+        if (bytes - arrivedBytes >= PROGRESS_BYTES_MIN) {
+            arrivedBytes = bytes;
+            hasAdvanced = true;
+        }
+    }
+
+    /** Returns whether the follower has stored entries, or received more of a large one, since the last call. */
+    boolean takeAdvance() {
+        boolean result = hasAdvanced;
+        hasAdvanced = false;
+        return result;
+    }
+
     /** Records the follower's status. Call it before {@link #onSuccess}, which depends on it. */
     void onState(long now, Message.AppendEntryReply reply) {
+        reportedNanos = now;
         diskFull = reply.capacity().full();
         diskRoom = reply.capacity().diskRoom();
         lagging = reply.capacity().lagging();
@@ -233,6 +299,8 @@ final class Progress {
         if (match > matchIndex) {
             matchIndex = match;
             matchSeq = lastSeq;
+            arrivedBytes = 0;
+            hasAdvanced = true;
         }
         while (!inflight.isEmpty() && inflight.peek().lastIndex <= matchIndex) {
             inflightBytes -= inflight.poll().bytes;

@@ -351,6 +351,10 @@ public final class Raft {
             if (role instanceof Leader leader && reply.term() == node.term()) {
                 leader.onAppendEntryReply(from, reply);
             }
+        } else if (message instanceof Message.Pulse pulse) {
+            onPulse(from, pulse);
+        } else if (message instanceof Message.PulseReply reply) {
+            onPulseReply(from, reply);
         } else if (message instanceof Message.InstallSnapshot install) {
             onInstallSnapshot(from, install);
         } else if (message instanceof Message.InstallSnapshotReply reply) {
@@ -389,7 +393,7 @@ public final class Raft {
             return;
         }
         adoptTerm(append.term());
-        if (isSilent()) {
+        if (ignoresLeader(from)) {
             return;
         }
         Follower follower = follow(from);
@@ -408,9 +412,32 @@ public final class Raft {
             return;
         }
         adoptTerm(install.term());
-        if (!isSilent()) {
+        if (!ignoresLeader(from)) {
             follow(from).onInstallSnapshot(from, install);
         }
+    }
+
+    private void onPulse(int from, Message.Pulse pulse) {
+        if (pulse.term() < node.term()) {
+            node.send(from, new Message.PulseReply(node.term(), 0, false, 0));
+            return;
+        }
+        adoptTerm(pulse.term());
+        if (!ignoresLeader(from)) {
+            follow(from).onPulse(from, pulse);
+        }
+    }
+
+    private void onPulseReply(int from, Message.PulseReply reply) {
+        adoptTerm(reply.term());
+        if (role instanceof Leader leader && reply.term() == node.term()) {
+            leader.onPulseReply(from, reply);
+        }
+    }
+
+    /** A leader that has resigned is ignored, because its queued messages would keep resetting the election timer. */
+    private boolean ignoresLeader(int leader) {
+        return isSilent() || node.releases.cover(leader, node.term(), Release.ALL_EPOCHS);
     }
 
     /** Whether this rejoining node must still ignore leaders. */
@@ -581,6 +608,7 @@ public final class Raft {
         Release release = leader.release();
         stepDown(leader);
         node.sendToAll(node.configuration().ids(), new Message.LeaseRelease(node.term(), release));
+        node.sendToAll(leader.congestedFollowers(), new Message.LeaseRelease(node.term(), release, true));
     }
 
     /** Returns the leader role, or null if this node is not the leader. */
@@ -598,7 +626,8 @@ public final class Raft {
     }
 
     private void onLeaseRelease(Release release) {
-        node.releases.add(release, node.term());
+        // Unlike the sender of TimeoutNow, this sender will never lead that term again.
+        node.releases.add(new Release(release.holder(), release.term(), Release.ALL_EPOCHS), node.term());
         if (release.term() >= node.term()) {
             onPeerGone(release.holder());
         }

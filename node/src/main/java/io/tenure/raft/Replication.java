@@ -6,6 +6,9 @@ import java.util.function.BooleanSupplier;
 
 /** Sends entries, snapshot chunks and heartbeats to each follower, as its {@link Progress} allows. */
 final class Replication {
+    /** A probe is repeated with every heartbeat until it is answered, so a large one would flood a slow link. */
+    private static final int PROBE_BYTES_MAX = 4 << 10;
+
     private final NodeState node;
     private final Parameters parameters;
     private final LeaderLease lease;
@@ -13,6 +16,7 @@ final class Replication {
     private final Offers offers;
     private final FullDisks disks;
     private final BooleanSupplier isCommitIndexCurrent;
+
     private boolean asksForPromises;
 
     /** Caches the last batch, because all up-to-date followers are sent the same one. */
@@ -50,10 +54,24 @@ final class Replication {
         }
     }
 
+    /** Whether the follower's replies on the main connection are more than a third of a lease behind. */
+    boolean isCongested(Progress follower) {
+        return follower.isOverdueSince(node.now - node.timing().leaseMillis() * Timing.NANOS_PER_MILLI / 3);
+    }
+
+    /** Sends a pulse if the next heartbeat may get stuck behind entries. */
+    void pulseIfCongested(Progress follower) {
+        if (isCongested(follower)) {
+            long askedMillis = askedLeaseMillis();
+            long seq = lease.seqFor(node.now, askedMillis);
+            node.send(follower.peer, new Message.Pulse(node.term(), askedMillis, lease.epoch(), seq, 0));
+        }
+    }
+
     void onFetched(Progress follower, long firstIndex, List<Entry> entries) {
         List<Entry> held = heldOf(firstIndex, entries);
         if (follower.onFetched(firstIndex, !held.isEmpty())) {
-            send(follower, held);
+            send(follower, limitIfProbing(follower, held));
         }
     }
 
@@ -68,6 +86,7 @@ final class Replication {
                         lease.epoch(),
                         lease.seqFor(node.now, leaseMillis),
                         node.time.reading().millis()));
+        follower.sending().onSent(lease.lastSeq());
     }
 
     /** Sends what the follower lacks, within its limits on data in flight. Returns whether an AppendEntry was sent. */
@@ -88,10 +107,15 @@ final class Replication {
                         new Output.Fetch(follower.peer, follower.nextIndex(), parameters.batchBytesMax()));
                 break;
             }
-            send(follower, entriesFrom(follower.nextIndex()));
+            send(follower, limitIfProbing(follower, entriesFrom(follower.nextIndex())));
             sent = true;
         }
         return sent;
+    }
+
+    /** A probe finds where the logs match even without entries, so it carries them only if they are small. */
+    private static List<Entry> limitIfProbing(Progress follower, List<Entry> entries) {
+        return follower.isProbing() && EntryList.from(entries).textBytes() > PROBE_BYTES_MAX ? List.of() : entries;
     }
 
     /** A leader only appends, so the cached batch is valid while its first index and the end of the log are unchanged. */
@@ -151,6 +175,7 @@ final class Replication {
                         echoFor(follower, prevIndex + entries.size()),
                         node.time.reading().millis(),
                         follower.isDiskFull() && !entries.isEmpty()));
+        follower.onAppendSent(lease.lastSeq());
     }
 
     /**

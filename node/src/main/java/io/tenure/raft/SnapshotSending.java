@@ -30,7 +30,10 @@ final class SnapshotSending {
     private boolean fetching;
     /** Whether the follower has made progress since the start or the last timeout. */
     private boolean isMoving;
-    /** When a chunk was last sent or acknowledged. */
+    /** The sequence number of the last chunk while it may still be queued on the link, and 0 afterwards. */
+    private long queuedSeq;
+
+    /** When a chunk was last sent, left the link, or was acknowledged. */
     private long movedNanos;
 
     private long nextNanos;
@@ -52,7 +55,7 @@ final class SnapshotSending {
 
     /** Returns the request to read the next chunk, or null if none is due. */
     Output.SnapshotFetch fetch(long now, int peer, int batchBytesMax) {
-        if (fetching || now - dueNanos() < 0) {
+        if (isBlocked() || now - dueNanos() < 0) {
             return null;
         }
         if (!maySendMore()) {
@@ -66,9 +69,26 @@ final class SnapshotSending {
         return new Output.SnapshotFetch(peer, last, offset, bytesMax, leastIndex);
     }
 
-    /** Returns when the next chunk is due, or {@code never} while a chunk is being read from disk. */
+    /** Returns when the next chunk is due, or {@code never} while that depends on the disk or the link. */
     long dueNanos(long never) {
-        return fetching ? never : dueNanos();
+        return isBlocked() ? never : dueNanos();
+    }
+
+    /** A chunk that is only slow must not be sent again, because the copy would queue behind it. */
+    private boolean isBlocked() {
+        return fetching || (queuedSeq > 0 && !maySendMore());
+    }
+
+    void onSent(long seq) {
+        queuedSeq = seq;
+    }
+
+    /** A reply to a later message proves that the last chunk has arrived or was lost. Its timeout starts then. */
+    void onAnswered(long now, long seq) {
+        if (queuedSeq > 0 && seq > queuedSeq) {
+            queuedSeq = 0;
+            movedNanos = now;
+        }
     }
 
     /** Records a chunk that was read from disk. Returns whether to send it, which is false if it is missing or no longer needed. */

@@ -53,7 +53,7 @@ final class FileDescriptors {
 
     /** The same, with what the system says. One client may always connect, to see what is wrong. */
     static long connectionsMax(int wanted, int members, long limit, long open) {
-        int peers = PeerServer.openMax(members) + members;
+        int peers = PeerServer.openMax(members) + 2 * members;
         long left = limit - open - FILES_MAX - peers - ClientServerLimits.REFUSALS_MAX;
         return Math.max(1, Math.min(wanted, left));
     }

@@ -36,9 +36,11 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -70,6 +72,9 @@ final class Listeners {
     private PeerServer peers;
     private ClusterPubSub pubSub;
 
+    /** Null unless the node compresses what it sends to other regions. */
+    private ExecutorService compressor;
+
     /** Null unless the node runs scripts. */
     private LuaEngine lua;
 
@@ -97,9 +102,13 @@ final class Listeners {
                 + " because it was serving as a separate cluster. To recover: mount the right disk. If the data is lost, move that directory"
                 + " away and replace the member, as docs/members.md#replace-a-machine describes")));
         PeerLinkLimits limits = PeerLinkLimits.of(settings.limits().peerQueueBytesMax());
-        links = new PeerLinks(network, membership, limits, new SplittableRandom(), linkEvents);
+        if (settings.links().compress() && compressor == null) {
+            compressor = ProcessResources.prestarted(1, "tenure-compress");
+        }
+        links = new PeerLinks(
+                network, membership, limits, new SplittableRandom(), Optional.ofNullable(compressor), linkEvents);
         peers = new PeerServer(network, membership, inbox, links::reconnectNow);
-        peers.deliverTo(links.publications());
+        peers.deliverTo(links);
         return links;
     }
 
@@ -261,6 +270,9 @@ final class Listeners {
         if (peers != null) {
             peers.close();
             links.close().join();
+        }
+        if (compressor != null) {
+            compressor.shutdown();
         }
     }
 

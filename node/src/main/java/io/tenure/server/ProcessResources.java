@@ -73,7 +73,7 @@ public final class ProcessResources implements AutoCloseable {
     }
 
     /** The threads start now, because later the system may have none left and a link would wait for its address forever. */
-    private static ExecutorService prestarted(int threads, String name) {
+    static ExecutorService prestarted(int threads, String name) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> daemon(task, name));
         pool.prestartAllCoreThreads();

@@ -18,15 +18,14 @@ final class Departure {
             return;
         }
         require(disk.term() >= message.term(), "VoteIsDurable", node, message);
+        boolean isPromiseDurable = disk.leasePromisedMillisMax() >= node.scope.leaseMillis();
         if (message instanceof Message.RequestVoteReply reply && reply.granted() && !reply.preVote()) {
             boolean voted = disk.term() > reply.requestTerm() || disk.votedFor() == to;
             require(voted, "VoteIsDurable", node, message);
+        } else if (message instanceof Message.PulseReply reply) {
+            require(!reply.leaseGranted() || isPromiseDurable, "PromiseIsRemembered", node, message);
         } else if (message instanceof Message.AppendEntryReply reply) {
-            require(
-                    !reply.leaseGranted() || disk.leasePromisedMillisMax() >= node.scope.leaseMillis(),
-                    "PromiseIsRemembered",
-                    node,
-                    message);
+            require(!reply.leaseGranted() || isPromiseDurable, "PromiseIsRemembered", node, message);
             long log = Entries.pack(node.raft.log());
             int match = (int) reply.matchIndex();
             boolean stored = Entries.prefix(log, match) == Entries.prefix(Entries.pack(node.platter), match)

@@ -26,6 +26,7 @@ class ExplorerTest {
                 "--terms 1 --commands 0 --crashes 0 --ticks 1 --elections 1 --quorum-reads 1 --conditions 1",
                 "--terms 1 --commands 1 --crashes 0 --ticks 1 --elections 1 --deadlines 1",
                 "--terms 1 --commands 0 --crashes 0 --ticks 0 --pre-votes 1",
+                "--terms 1 --commands 0 --crashes 0 --ticks 1 --pulses 1 --elections 1",
                 "--terms 2 --commands 0 --crashes 0 --ticks 0",
                 "--terms 2 --commands 0 --crashes 0 --ticks 1 --elections 2",
                 "--terms 2 --commands 0 --crashes 1 --ticks 0 --elections 2 --strict 1",

@@ -313,6 +313,9 @@ final class LocalStates {
                     ? receiver.leads < 0 || receiver.leads != reply.term()
                     : reply.term() < disk || follows || noMoreWait;
         }
+        if (message instanceof Message.PulseReply reply) {
+            return reply.seq() > 0 ? receiver.leads != reply.term() : reply.term() < disk || follows || noMoreWait;
+        }
         if (message instanceof Message.Synced) {
             return message.term() < disk;
         }

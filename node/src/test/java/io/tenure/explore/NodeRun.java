@@ -229,6 +229,11 @@ final class NodeRun {
             if (!scope.preVotes && send.message() instanceof Message.RequestVote vote && vote.preVote()) {
                 continue;
             }
+            // A release may overtake anything here, so its urgent copy adds no behavior.
+            if ((!scope.pulses && send.message() instanceof Message.Pulse)
+                    || (send.message() instanceof Message.LeaseRelease release && release.isUrgent())) {
+                continue;
+            }
             Departure.check(this, send.to(), send.message());
             effects.sent.add(send);
             // An outgoing leader has released its lease, and Departure has checked that readers no longer see it.

@@ -57,6 +57,9 @@ final class Scope {
     /** Whether the leader is asked to offer each write, so that followers may commit it first. */
     boolean offers;
 
+    /** Whether pulses travel. Otherwise all are lost, as between versions. */
+    boolean pulses;
+
     /** Whether the scope begins at a {@link SettledStart} instead of the first boot. */
     boolean settled;
 
@@ -140,6 +143,7 @@ final class Scope {
             case "--strict" -> strict = value != 0;
             case "--holder" -> holder = value != 0;
             case "--offers" -> offers = value != 0;
+            case "--pulses" -> pulses = value != 0;
             case "--settled" -> settled = value != 0;
             case "--change" -> {
                 if (value >= CHANGES.size()) {
@@ -168,7 +172,7 @@ final class Scope {
                 + quorumReads + (conditions ? " conditions, " : " reads by quorum, ") + steppedReads + " reads in steps"
                 + (deadlines ? ", deadlines" : "") + (strict ? ", strict lease" : "")
                 + (holder ? ", one holder of a read lease" : "")
-                + (offers ? ", offers" : "")
+                + (offers ? ", offers" : "") + (pulses ? ", pulses" : "")
                 + (settled ? ", from a settled cluster" : "")
                 + (change == MemberChange.NONE ? "" : ", one change of members: " + change);
     }

@@ -41,6 +41,8 @@ enum Treatment {
         for (String name : List.of(
                 "Voter.lastHeardNanos",
                 "Leader.askedSinceNanos",
+                "Progress.addedNanos",
+                "Progress.answeredNanos",
                 "Progress.goalNanos",
                 "Progress.caughtUpNanos",
                 "LeaderLease.ackSendNanos",
@@ -108,6 +110,9 @@ enum Treatment {
                 "Leader.replication", // as the leader itself
                 "Leader.disks",
                 "Leader.commitWatchdog", // only steps down, which may happen at any time
+                "Progress.reportedNanos", // this and the next two matter only to the watchdog
+                "Progress.arrivedBytes",
+                "Progress.hasAdvanced",
                 "Voter.node",
                 "QuickElection.self",
                 "QuickElection.members",

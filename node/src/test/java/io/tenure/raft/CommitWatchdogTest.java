@@ -2,6 +2,7 @@ package io.tenure.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -102,6 +103,53 @@ final class CommitWatchdogTest {
             leader.advanceMillis(50);
         }
         assertThat(leader.eventKinds()).contains(Event.Kind.COMMITS_NOTHING);
+    }
+
+    @Test
+    void largeEntriesThatKeepArrivingAreProgress() {
+        for (int index = 2; index <= 3; index++) {
+            leader.propose("x", "large");
+            answerPulses(leader, 3 * PATIENCE_MILLIS, millis -> 50 * millis);
+            assertThat(leader.isLeader()).isTrue();
+            hears(index);
+        }
+    }
+
+    @Test
+    void anEntryThatStartsOverAgainAndAgainIsNoProgress() {
+        leader.propose("x", "large");
+        answerPulses(leader, PATIENCE_MILLIS + 600, millis -> 1000 * (millis % 500));
+        assertThat(leader.eventKinds()).contains(Event.Kind.COMMITS_NOTHING);
+    }
+
+    @Test
+    void anOldReportOfLoadingIsNoExcuse() {
+        leader.propose("x", "1");
+        leader.receive(
+                1,
+                new Message.AppendEntryReply(
+                        0, 0, false, true, 1, 1, EntryId.NONE, 0, new Message.Capacity(false, true)));
+        answerPulses(leader, PATIENCE_MILLIS + 800, millis -> 0);
+        assertThat(leader.eventKinds()).contains(Event.Kind.COMMITS_NOTHING);
+    }
+
+    @Test
+    void aVoterThatIsAheadOfTheMajorityIsNoProgress() {
+        TestNode ofFive = Peers.elect(TestNode.of(0, Tuning.of(5)), 1, 2);
+        for (long millis = 0; ofFive.isLeader() && millis <= PATIENCE_MILLIS; millis += 50) {
+            ofFive.propose("x", "1");
+            Peers.ackLast(ofFive, 2);
+            answerPulses(ofFive, 50, passed -> 0);
+        }
+        assertThat(ofFive.eventKinds()).contains(Event.Kind.COMMITS_NOTHING);
+    }
+
+    /** Node 1 answers only pulses, and reports the bytes that have arrived after so many milliseconds. */
+    private static void answerPulses(TestNode node, long millis, LongUnaryOperator arrivedBytes) {
+        for (long passed = 0; passed < millis; passed += 50) {
+            node.advanceMillis(50);
+            Peers.ackPulses(node, 1, arrivedBytes.applyAsLong(passed));
+        }
     }
 
     /** Node 1 answers the last heartbeat, and holds the log up to {@code match}. */

@@ -15,7 +15,7 @@ final class ElectionScenarioTest {
 
     /**
      * Whatever is small gets through, but no message with entries does. A leader that can commit nothing must not keep its
-     * followers from electing one that can.
+     * followers from electing one that can. Pulses keep its lease, so it is the watchdog that ends its term.
      */
     @Test
     void aLeaderWhoseEntriesDoNotArriveIsReplaced() {
@@ -28,7 +28,7 @@ final class ElectionScenarioTest {
         long stuck = old.propose("x", "1");
         cluster.advanceUntil(
                 c -> c.node(1).isLeader() || c.node(2).isLeader(),
-                LEASE_MILLIS + HEARTBEAT_MILLIS + ELECTION_MAX_MILLIS);
+                CommitWatchdog.TIMEOUTS * ELECTION_MAX_MILLIS + HEARTBEAT_MILLIS);
         assertThat(old.outcomeOf(stuck)).isEqualTo("UNKNOWN");
         TestNode next = cluster.leader();
         long write = next.propose("x", "2");

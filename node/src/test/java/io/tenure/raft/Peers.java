@@ -104,4 +104,20 @@ final class Peers {
     static void ackLast(TestNode leader, int peer) {
         leader.receive(peer, ack(lastAppend(leader, peer)));
     }
+
+    static Message.Pulse lastPulse(TestNode leader, int peer) {
+        List<Message.Pulse> sent = leader.sentTo(peer, Message.Pulse.class);
+        return sent.get(sent.size() - 1);
+    }
+
+    static Message.PulseReply ack(Message.Pulse pulse, long arrivedBytes) {
+        return new Message.PulseReply(pulse.term(), pulse.seq(), pulse.leaseMillis() > 0, arrivedBytes);
+    }
+
+    /** {@code peer} answers its last pulse, if it was sent any. */
+    static void ackPulses(TestNode leader, int peer, long arrivedBytes) {
+        if (!leader.sentTo(peer, Message.Pulse.class).isEmpty()) {
+            leader.receive(peer, ack(lastPulse(leader, peer), arrivedBytes));
+        }
+    }
 }

@@ -65,6 +65,8 @@ final class SnapshotSendingTest {
         assertThat(sendAhead(leader, 1)).isEqualTo(9);
         store(leader, 2 * 4096);
         assertThat(sendAhead(leader, 9)).isEqualTo(10);
+        keepLease(leader, 100);
+        leader.receive(2, Peers.reject(Peers.lastAppend(leader, 2), hint(0)));
 
         keepLease(leader, 1_000);
         assertThat(leader.snapshotTasks)
@@ -126,13 +128,18 @@ final class SnapshotSendingTest {
     }
 
     @Test
-    void anUnacknowledgedChunkIsSentAgain() {
+    void anUnacknowledgedChunkIsSentAgainOnceALaterMessageHasArrived() {
         TestNode leader = leaderWithout(5);
         leader.receive(2, Peers.reject(Peers.lastAppend(leader, 2), hint(0)));
         leader.turn(new Input.SnapshotFetched(2, chunk(new EntryId(5, 1), 4096, 0, 4096)));
         leader.snapshotTasks.clear();
+        keepLease(leader, 5_000);
+        assertThat(leader.snapshotTasks)
+                .as("the chunk may still be queued on a slow link")
+                .isEmpty();
+        leader.receive(2, Peers.reject(Peers.lastAppend(leader, 2), hint(0)));
         keepLease(leader, 100);
-        assertThat(leader.snapshotTasks).isEmpty();
+        assertThat(leader.snapshotTasks).as("the follower may be writing it").isEmpty();
         keepLease(leader, 1_000);
         assertThat(leader.snapshotTasks).contains(new Output.SnapshotFetch(2, new EntryId(5, 1), 0, 4096, 0));
     }

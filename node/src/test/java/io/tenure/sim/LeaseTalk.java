@@ -3,7 +3,7 @@ package io.tenure.sim;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
 
-/** What messages of either kind, entries or pieces of a snapshot, say of leases. */
+/** What appends, snapshot chunks, pulses and their replies say about leases. */
 final class LeaseTalk {
     /** A request for a promise. */
     record Ask(long term, long epoch, long seq, long leaseMillis) {}
@@ -18,6 +18,9 @@ final class LeaseTalk {
         if (message instanceof Message.AppendEntry append) {
             return new Ask(append.term(), append.leaseEpoch(), append.seq(), append.leaseMillis());
         }
+        if (message instanceof Message.Pulse pulse) {
+            return new Ask(pulse.term(), pulse.leaseEpoch(), pulse.seq(), pulse.leaseMillis());
+        }
         if (message instanceof Message.InstallSnapshot install) {
             return new Ask(install.term(), install.leaseEpoch(), install.seq(), install.leaseMillis());
         }
@@ -27,6 +30,9 @@ final class LeaseTalk {
     /** The answer in a message, null if there is none. */
     static Answer answerIn(PeerMessage message) {
         if (message instanceof Message.AppendEntryReply reply) {
+            return new Answer(reply.term(), reply.seq(), reply.leaseGranted());
+        }
+        if (message instanceof Message.PulseReply reply) {
             return new Answer(reply.term(), reply.seq(), reply.leaseGranted());
         }
         if (message instanceof Message.InstallSnapshotReply reply) {

@@ -616,6 +616,18 @@ enum Script {
             () -> PrefixLeaseScripts.scenario(3, 1), PrefixLeaseScripts::successorCannotReachTheLearner),
     /** The grant of a removed learner must run out. */
     LEARNER_IS_REMOVED(() -> PrefixLeaseScripts.scenario(3, 1), PrefixLeaseScripts::learnerIsRemoved),
+    /** Pulses keep the lease while a large entry travels. */
+    LARGE_ENTRY_ON_NARROW_LINKS(() -> NarrowLinkScripts.scenario(3), NarrowLinkScripts::largeEntry),
+    /** The same with five voters. */
+    LARGE_ENTRY_FOR_FIVE_VOTERS(() -> NarrowLinkScripts.scenario(5), NarrowLinkScripts::largeEntry),
+    /** Pulses are no progress for the commit watchdog. */
+    STALLED_MAIN_CONNECTIONS(() -> NarrowLinkScripts.scenario(3), NarrowLinkScripts::stalledMainConnections),
+    /** A release overtakes queued entries. */
+    RESIGNATION_BEHIND_A_BACKLOG(() -> NarrowLinkScripts.scenario(3), NarrowLinkScripts::resignationBehindABacklog),
+    /** Probes do not repeat a large entry. */
+    CATCH_UP_ON_A_NARROW_LINK(() -> NarrowLinkScripts.scenario(3), NarrowLinkScripts::catchUp),
+    /** A slow snapshot chunk is not sent again. */
+    SNAPSHOT_ON_A_NARROW_LINK(NarrowLinkScripts::withSnapshots, NarrowLinkScripts::catchUp),
     /** A slow holder is suspended. */
     SLOW_HOLDER_IS_SUSPENDED(
             () -> Scenario.calm(3, 300, Scenario.SMALL).patient(), ReadLeaseScripts::slowHolderIsSuspended),

@@ -1,5 +1,6 @@
 package io.tenure.sim;
 
+import io.tenure.transport.peer.Lane;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -8,6 +9,9 @@ import java.util.stream.IntStream;
  * Carries frames between places (nodes and clients, numbered together). Each direction of each pair can be cut on its own;
  * what is under way when a direction is cut still arrives, unless it is dropped by chance. Frames are lost, repeated,
  * delayed and overtake each other, as far as the {@link Weather} allows.
+ *
+ * <p>Nodes have two separately ordered lanes. Only the main lane waits for bandwidth, because TCP gives the few bytes of
+ * the control lane their share at once.
  */
 final class SimNetwork {
     /**
@@ -41,6 +45,8 @@ final class SimNetwork {
     private final RandomGenerator random;
     private final boolean[][] cut;
     private final long[][] lastArrival;
+    private final long[][] lastControlArrival;
+    private final SendQueue[][] queues;
     /** Larger frames than that are lost. */
     private final int[][] frameBytesMax;
     /** What the way from and to a place takes on top. */
@@ -59,6 +65,11 @@ final class SimNetwork {
         this.weather = weather;
         this.cut = new boolean[places][places];
         this.lastArrival = new long[places][places];
+        this.lastControlArrival = new long[places][places];
+        this.queues = new SendQueue[places][places];
+        for (SendQueue[] row : queues) {
+            Arrays.setAll(row, to -> new SendQueue(timeline));
+        }
         this.frameBytesMax = new int[places][places];
         this.remoteNanos = new long[places];
         this.hosts = IntStream.range(0, places).toArray();
@@ -82,15 +93,33 @@ final class SimNetwork {
     }
 
     /** Has {@code arrive} happen when a frame of so many bytes gets there, if it does; maybe twice. */
-    void send(int from, int to, int bytes, Runnable arrive) {
+    void send(int from, int to, Lane lane, int bytes, Runnable arrive) {
+        if (lane == Lane.CONTROL) {
+            travel(from, to, lastControlArrival, bytes, arrive);
+        } else {
+            queues[from][to].add(bytes, () -> travel(from, to, lastArrival, bytes, arrive));
+        }
+    }
+
+    /** Returns the queue of the main lane in one direction. */
+    SendQueue queue(int from, int to) {
+        return queues[from][to];
+    }
+
+    /** Removes all bandwidth limits, which {@link #mendAll} leaves as they are. */
+    void widenAll() {
+        Arrays.stream(queues).flatMap(Arrays::stream).forEach(queue -> queue.limit(SendQueue.UNLIMITED));
+    }
+
+    private void travel(int from, int to, long[][] lastOfLane, int bytes, Runnable arrive) {
         if (cut[from][to] || bytes > frameBytesMax[from][to] || random.nextDouble() < weather.lossShare) {
             lost++;
             return;
         }
         carried++;
-        timeline.at(arrival(from, to), arrive);
+        timeline.at(arrival(from, to, lastOfLane), arrive);
         if (weather.repeatShare > 0 && random.nextDouble() < weather.repeatShare) {
-            timeline.at(arrival(from, to), arrive);
+            timeline.at(arrival(from, to, lastOfLane), arrive);
         }
     }
 
@@ -166,11 +195,11 @@ final class SimNetwork {
         }
     }
 
-    private long arrival(int from, int to) {
+    private long arrival(int from, int to, long[][] lastOfLane) {
         long arrival = timeline.now() + delay(from, to);
         if (weather.ordered) {
-            arrival = Math.max(arrival, lastArrival[from][to] + 1);
-            lastArrival[from][to] = arrival;
+            arrival = Math.max(arrival, lastOfLane[from][to] + 1);
+            lastOfLane[from][to] = arrival;
         }
         return arrival;
     }

@@ -51,6 +51,18 @@ final class SimOutbox implements PeerSender {
     @Override
     public void flush() {}
 
+    @Override
+    public long bytesCarried(int peer) {
+        int self = process.node().id;
+        return world.network().queue(self, peer).sentBytes()
+                + world.network().queue(peer, self).sentBytes();
+    }
+
+    @Override
+    public long bytesQueued(int peer) {
+        return world.network().queue(process.node().id, peer).queuedBytes();
+    }
+
     /** The turn is over. */
     void carryAll(boolean witnessed) {
         SimNode node = process.node();

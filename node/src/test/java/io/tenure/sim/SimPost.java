@@ -5,6 +5,7 @@ import io.tenure.raft.Input;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
 import io.tenure.storage.entry.Format;
+import io.tenure.transport.peer.Lane;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -76,6 +77,9 @@ final class SimPost {
         if (message instanceof Message.ReadIndexReply reply && !world.scenario().knowsOffers(to)) {
             return new Message.ReadIndexReply(reply.term(), reply.number(), reply.index());
         }
+        if (message instanceof Message.Pulse pulse && (withoutPromises >> to & 1) != 0) {
+            return new Message.Pulse(pulse.term(), 0, pulse.leaseEpoch(), pulse.seq(), 0);
+        }
         if (!(message instanceof Message.AppendEntry append)) {
             return message;
         }
@@ -100,8 +104,16 @@ final class SimPost {
                 append.usesDiskReserve());
     }
 
-    /** A node sends an old release nothing of a newer format, and no offers or reports. */
-    private boolean isUnreadable(int to, PeerMessage message) {
+    /** The simulated old version has neither offers nor pulses. */
+    private boolean haveControlConnection(int from, int to) {
+        return world.scenario().knowsOffers(from) && world.scenario().knowsOffers(to);
+    }
+
+    /** A node sends an old version nothing of a newer format, and no pulses, offers or reports. */
+    private boolean isUnreadable(int from, int to, PeerMessage message) {
+        if (message instanceof Message.Pulse) {
+            return !haveControlConnection(from, to);
+        }
         if (message instanceof Message.Synced) {
             return !world.scenario().knowsOffers(to);
         }
@@ -121,23 +133,24 @@ final class SimPost {
     /** Takes a frame from node to node. */
     void carry(SimDoor sender, int to, PeerMessage message, byte[] frame) {
         long addressee = world.nodes().get(to).incarnation;
+        Lane lane = haveControlConnection(sender.nodeId(), to) ? Lane.of(message) : Lane.MAIN;
         if (!notHeld.passes(sender.nodeId(), to, message)) {
-            held.add(() -> send(sender, to, addressee, frame));
+            held.add(() -> send(sender, to, addressee, lane, frame));
             return;
         }
-        if (!filter.passes(sender.nodeId(), to, message) || isUnreadable(to, message)) {
+        if (!filter.passes(sender.nodeId(), to, message) || isUnreadable(sender.nodeId(), to, message)) {
             return;
         }
         boolean isRelease = delaysLeaseTalk && KnownReleases.in(message) != null;
         LeaseTalk.Answer answer = delaysLeaseTalk ? LeaseTalk.answerIn(message) : null;
         boolean isPromise = answer != null && answer.granted();
         if ((isRelease && random.nextInt(4) == 0) || (isPromise && random.nextInt(50) == 0)) {
-            world.timeline().in(delay(), () -> send(sender, to, addressee, frame));
+            world.timeline().in(delay(), () -> send(sender, to, addressee, lane, frame));
         } else {
-            send(sender, to, addressee, frame);
+            send(sender, to, addressee, lane, frame);
         }
         if (isRelease && random.nextInt(3) == 0) {
-            world.timeline().in(delay(), () -> send(sender, to, addressee, frame));
+            world.timeline().in(delay(), () -> send(sender, to, addressee, lane, frame));
         }
     }
 
@@ -146,9 +159,9 @@ final class SimPost {
     }
 
     /** Whoever starts in another folder than that of {@code addressee} has no connection on which the frame could come. */
-    private void send(SimDoor sender, int to, long addressee, byte[] frame) {
+    private void send(SimDoor sender, int to, long addressee, Lane lane, byte[] frame) {
         int from = sender.nodeId();
-        world.network().send(from, to, frame.length, () -> {
+        world.network().send(from, to, lane, frame.length, () -> {
             SimProcess process = world.process(to);
             boolean sameFolder = world.nodes().get(to).incarnation == addressee;
             if (process != null && sameFolder && process.hears(sender)) {

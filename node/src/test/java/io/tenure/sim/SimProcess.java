@@ -290,6 +290,10 @@ final class SimProcess {
         } catch (MalformedFrameException | FrameException e) {
             throw new IllegalStateException("node " + from + " sent what node " + node.id + " can't read", e);
         }
+        if (message instanceof Message.Pulse pulse) {
+            message =
+                    pulse.withArrivedBytes(world.network().queue(from, node.id).partialBytes());
+        }
         if (peers.offer(from, message) && !isRepairing() && message instanceof Message ofCore) {
             world.witness().arrived(from, node, ofCore);
         }

@@ -105,9 +105,11 @@ final class World {
         nemesis = new Nemesis(this, random.split());
         Moves moves = new Moves(this, new SplittableRandom(scenario.seed ^ 0x4d4f_5645));
         Chokes chokes = new Chokes(this, new SplittableRandom(scenario.seed ^ 0x4348_4f4b));
+        NarrowLinkFaults narrowLinks = new NarrowLinkFaults(this, new SplittableRandom(scenario.seed ^ 0x4c49_4e4b));
         nemesis.begin();
         moves.begin();
         chokes.begin();
+        narrowLinks.begin();
         operators.begin();
         past.begin();
         post.delayLeaseTalk(true);
@@ -115,6 +117,7 @@ final class World {
         nemesis.end();
         moves.end();
         chokes.end();
+        narrowLinks.end();
         return end();
     }
 
@@ -137,6 +140,7 @@ final class World {
         story.tell(timeline.now(), "all faults are over");
         network.mendAll();
         network.unchokeAll();
+        network.widenAll();
         network.changeWeather(SimNetwork.Weather.FAIR);
         long healed = timeline.now();
         forgetting.end();

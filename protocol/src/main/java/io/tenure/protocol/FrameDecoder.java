@@ -61,6 +61,11 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         return internalBuffer().capacity();
     }
 
+    /** Returns how many bytes have arrived that were not decoded yet. */
+    public int pendingBytes() {
+        return actualReadableBytes();
+    }
+
     /** Nothing more comes out until {@link #resume}, of what was read already either. */
     public void pause() {
         paused = true;

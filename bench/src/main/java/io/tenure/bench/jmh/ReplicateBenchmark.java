@@ -19,6 +19,7 @@ import io.tenure.transport.peer.PeerServer;
 import java.net.BindException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -147,6 +148,7 @@ public class ReplicateBenchmark extends Forked {
                             membership.self(), addresses, membership.known(), List.of(LEADER, FOLLOWER), "a benchmark"),
                     PeerLinkLimits.of(64 << 20),
                     new SplittableRandom(1),
+                    Optional.empty(),
                     event -> {});
             links.open();
         }

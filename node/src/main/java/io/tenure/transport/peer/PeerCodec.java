@@ -63,6 +63,10 @@ public final class PeerCodec {
             frame.setAppendEntry(encode(append));
         } else if (message instanceof Message.AppendEntryReply reply) {
             frame.setAppendEntryReply(encode(reply));
+        } else if (message instanceof Message.Pulse pulse) {
+            frame.setPulse(PulseCodec.encode(pulse));
+        } else if (message instanceof Message.PulseReply reply) {
+            frame.setPulseReply(PulseCodec.encode(reply));
         } else if (message instanceof Message.RequestVote request) {
             frame.setRequestVote(encode(request));
         } else if (message instanceof Message.RequestVoteReply reply) {
@@ -117,9 +121,12 @@ public final class PeerCodec {
             case LEASE_RELEASE -> ReleaseCodec.decode(from, frame.getLeaseRelease());
             case READ_INDEX -> ReadIndexCodec.decode(frame.getReadIndex());
             case READ_INDEX_REPLY -> ReadIndexCodec.decode(frame.getReadIndexReply());
+            case PULSE -> PulseCodec.decode(frame.getPulse());
+            case PULSE_REPLY -> PulseCodec.decode(frame.getPulseReply());
             case SYNCED -> decode(frame.getSynced());
             case CHECK -> decode(frame.getCheck());
             case PUBLICATIONS -> throw new MalformedFrameException("publications are no message for the Raft agent");
+            case COMPRESSED_BLOCK -> throw new MalformedFrameException("a compressed block in place of a message");
             case MESSAGE_NOT_SET -> throw new MalformedFrameException("a peer frame without a message");
         };
     }

@@ -24,14 +24,18 @@ import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.protocol.proto.PeerRefusal;
 import io.tenure.raft.Input;
+import io.tenure.raft.Member;
 import io.tenure.storage.entry.Format;
 import io.tenure.transport.HandshakeValidator;
 import io.tenure.transport.Network;
+import io.tenure.transport.Traffic;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -40,7 +44,10 @@ import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The reconnecting outgoing connection to one peer. Confined to the event loop, except where noted. */
+/**
+ * The reconnecting main connection to one peer, with its {@link ControlLink}. Confined to the event loop, except where
+ * noted.
+ */
 final class PeerLink {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerLink.class);
     private static final int BACKOFF_DOUBLINGS_MAX = 16;
@@ -56,9 +63,15 @@ final class PeerLink {
     private final HandshakeValidator validator;
     private final PeerLinkLimits limits;
     private final RandomGenerator jitter;
-    private final FrameEncoder encoder;
+    private final Optional<Executor> compressor;
     private final Consumer<Input> linkEvents;
     private final PeerPublications publications;
+
+    /** Counts the main connections to and from the peer. */
+    final Traffic traffic = new Traffic();
+
+    /** Null without {@link #established}, and for a peer of an older version. Written on the event loop, read anywhere. */
+    private volatile ControlLink control;
 
     /** Handed over by the raft agent in this turn; its thread only. */
     List<PeerFrame> offered = new ArrayList<>();
@@ -118,7 +131,7 @@ final class PeerLink {
             Membership membership,
             PeerLinkLimits limits,
             RandomGenerator jitter,
-            FrameEncoder encoder,
+            Optional<Executor> compressor,
             Consumer<Input> linkEvents,
             PeerPublications publications) {
         this.publications = publications;
@@ -128,7 +141,7 @@ final class PeerLink {
         this.validator = new HandshakeValidator(membership.self());
         this.limits = limits;
         this.jitter = jitter;
-        this.encoder = encoder;
+        this.compressor = compressor;
         this.linkEvents = linkEvents;
     }
 
@@ -156,6 +169,17 @@ final class PeerLink {
     /** Ends a silence that turned out to be needless. */
     void endSilence() {
         silenced = null;
+    }
+
+    /** Returns false if the frame must use the main connection instead. Any thread. */
+    boolean sendOnControl(PeerFrame frame) {
+        ControlLink current = control;
+        return current != null && current.send(frame);
+    }
+
+    /** Returns the bytes that the kernel has not accepted yet. Any thread. */
+    int queuedBytes() {
+        return queuedBytes.get();
     }
 
     /** Takes a frame if it fits the queue. The raft agent's thread. */
@@ -246,13 +270,22 @@ final class PeerLink {
 
     /** Closes the connection; a new one is made if the peer is admitted then. */
     void disconnect() {
+        closeControl();
         if (established != null) {
             close(established);
         }
     }
 
+    private void closeControl() {
+        if (control != null) {
+            control.close();
+            control = null;
+        }
+    }
+
     void close() {
         closed = true;
+        closeControl();
         if (retry != null) {
             retry.cancel(false);
             retry = null;
@@ -295,7 +328,8 @@ final class PeerLink {
             failed("unknown host " + address.host());
             return;
         }
-        ChannelFuture future = network.channels().connect(resolved, limits.connectMillisMax(), this::setUp);
+        ChannelFuture future =
+                network.channels().connect(resolved, limits.connectMillisMax(), channel -> setUp(channel, resolved));
         connecting = future.channel();
         future.addListener((ChannelFutureListener) attempted -> {
             if (!attempted.isSuccess()) {
@@ -305,18 +339,31 @@ final class PeerLink {
         });
     }
 
-    private void setUp(Channel channel) {
+    private void setUp(Channel channel, InetSocketAddress resolved) {
         LinkTimeout.set(channel, network, limits.connectMillisMax());
         FrameDecoder decoder = ConnectHandshake.newDecoder();
         int revisionBefore = membership.known().revision();
+        Hello hello = hello();
         // After the handshake, the peer sends nothing on this connection.
         ConnectHandshake handshake = new ConnectHandshake(
                 decoder,
-                hello(),
+                hello,
                 PeerFrame.parser(),
                 0,
                 reply -> validator.wrongWithReply(reply, peer, membership, revisionBefore));
-        channel.pipeline().addLast(decoder, encoder, handshake, new Outbound(revisionBefore));
+        channel.pipeline()
+                .addLast(
+                        traffic, decoder, new FrameEncoder(), handshake, new Outbound(revisionBefore, resolved, hello));
+    }
+
+    /** A member without a region counts as remote. */
+    private boolean isInOtherRegion() {
+        Member own = membership.view().current().member(membership.self().nodeId());
+        Member other = membership.view().current().member(peer);
+        return own == null
+                || other == null
+                || own.region().isEmpty()
+                || !own.region().equals(other.region());
     }
 
     private void tellIfGone(Throwable cause) {
@@ -365,6 +412,7 @@ final class PeerLink {
     }
 
     private void broke(String problem) {
+        closeControl();
         established = null;
         publications.onLinkLost(peer);
         if (!closed) {
@@ -448,6 +496,8 @@ final class PeerLink {
     /** One connection, from its handshake on. */
     private final class Outbound extends ChannelInboundHandlerAdapter {
         private final int revisionBefore;
+        private final InetSocketAddress resolved;
+        private final Hello hello;
         private boolean up;
         private String problem = "the other side closed it";
         private boolean refused;
@@ -455,8 +505,20 @@ final class PeerLink {
         /** Null unless the handshake has failed after a response. */
         private HelloReply reply;
 
-        Outbound(int revisionBefore) {
+        Outbound(int revisionBefore, InetSocketAddress resolved, Hello hello) {
             this.revisionBefore = revisionBefore;
+            this.resolved = resolved;
+            this.hello = hello;
+        }
+
+        private void useCapabilities(Channel channel, HelloReply welcome) {
+            if (compressor.isPresent() && capabilities.canDecode(PeerFrame.MessageCase.COMPRESSED_BLOCK)) {
+                channel.pipeline().addLast(new FrameCompressor(compressor.get(), PeerLink.this::isInOtherRegion));
+            }
+            if (!closed && capabilities.canDecode(PeerFrame.MessageCase.PULSE)) {
+                control = new ControlLink(network, resolved, hello, welcome, limits.connectMillisMax());
+                control.open();
+            }
         }
 
         @Override
@@ -468,6 +530,7 @@ final class PeerLink {
                 formatRead = Math.max(Format.FIRST, welcome.reply().getFormatRead());
                 membership.known().formats().onHandshake(peer, welcome.reply().getFormatAllowed());
                 up = true;
+                useCapabilities(ctx.channel(), welcome.reply());
                 welcomed(ctx.channel());
             } else if (event instanceof HandshakeEvent.Refused refusal) {
                 problem = refusal.reason();

@@ -6,7 +6,7 @@ package io.tenure.transport.peer;
  * @param queueBytesMax the bytes per peer that the kernel has not accepted yet; further messages are dropped
  * @param reconnectMillisMin the first delay before reconnecting, which doubles with each attempt
  * @param reconnectMillisMax the longest such delay
- * @param connectMillisMax the timeout for connecting, and for {@link LinkTimeout}
+ * @param connectMillisMax the timeout for connecting, for {@link LinkTimeout}, and for a silent {@link ControlLink}
  */
 public record PeerLinkLimits(int queueBytesMax, int reconnectMillisMin, int reconnectMillisMax, int connectMillisMax) {
     /** Room for messages without entries when the queue is full, so that load does not stop heartbeats and votes. */

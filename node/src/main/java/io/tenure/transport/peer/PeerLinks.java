@@ -5,18 +5,19 @@ import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.Membership;
 import io.tenure.cluster.PeerSender;
 import io.tenure.cluster.RedisAddresses;
-import io.tenure.protocol.FrameEncoder;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.raft.Input;
 import io.tenure.raft.MemberView;
 import io.tenure.raft.PeerMessage;
 import io.tenure.transport.Network;
+import io.tenure.transport.Traffic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
@@ -24,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one outgoing connection to each peer, which carries all messages to that peer, including replies. A message
- * that does not fit the queue is dropped.
+ * Keeps the outgoing connections to each peer, one for each {@link Lane}. They carry all messages to that peer,
+ * including replies. A message that does not fit the queue is dropped.
  *
  * <p>Only the Raft agent's thread may call {@link #send} and {@link #flush}. If that is the event loop, a flush writes
  * at once; otherwise it passes all messages of the turn to the event loop in one task.
@@ -56,6 +57,7 @@ public final class PeerLinks implements PeerSender {
      * Makes links that do not connect yet.
      *
      * @param jitter spreads attempts to connect; used on the event loop only
+     * @param compressor compresses large frames for other regions; empty to send them as they are
      * @param linkEvents is told on the event loop when a link is up or lost, and when a peer's process is gone
      */
     public PeerLinks(
@@ -63,13 +65,14 @@ public final class PeerLinks implements PeerSender {
             Membership membership,
             PeerLinkLimits limits,
             RandomGenerator jitter,
+            Optional<Executor> compressor,
             Consumer<Input> linkEvents) {
         this.loop = network.loop();
         this.codec = new PeerCodec(membership.self().nodeId());
         this.membership = membership;
-        FrameEncoder encoder = new FrameEncoder();
+
         publications = new PeerPublications(network);
-        newLink = peer -> new PeerLink(peer, network, membership, limits, jitter, encoder, linkEvents, publications);
+        newLink = peer -> new PeerLink(peer, network, membership, limits, jitter, compressor, linkEvents, publications);
         this.known = membership.known();
         known.onShutOut(peer -> Optional.ofNullable(links.get(peer)).ifPresent(PeerLink::disconnect));
         known.processes()
@@ -161,7 +164,28 @@ public final class PeerLinks implements PeerSender {
     @Override
     public boolean send(int peer, PeerMessage message) {
         PeerLink link = links.get(peer);
-        return link != null && link.isOpenForMessages() && link.offer(codec.encode(message));
+        if (link == null || !link.isOpenForMessages()) {
+            return false;
+        }
+        PeerFrame frame = codec.encode(message);
+        return (Lane.of(message) == Lane.CONTROL && link.sendOnControl(frame)) || link.offer(frame);
+    }
+
+    @Override
+    public long bytesCarried(int peer) {
+        PeerLink link = links.get(peer);
+        return link == null ? 0 : link.traffic.sentBytes() + link.traffic.receivedBytes();
+    }
+
+    @Override
+    public long bytesQueued(int peer) {
+        PeerLink link = links.get(peer);
+        return link == null ? 0 : link.queuedBytes();
+    }
+
+    /** Returns the counter behind {@link #bytesCarried}, unless this node has no link to the peer. */
+    Optional<Traffic> trafficOf(int peer) {
+        return Optional.ofNullable(links.get(peer)).map(link -> link.traffic);
     }
 
     /** Nothing is sent from now on: else the peer would catch up, and seem well for as long as its connections still last. */

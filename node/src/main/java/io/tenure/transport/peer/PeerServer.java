@@ -17,11 +17,14 @@ import io.tenure.protocol.HandshakeEvent;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.ProtocolVersion;
+import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.protocol.proto.PeerRefusal;
 import io.tenure.raft.Configuration;
+import io.tenure.raft.Message;
+import io.tenure.raft.PeerMessage;
 import io.tenure.security.Identity;
 import io.tenure.transport.ChannelSecurity;
 import io.tenure.transport.HandshakeValidator;
@@ -29,18 +32,21 @@ import io.tenure.transport.Listener;
 import io.tenure.transport.Network;
 import io.tenure.transport.PortRules;
 import io.tenure.transport.RateLimitedLog;
+import io.tenure.transport.Traffic;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts connections from peers and passes their messages to the core's inbox. Only a peer's newest connection is
- * kept, and this node's own messages use {@link PeerLinks}. Messages beyond a peer's share of the inbox are dropped,
- * which Raft tolerates.
+ * Accepts connections from peers and passes their messages to the core's inbox. Only a peer's newest main connection
+ * is kept, with its control connection. This node's own messages use {@link PeerLinks}. Messages beyond a peer's share
+ * of the inbox are dropped, which Raft tolerates.
  */
 public final class PeerServer {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerServer.class);
@@ -65,9 +71,10 @@ public final class PeerServer {
     private final RateLimitedLog log;
     private final RateLimitedLog comings;
     private final FrameEncoder encoder = new FrameEncoder();
-    private final Map<Integer, Channel> newest = new HashMap<>();
+    private final Map<Integer, Inbound> newest = new HashMap<>();
     private Listener listener;
     private PeerPublications publications;
+    private IntFunction<Optional<Traffic>> trafficOf = peer -> Optional.empty();
     private RedisAddresses redis = RedisAddresses.NONE;
 
     /**
@@ -87,17 +94,17 @@ public final class PeerServer {
         this.comings = new RateLimitedLog(LOGGER, network.clock());
         // A removed node connects again, and so learns that it was removed.
         membership.onChange(() -> {
-            Map.copyOf(newest).forEach((peer, channel) -> {
+            Map.copyOf(newest).forEach((peer, connection) -> {
                 if (membership.isRemoved(peer) || membership.isQuarantined()) {
-                    close(channel);
+                    connection.close();
                 }
             });
             inbox.forget(membership::isRemoved);
         });
         membership.known().onShutOut(peer -> {
-            Channel channel = newest.get(peer);
-            if (channel != null) {
-                close(channel);
+            Inbound connection = newest.get(peer);
+            if (connection != null) {
+                connection.close();
             }
         });
     }
@@ -107,14 +114,15 @@ public final class PeerServer {
         redis = addresses;
     }
 
-    /** Passes the publications of peers to those of this node's {@link PeerLinks}; before {@link #open}. Otherwise they are dropped. */
-    public void deliverTo(PeerPublications ofLinks) {
-        publications = ofLinks;
+    /** Passes the peers' publications and byte counts to this node's links. Call it before {@link #open}. */
+    public void deliverTo(PeerLinks links) {
+        publications = links.publications();
+        trafficOf = links::trafficOf;
     }
 
-    /** Connections that may be open at once: each peer's old and new one, and some that have not sent their handshake yet. */
+    /** Returns how many connections may be open: each peer's old and new pair, and some before their handshake. */
     public static int openMax(int members) {
-        return 2 * members + STRANGERS_MAX;
+        return 4 * members + STRANGERS_MAX;
     }
 
     /**
@@ -138,25 +146,26 @@ public final class PeerServer {
 
     /** Puts in place what handles a new connection. */
     void accept(Channel channel) {
-        Identity identity = ChannelSecurity.of(channel).identity();
         FrameDecoder decoder = AcceptHandshake.newDecoder();
-        int revisionBefore = membership.known().revision();
+        FrameInflater inflater = new FrameInflater(decoder);
+        Inbound inbound = new Inbound(channel, inflater);
         channel.pipeline()
                 .addLast(
                         decoder,
                         encoder,
                         new AcceptHandshake(
                                 decoder,
-                                hello -> validate(hello, identity, revisionBefore),
+                                inbound::validate,
                                 PeerFrame.parser(),
                                 Limits.PEER_FRAME_BYTES_MAX,
                                 Limits.HANDSHAKE_MILLIS_MAX),
-                        new Inbound());
+                        inflater,
+                        inbound);
     }
 
-    /** Nothing of a handshake is looked at, and nothing of the cluster is revealed, unless it comes from a node. */
-    private HelloReply validate(Hello hello, Identity identity, int revisionBefore) {
-        String wrong = switch (identity.kind()) {
+    /** Returns why this identity may not use the peer port, or null. */
+    private static String wrongWith(Identity identity) {
+        return switch (identity.kind()) {
             case UNSECURED, PLAINTEXT, NODE -> null;
             case NEEDS_TLS ->
                 "this peer port accepts only TLS connections; the connecting node needs security.stage: connect or require";
@@ -166,12 +175,13 @@ public final class PeerServer {
                 "this is a peer port, which needs a node certificate, and not that of " + identity
                         + "; clients must connect to the client port";
         };
-        return wrong != null
-                ? HelloReply.newBuilder()
-                        .setProtocolVersion(ProtocolVersion.CURRENT)
-                        .setReason(wrong)
-                        .build()
-                : Capabilities.OWN.addTo(redis.addTo(validator.validatePeer(hello, membership, revisionBefore)));
+    }
+
+    private static HelloReply refusal(String reason) {
+        return HelloReply.newBuilder()
+                .setProtocolVersion(ProtocolVersion.CURRENT)
+                .setReason(reason)
+                .build();
     }
 
     /** Where it listens. */
@@ -187,54 +197,138 @@ public final class PeerServer {
         }
     }
 
-    /** One connection of a peer. */
+    /** A main or control connection of a peer. */
     private final class Inbound extends SimpleChannelInboundHandler<PeerFrame> {
+        private final Channel channel;
+        private final FrameInflater inflater;
+        private final Identity identity;
+        private final int revisionBefore = membership.known().revision();
+        private Hello hello;
+        private HelloReply reply;
         private int from = -1;
-        private boolean refused;
+
+        /** Whether frames are dropped. Some may already have been read when the connection is closed. */
+        private boolean isClosed;
+
+        /** The main connection that this control connection belongs to; null on a main connection. */
+        private Inbound main;
+
+        /** The control connection that belongs to this main connection, or null. */
+        private Inbound control;
+
         private PeerPublications.Receiver receiver;
 
-        @Override
-        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-            if (event instanceof HandshakeEvent.Accepted accepted) {
-                from = accepted.hello().getNodeId();
-                membership.known().formats().onHandshake(from, accepted.hello().getFormatAllowed());
-                comings.info("node {} connected from {}", from, ctx.channel().remoteAddress());
-                Channel older = newest.put(from, ctx.channel());
-                if (older != null) {
-                    close(older);
-                }
-                receiver = publications.onAccepted(from);
-                membership.onAdmitted(accepted.hello());
-                connected.accept(from);
-            } else if (event instanceof HandshakeEvent.Refused refused && !isRoutine(refused.reply())) {
-                log.warn("refused a peer from {}: {}", ctx.channel().remoteAddress(), refused.reason());
+        Inbound(Channel channel, FrameInflater inflater) {
+            this.channel = channel;
+            this.inflater = inflater;
+            identity = ChannelSecurity.of(channel).identity();
+        }
+
+        /** Nothing of a handshake is looked at, and nothing of the cluster is revealed, unless it comes from a node. */
+        HelloReply validate(Hello stated) {
+            hello = stated;
+            String wrong = wrongWith(identity);
+            if (wrong != null) {
+                return refusal(wrong);
             }
+            if (hello.getRole() == ConnectionRole.PEER_CONTROL) {
+                main = newest.get(hello.getNodeId());
+                return main != null && belongsTo(main)
+                        ? main.reply
+                        : refusal("a control connection needs an established main connection of the same process");
+            }
+            reply = Capabilities.OWN.addTo(redis.addTo(validator.validatePeer(hello, membership, revisionBefore)));
+            return reply;
+        }
+
+        /** Otherwise a process that was never admitted, such as a clone of the member, could vote and promise leases. */
+        private boolean belongsTo(Inbound other) {
+            Hello asMain = hello.toBuilder().setRole(ConnectionRole.PEER).build();
+            return !other.isClosed && identity.kind() == other.identity.kind() && asMain.equals(other.hello);
         }
 
         @Override
-        protected void channelRead0(ChannelHandlerContext ctx, PeerFrame frame) {
-            if (refused) {
-                return; // What follows a malformed message and had been read with it.
-            }
-            try {
-                if (frame.hasPublications()) {
-                    receiver.onFrame(frame.getPublications());
-                } else if (!inbox.offer(from, codec.decode(from, frame))) {
-                    log.warn("dropped a message from node {}: it sends faster than this node can process", from);
+        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+            if (event instanceof HandshakeEvent.Accepted) {
+                from = hello.getNodeId();
+                if (main == null) {
+                    onMainAccepted();
+                } else {
+                    main.replaceControl(this);
                 }
-            } catch (MalformedFrameException e) {
-                refused = true;
-                log.warn("closed the connection from node {}: {}", from, e.getMessage());
-                close(ctx.channel());
+            } else if (event instanceof HandshakeEvent.Refused refused && !isRoutine(refused.reply())) {
+                log.warn("refused a peer from {}: {}", channel.remoteAddress(), refused.reason());
             }
+        }
+
+        private void onMainAccepted() {
+            membership.known().formats().onHandshake(from, hello.getFormatAllowed());
+            comings.info("node {} connected from {}", from, channel.remoteAddress());
+            Inbound older = newest.put(from, this);
+            if (older != null) {
+                older.close();
+            }
+
+            receiver = publications.onAccepted(from);
+            membership.onAdmitted(hello);
+            trafficOf.apply(from).ifPresent(traffic -> channel.pipeline().addFirst(traffic));
+            connected.accept(from);
+        }
+
+        private void replaceControl(Inbound next) {
+            if (control != null) {
+                control.close();
+            }
+            control = next;
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext ctx, PeerFrame frame) throws MalformedFrameException {
+            if (isClosed) {
+                return;
+            }
+            if (main != null) {
+                onControlFrame(frame);
+            } else if (frame.hasPublications()) {
+                receiver.onFrame(frame.getPublications());
+            } else {
+                deliver(codec.decode(from, frame));
+            }
+        }
+
+        private void onControlFrame(PeerFrame frame) throws MalformedFrameException {
+            if (frame.getSerializedSize() > 0) {
+                PeerMessage message = codec.decode(from, frame);
+                deliver(
+                        message instanceof Message.Pulse pulse
+                                ? pulse.withArrivedBytes(main.inflater.pendingBytes())
+                                : message);
+            } else if (channel.isWritable()) {
+                // An empty frame is a keep-alive.
+                channel.writeAndFlush(frame).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+            }
+        }
+
+        private void deliver(PeerMessage message) {
+            if (!inbox.offer(from, message)) {
+                log.warn("dropped a message from node {}: it sends faster than this node can process", from);
+            }
+        }
+
+        /** Nothing more is delivered from now on, so no message of an old process follows one of its successor. */
+        void close() {
+            isClosed = true;
+            replaceControl(null);
+            channel.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
+            close();
             if (receiver != null) {
                 receiver.onClosed();
             }
-            if (from >= 0 && newest.remove(from, ctx.channel())) {
+            if (newest.remove(from, this)) {
                 comings.info("node {} disconnected", from);
             }
         }
@@ -242,25 +336,19 @@ public final class PeerServer {
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             String who = from >= 0 ? "node " + from : "an unknown peer";
-            if (cause instanceof FrameException) {
-                log.warn("closed the connection of {} from {}: {}", who, remote(ctx), cause.getMessage());
+            if (cause instanceof MalformedFrameException) {
+                log.warn("closed the connection from {}: {}", who, cause.getMessage());
+            } else if (cause instanceof FrameException) {
+                log.warn("closed the connection of {} from {}: {}", who, channel.remoteAddress(), cause.getMessage());
             } else {
-                LOGGER.debug("the connection of {} from {} failed: {}", who, remote(ctx), cause.toString());
+                LOGGER.debug("the connection of {} from {} failed: {}", who, channel.remoteAddress(), cause.toString());
             }
-            close(ctx.channel());
+            close();
         }
     }
 
     /** Every start of a peer causes such a refusal. If it lasts, the outgoing link logs why it cannot connect. */
     private static boolean isRoutine(HelloReply refusal) {
         return refusal != null && refusal.getPeerRefusal() == PeerRefusal.UNCONFIRMED_PROCESS;
-    }
-
-    private static Object remote(ChannelHandlerContext ctx) {
-        return ctx.channel().remoteAddress();
-    }
-
-    private static void close(Channel channel) {
-        channel.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
 }

@@ -341,7 +341,7 @@ class PeerLinksTest {
         return new HostPort("127.0.0.1", FreePorts.find(1).get(0));
     }
 
-    private static HelloReply.Builder welcomeOfTwo() {
+    static HelloReply.Builder welcomeOfTwo() {
         return HelloReply.newBuilder()
                 .setAccepted(true)
                 .setFormatRead(2)
@@ -369,7 +369,7 @@ class PeerLinksTest {
         output.flush();
     }
 
-    private static Message append(long seq, int valueBytes) {
+    static Message append(long seq, int valueBytes) {
         List<Entry> entries = List.of(Batches.write(4, "k", "v".repeat(valueBytes), 8, seq));
         return new Message.AppendEntry(4, PREV, entries, 8, 350, 0, seq);
     }

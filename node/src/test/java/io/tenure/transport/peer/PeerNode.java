@@ -17,11 +17,13 @@ import io.tenure.transport.Network;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -56,6 +58,17 @@ public final class PeerNode implements AutoCloseable {
             PeerLinkLimits limits,
             Transport transport)
             throws BindException {
+        this(self, peers, bind, limits, transport, Optional.empty());
+    }
+
+    PeerNode(
+            NodeIdentity self,
+            SortedMap<Integer, HostPort> peers,
+            HostPort bind,
+            PeerLinkLimits limits,
+            Transport transport,
+            Optional<Executor> compressor)
+            throws BindException {
         group = transport.newGroup(1, new DefaultThreadFactory("node" + self.nodeId(), true));
         loop = group.next();
         network = new Network(loop, transport, System::nanoTime, Runnable::run);
@@ -67,9 +80,10 @@ public final class PeerNode implements AutoCloseable {
                         .distinct()
                         .toList(),
                 "a test");
-        links = new PeerLinks(network, membership, limits, new Random(self.nodeId()), this::onLinkEvent);
+        links = new PeerLinks(network, membership, limits, new Random(self.nodeId()), compressor, this::onLinkEvent);
         inbox = new PeerInbox(List.copyOf(peers.keySet()), 16, this::takeAll);
         server = new PeerServer(network, membership, inbox, links::reconnectNow);
+        server.deliverTo(links);
         // Node 2 knows no address of node 1 in these tests.
         confirm(new KnownPeer(1, 101, 5, 9), false);
         server.open(bind);

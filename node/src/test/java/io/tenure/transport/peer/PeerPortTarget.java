@@ -94,6 +94,7 @@ public final class PeerPortTarget {
     private static boolean expect(byte[] said, List<PeerMessage> expected) {
         FramedBytes<PeerFrame> frames = new FramedBytes<>(said, PeerFrame.parser(), Limits.PEER_FRAME_BYTES_MAX);
         PeerCodec codec = new PeerCodec(CoreUnderFuzz.SELF);
+        CompressedFrames blocks = new CompressedFrames(Limits.PEER_FRAME_BYTES_MAX);
         boolean isWithinMessage = false;
         for (PeerFrame frame : frames.messages()) {
             isWithinMessage &= !frame.getPublications().getLost();
@@ -104,8 +105,9 @@ public final class PeerPortTarget {
                 isWithinMessage = part.getContinued();
             }
             try {
-                if (!frame.hasPublications()) {
-                    expected.add(codec.decode(SENDER, frame));
+                PeerFrame whole = blocks.next(frame);
+                if (whole != null && !whole.hasPublications()) {
+                    expected.add(codec.decode(SENDER, whole));
                 }
             } catch (MalformedFrameException e) {
                 WatchedChannel.requireReadable(e.getMessage());

@@ -281,7 +281,7 @@ class PeerServerTest {
         return Arguments.of(spoil, reason);
     }
 
-    private static Hello.Builder helloOfTwo() {
+    static Hello.Builder helloOfTwo() {
         return Hello.newBuilder()
                 .setProtocolVersion(ProtocolVersion.CURRENT)
                 .setRole(ConnectionRole.PEER)
