@@ -3,6 +3,7 @@
 # Sourced by it; its options are variables here, and the hosts are in the arrays of deploy/ssh/common.sh. Runs on bash 3.2 and up.
 
 results=""
+reported=no
 gone="" # index of the node that was taken away and is to come back
 clients_pids=()
 
@@ -22,13 +23,22 @@ joined() { # WORD...: with commas between
   printf '%s' "$*"
 }
 
+# The SDK's log, the JVM and a login script may also write to standard output. Their lines go to standard error.
+only_answers() {
+  local line answer='^([{]".*[}]|[0-9]+|watching)$'
+  while IFS= read -r line; do
+    if [[ "$line" =~ $answer ]] || has_id "${regions[*]}" "$line"; then say "$line"; else say "$line" >&2; fi
+  done
+}
+
 client() { # INDEX ACTION [OPTION...]: the load client there
   local index="$1" action="$2" script
   shift 2
   # shellcheck disable=SC2016 # variables of the other side
   script='java="${JAVA_HOME:+$JAVA_HOME/bin/}java"; exec "$java" -Xmx512m -jar "$@"'
   on_host "$index" bash -c "$script" client "$dir/bench.jar" geo-client "$action" --cluster "$cluster" \
-    --regions "$(joined "${regions[@]}")" --region "${regions[index]}" "$@"
+    --regions "$(joined "${regions[@]}")" --region "${regions[index]}" ${layout[@]+"${layout[@]}"} \
+    --redis "${addresses[index]}:$(redis_port "${ids[index]}" "$base_port")" "$@" | only_answers
 }
 
 on_every_host() { # ACTION [OPTION...]: at the same time; the answers are in $results
@@ -81,6 +91,21 @@ read_hosts() {
   cluster="$(cluster_addresses "$base_port")"
 }
 
+# Finds mistakes in the options before anything is rented or copied. It needs only $regions, and connects to nothing.
+check_plan() {
+  local list
+  list="$(joined "${regions[@]}")"
+  [ -z "$(printf '%s\n' "${regions[@]}" | sort | uniq -d)" ] || fail "each node needs a region of its own: $list"
+  if [ -n "$leader" ]; then index_of "$leader" > /dev/null; fi
+  if [ -z "$leader" ] && has_id "${regions[*]}" "$read_leases"; then
+    fail "--read-leases names only $read_leases, so choose another region with --leader"
+  fi
+  bench geo-client check --cluster "$list" --regions "$list" --region "${regions[0]}" "--leader=$leader" \
+    --seconds "$seconds" --warmup "$warmup" ${layout[@]+"${layout[@]}"} || exit 1
+  [ -n "$out" ] || out="$root/bench/target/geo-$(basename "$inventory")-$(date -u +%Y%m%d-%H%M)"
+  if ! mkdir -p "$out" || [ ! -w "$out" ]; then fail "cannot write to $out; choose another directory with --out"; fi
+}
+
 copy_bench() {
   local i
   mkdir "$results/jar"
@@ -118,12 +143,14 @@ watch_file() { printf '%s' "$dir/watching-${regions[$1]}"; } # INDEX: there as l
 
 # Has something happen to the leader while the clients of all regions go on, and leaves the cluster whole.
 play() { # FAULT ROUND
-  local fault="$1" folder="$results/faults/$1-$2" home other next moments strike struck mended i
+  local fault="$1" folder="$results/faults/$1-$2" home victim other next moments strike struck mended i
   home="$(index_of "$leader")"
   other=$(((home + 1) % ${#ids[@]}))
   say "$fault"
   on_host "$home" bash "$node_dir/node.sh" healthy "$cluster" 90
-  client "$home" lead > /dev/null
+  client "$home" lease
+  victim="$home"
+  if [ "$fault" = holder ]; then victim="$(index_of "$(client "$home" holder)")"; fi
   mkdir "$folder"
   clients_pids=()
   for ((i = 0; i < ${#ids[@]}; i++)); do
@@ -133,11 +160,11 @@ play() { # FAULT ROUND
   done
   await_watchers "$folder"
   sleep 2 # what is usual
-  [ "$fault" = transfer ] || gone="$home"
+  [ "$fault" = transfer ] || gone="$victim"
   case "$fault" in
-    crash) moments="$(timed_on_node "$home" kill)" ;;
-    silence) moments="$(timed_on_node "$home" pause)" ;;
-    stop) moments="$(timed_on_node "$home" stop)" ;;
+    crash | holder) moments="$(timed_on_node "$victim" kill)" ;;
+    silence) moments="$(timed_on_node "$victim" pause)" ;;
+    stop) moments="$(timed_on_node "$victim" stop)" ;;
     transfer) moments="$(client "$other" lead)" ;;
   esac
   { read -r strike && read -r struck; } <<< "$moments"
@@ -145,15 +172,15 @@ play() { # FAULT ROUND
   next="$(client "$other" leader)"
   case "$fault" in
     transfer) moments="$(client "$home" lead)" ;;
-    silence) moments="$(timed_on_node "$home" resume)" ;;
-    *) moments="$(timed_on_node "$home" start)" ;;
+    silence) moments="$(timed_on_node "$victim" resume)" ;;
+    *) moments="$(timed_on_node "$victim" start)" ;;
   esac
   gone=""
   read -r mended <<< "$moments"
   sleep "$fault_seconds"
   for ((i = 0; i < ${#ids[@]}; i++)); do on_host "$i" rm -f "$(watch_file "$i")"; done
-  printf '{"fault":"%s","leader":"%s","strike":%s,"struck":%s,"mended":%s,"next":"%s"}\n' \
-    "$fault" "$leader" "$strike" "$struck" "$mended" "$next" > "$folder/fault.json"
+  printf '{"fault":"%s","leader":"%s","victim":"%s","strike":%s,"struck":%s,"mended":%s,"next":"%s"}\n' \
+    "$fault" "$leader" "${regions[victim]}" "$strike" "$struck" "$mended" "$next" > "$folder/fault.json"
   for i in "${clients_pids[@]}"; do wait "$i" || fail "a load client failed during $fault"; done
   clients_pids=()
 }
@@ -167,6 +194,7 @@ note_facts() {
   [ "$adaptive" = no ] || facts+=(--fact "timing=fitted to the distances (adaptiveTiming)")
   [ -z "$settings" ] || facts+=(--fact "further settings of the nodes=$(tr '\n' ';' < "$settings")")
   [ -z "$jvm" ] || facts+=(--fact "JVM options of the nodes=$jvm")
+  [ "${#layout[@]}" -eq 0 ] || facts+=("${layout[@]}" --fact "layout=with ${layout[*]}")
   local commit
   if commit="$(git -C "$root" rev-parse --short=12 HEAD 2> /dev/null)"; then facts+=(--fact "commit=$commit"); fi
 }
@@ -175,7 +203,7 @@ note_facts() {
 measure_load() {
   local attempt code
   for attempt in 1 2 3; do
-    on_every_host load --seconds "$seconds" --warmup "$warmup"
+    on_every_host load --seconds "$seconds" --warmup "$warmup" --run "$(date +%s)-$attempt"
     code=0
     bench geo-report --out "$out" "${facts[@]}" "$@" > "$results/report" || code=$?
     [ "$code" -ne 0 ] || return 0
@@ -184,9 +212,7 @@ measure_load() {
     say "measuring again"
     client "$(index_of "$leader")" lead > /dev/null
   done
-  mkdir -p "$out/clients"
-  cp "$@" "$out/clients"
-  fail "the leader changed each time; what the load clients said is in $out/clients"
+  fail "the leader changed each time"
 }
 
 measure() {
@@ -195,12 +221,10 @@ measure() {
   while IFS= read -r file; do files+=("$file"); done <<< "$(answers trips)"
   if [ -z "$leader" ]; then leader="$(bench geo-report --best "${files[@]}")"; fi
   say "the leader goes to $leader"
-  client "$(index_of "$leader")" lead > /dev/null
+  client "$(index_of "$leader")" lease
   say "measuring: about $(printf '%s %s\n' "$seconds" "$warmup" | awk '{ print int(12 * ($1 + $2) + 10) }') s"
   files=()
   while IFS= read -r file; do files+=("$file"); done <<< "$(answers load)"
-  [ -n "$out" ] || out="$root/bench/target/geo-$(basename "$inventory")-$(date -u +%Y%m%d-%H%M)"
-  mkdir -p "$out"
   note_facts
   # Whatever becomes of the faults, this is there.
   measure_load "${files[@]}"
@@ -213,6 +237,7 @@ measure() {
     done
     bench geo-report --out "$out" "${facts[@]}" --faults "$results/faults" --fault-seconds "$fault_seconds" "${files[@]}" > "$results/report"
   fi
+  reported=yes
   cat "$results/report"
   say "results are in $out"
 }
@@ -228,5 +253,14 @@ tidy_up() {
     say "bringing back the node that was taken away"
     on_host "$gone" bash "$node_dir/node.sh" start "${ids[gone]}" || say "it did not come back"
   fi
-  [ -z "$results" ] || rm -rf "$results"
+  [ -n "$results" ] || return 0
+  rm -rf "$results/jar"
+  if [ "$reported" = yes ] || [ -z "$(find "$results" -name '*.json')" ]; then
+    rm -rf "$results"
+  elif mkdir -p "$out/clients" && cp -R "$results/." "$out/clients"; then
+    rm -rf "$results"
+    say "the run is incomplete; what the load clients measured is in $out/clients"
+  else
+    say "the run is incomplete; what the load clients measured is in $results"
+  fi
 }

@@ -5,12 +5,6 @@
 #                                       asia-northeast1), gcp3us (us-east1, us-central1, us-west1), gcp5 (all of these), or
 #                                       a file like bench/src/main/resources/io/tenure/bench/measure/geo/gcp3.matrix
 #     [--with etcd]                     the same of etcd, which is installed if apt-get and the right to use it are there
-#     [--read-leases [all|REGION,...]]  gives read leases to the nodes in these regions (all), also reads through the Redis
-#                                       ports, and prints a verdict for each goal of read leases. The faults are then
-#                                       holder (kill -9 of the farthest holder) and crash, unless --faults names others
-#     [--early-commit]                  switches early commit on, measures SET and INCR through the SDK and the Redis ports and
-#                                       the reads that they may delay, and prints a verdict for each goal. The fault is then crash
-#     [--read-lease-prefix PREFIX]      the same measurements, with read leases for this prefix, such as config/; may be repeated
 #     [--data DIR] [--jvm-options OPTIONS]   of the nodes
 #   bench/run-geo.sh --inventory FILE   on hosts that are reached by ssh, a node and a load client on each; FILE has a line
 #                                       a host: id region address [ssh-destination [ssh-port]] [priority=N]. Copies the jars into
@@ -29,6 +23,12 @@
 #     [--settings FILE]                 further settings for every node, as in deploy/local/node0.yaml, but for where the
 #                                       leader belongs
 #   each of them
+#     [--read-leases [all|REGION,...]]  gives read leases to the nodes in these regions (all), also reads through the Redis
+#                                       ports, and prints a verdict for each goal of read leases. The faults are then
+#                                       holder (kill -9 of the farthest holder) and crash, unless --faults names others
+#     [--early-commit]                  switches early commit on, measures SET and INCR through the SDK and the Redis ports and
+#                                       the reads that they may delay, and prints a verdict for each goal. The fault is then crash
+#     [--read-lease-prefix PREFIX]      the same measurements, with read leases for this prefix, such as config/; may be repeated
 #     [--adaptive]                      Tenure's nodes fit their timing to the distances
 #     [--seconds S] [--warmup S]        windows of 10 s after 2 s
 #     [--faults A,B,...]                what happens to the leader: of crash, silence, stop, transfer and, with --local,
@@ -109,7 +109,8 @@ if [ "$mode" = --inventory ]; then
 fi
 seconds=10
 warmup=2
-faults=crash,silence,stop,transfer
+faults=default
+read_leases=""
 fault_seconds=6
 times=1
 rate=200
@@ -130,14 +131,18 @@ ssh_options=()
 gcp_options=()
 deploy_options=()
 while [ $# -gt 0 ]; do
+  case "$1" in --*=*) set -- "${1%%=*}" "${1#*=}" "${@:2}" ;; esac
   case "$mode $1" in
     *" --keep")
       keep=yes
       shift
       continue
       ;;
-    *" --read-leases" | *" --read-leases="* | *" --read-lease-prefix" | *" --read-lease-prefix="* | *" --early-commit")
-      fail "${1%%=*} needs --local"
+    *" --read-leases") case "${2:---}" in --*) set -- "$1" all "${@:2}" ;; esac ;;
+    *" --early-commit")
+      early_commit=yes
+      shift
+      continue
       ;;
     *" --adaptive")
       adaptive=yes
@@ -164,6 +169,8 @@ while [ $# -gt 0 ]; do
     *" --times") times="$2" ;;
     *" --rate") rate="$2" ;;
     *" --leader") leader="$2" ;;
+    *" --read-leases") read_leases="$2" ;;
+    *" --read-lease-prefix") prefix_options+=("$1=$2") ;;
     *" --out") out="$2" ;;
     *" --base-port") base_port="$2" ;;
     *" --settings") settings="$2" ;;
@@ -192,14 +199,32 @@ for value in "$seconds" "$warmup" "$rate"; do
 done
 number --fault-seconds "$fault_seconds" 1 600
 number --times "$times" 1 100
-[ "$faults" != none ] || faults=""
+layout=(${prefix_options[@]+"${prefix_options[@]}"}) # for the load clients and the report
+if [ "${#prefix_options[@]}" -gt 0 ]; then
+  [ "${#prefix_options[@]}" -le 8 ] || fail "--read-lease-prefix may be given at most 8 times"
+  read_leases="${read_leases:-all}"
+  deploy_options+=(--data-format 4)
+fi
+if [ "$early_commit" = yes ]; then
+  layout+=(--early-commit)
+  deploy_options+=(--early-commit)
+fi
+case "$faults:${#layout[@]}:$read_leases" in
+  none:*) faults="" ;;
+  default:0:) faults=crash,silence,stop,transfer ;;
+  default:0:*) faults=holder,crash ;;
+  default:*) faults=crash ;;
+esac
+[ -z "$read_leases" ] || layout+=("--read-leases=$read_leases")
+[ "${#layout[@]}" -eq 0 ] || deploy_options+=(--redis)
 rate="$(awk -v rate="$rate" 'BEGIN { print rate + 0 }')"
 [ "$rate" != 0 ] || fail "--rate must be greater than 0"
 [ -z "$(tr , '\n' <<< "$faults" | sort | uniq -d)" ] || fail "--faults names one twice"
 for value in ${faults//,/ }; do
   case "$value" in
     crash | silence | stop | transfer) ;;
-    *) fail "--faults knows crash, silence, stop and transfer on hosts, not '$value'" ;;
+    holder) [ -n "$read_leases" ] || fail "the fault holder needs --read-leases" ;;
+    *) fail "--faults knows crash, silence, stop, transfer and holder on hosts, not '$value'" ;;
   esac
 done
 number --base-port "$base_port" 1024 55000
@@ -244,6 +269,7 @@ on_given_hosts() {
   read_hosts
   build
   find_java
+  check_plan
   results="$(mktemp -d)"
   trap stop_hosts EXIT
   choose_settings
@@ -274,19 +300,26 @@ offer_to_delete() {
 }
 
 on_google_cloud() {
+  local planned
+  results="$(mktemp -d)"
+  trap tidy_up EXIT
+  choose_settings
+  # A dry run refuses bad options before anything is rented, and names the regions.
+  planned="$(gcp_cluster deploy --dry-run --profile geo ${deploy_options[@]+"${deploy_options[@]}"})"
   if [ "$dry_run" = yes ]; then
-    for value in make deploy delete; do gcp_cluster "$value" --dry-run; done
+    gcp_cluster make --dry-run
+    say "$planned"
+    gcp_cluster delete --dry-run
     return 0
   fi
   build
   find_java
-  results="$(mktemp -d)"
-  trap tidy_up EXIT
-  choose_settings
-  gcp_cluster check --dry-run > /dev/null # options that contradict each other, before anything is made
+  inventory="$state/inventory"
+  read -r -a regions <<< "$(sed -n 's/^node [0-9]* (\([^,]*\), .*): copying$/\1/p' <<< "$planned" | tr '\n' ' ')"
+  check_plan
+  regions=()
   trap offer_to_delete EXIT
   gcp_cluster make
-  inventory="$state/inventory"
   read_hosts
   gcp_cluster deploy --profile geo ${deploy_options[@]+"${deploy_options[@]}"}
   copy_bench

@@ -181,7 +181,7 @@ check_ports() { # BASE_PORT REDIS HTTP
 # ---------------------------------------------------------------------------------------------- java
 
 # Prints the major version of this java, or nothing if it does not run.
-java_major() { "$1" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p' | head -n 1; }
+java_major() { "$1" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p' | head -n 1 || true; }
 
 # ---------------------------------------------------------------------------------------------- certificates
 

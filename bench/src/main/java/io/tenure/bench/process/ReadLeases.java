@@ -54,6 +54,14 @@ public final class ReadLeases {
         }
     }
 
+    /** Does the same for a cluster on other hosts. */
+    public static void awaitGranted(TenureClient client) throws InterruptedException {
+        Await.await(
+                PATIENCE,
+                () -> client.members().stream().anyMatch(ReadLeases::lacksLease) ? null : Boolean.TRUE,
+                () -> "a read lease for each holder");
+    }
+
     private static boolean lacksLease(Member member) {
         return member.readLease()
                 && !member.isLeader()

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.AfterEach;
@@ -50,7 +52,7 @@ final class RunGeoIT {
                 scratch,
                 out,
                 Map.of("repo", Readme.ROOT.toString(), "JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"),
-                java.util.List.of(
+                List.of(
                         "bash",
                         "-c",
                         "\"$repo\"/bench/run-geo.sh --local near.matrix --leader a --read-leases c"
@@ -96,12 +98,18 @@ final class RunGeoIT {
     void hostsOfAnInventoryAreMeasuredAndLeftAsTheyWere() throws Exception {
         startHosts();
         hosts.writeInventory();
+        hosts.all()
+                .get(1)
+                .provide(
+                        "java",
+                        "case \"$*\" in *geo-client*) echo '12:00:00.000 WARN a log line' ;; esac\n"
+                                + ClassArchive.javaScript(ClassArchive.values()));
         String folder = scratch.resolve("tenure-geo").toString();
         String said = hosts.good(
                 "\"$repo\"/bench/run-geo.sh --inventory inventory --leader region-1 --base-port " + hosts.basePort()
                         + " --dir " + folder + " --adaptive --faults crash --fault-seconds 1" + SHORT + NODE,
                 Map.of());
-        assertThat(said).contains("the leader goes to region-1", "## Tenure, leader in region-1");
+        assertThat(said).contains("the leader goes to region-1", "## Tenure, leader in region-1", "WARN a log line");
         assertThat(results().at("/systems/0/figures")).hasSize(FIGURES);
         assertThat(results().at("/systems/0/troubles")).isEmpty();
         assertThat(results().at("/plan/load").asText()).isEqualTo("windows of 0.5 s after 0.2 s of warm-up");
@@ -135,24 +143,63 @@ final class RunGeoIT {
                 "PATH", Readme.ROOT.resolve("deploy/gcp/test").toString());
         String run = "\"$repo\"/bench/run-geo.sh --gcp --name tenure --user " + hosts.user() + " --base-port "
                 + hosts.basePort() + " --faults silence --fault-seconds 4" + SHORT + NODE;
-        String said = hosts.good(run, environment);
+        Map<String, String> mistakes = Map.of(
+                " --leader nowhere", "there is no host in region nowhere",
+                " --read-leases nowhere", "--read-leases takes all, or some of us-east1, ",
+                " --zones us-east1-b,us-east1-c", "each node needs a region of its own");
+        for (Map.Entry<String, String> mistake : mistakes.entrySet()) {
+            Shell refused = hosts.run(run + mistake.getKey(), environment);
+            assertThat(refused.exitCode()).isEqualTo(1);
+            assertThat(refused.output()).contains(mistake.getValue());
+            assertThat(scratch.resolve("calls")).as("of gcloud").doesNotExist();
+        }
+
+        String said =
+                hosts.good(run + " --early-commit --read-lease-prefix config/ --seconds 2 --warmup 0", environment);
         assertThat(said)
                 .contains(
                         "node 2 stopped",
                         "the machines are still there, and cost money; this deletes them: deploy/gcp/cluster.sh");
-        assertThat(results().at("/systems/0/figures")).hasSize(FIGURES);
+        assertThat(results().at("/systems/0/figures"))
+                .filteredOn(figures -> figures.get("line").asText().startsWith("GET of leased keys"))
+                .hasSize(6);
+        assertThat(results().at("/goals"))
+                .isNotEmpty()
+                .allSatisfy(goal -> assertThat(goal.get("measured").isNumber())
+                        .as("%s", goal)
+                        .isTrue());
+        assertThat(hosts.all().get(0).root().resolve("etc/tenure/node0.yaml"))
+                .content()
+                .contains("earlyCommit: true");
+        assertThat(hosts.all().get(0).root().resolve("var/lib/tenure/logs_node_0/configuration.txt"))
+                .content()
+                .containsIgnoringCase("prefix");
         assertThat(results().at("/systems/0/timelines")).hasSize(1);
         assertThat(hosts.clientPorts()).noneMatch(LoopbackHost::isTaken);
         assertThat(scratch.resolve("things")).isNotEmptyFile();
 
-        Shell failed = hosts.run(run + " --delete --leader nowhere", environment);
+        hosts.all().get(0).provide("java", "exit 1");
+        Shell failed = hosts.run(run + " --delete", environment);
         assertThat(failed.exitCode()).isEqualTo(1);
-        assertThat(failed.output())
-                .contains("there is no host in region nowhere")
-                .doesNotContain("copying");
+        assertThat(failed.output()).contains("needs Java 17 or later");
         assertThat(scratch.resolve("things"))
                 .as("nothing that costs money is left after a failure")
                 .isEmptyFile();
+    }
+
+    @Test
+    void measurementsOutliveARunThatFails() throws Exception {
+        String script = """
+                . "$repo"/deploy/ssh/common.sh; . "$repo"/bench/geo-hosts.sh
+                results=results out=out; mkdir results; echo measured > results/a.load.json; tidy_up
+                """;
+        Shell ended = Shell.run(
+                scratch,
+                scratch.resolve("said"),
+                Map.of("repo", Readme.ROOT.toString()),
+                List.of("bash", "-c", script));
+        assertThat(ended.output()).contains("out/clients");
+        assertThat(scratch.resolve("out/clients/a.load.json")).hasContent("measured");
     }
 
     /** A machine that is busy makes most take longer, but hardly all of them. */

@@ -1,11 +1,13 @@
 package io.tenure.bench.measure.geo;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.client.TenureClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -22,7 +24,9 @@ import picocli.CommandLine.Spec;
             "trips: measures the way to each node; load: measures the cluster; watch: makes the file --while, then reads"
                     + " and writes until it is gone, and tells when that succeeded, after a line that says when it begins.",
             "lead: has the node in --region lead, and prints when it began to and when it did, in milliseconds since 1970;"
-                    + " leader: prints the region of the node that leads."
+                    + " leader: prints the region of the node that leads.",
+            "check: only checks the options; lease: does as lead, and sets the read leases; holder: prints the region"
+                    + " of the farthest holder of a read lease."
         })
 public final class GeoClientCommand implements Callable<Integer> {
     private enum Action {
@@ -30,10 +34,13 @@ public final class GeoClientCommand implements Callable<Integer> {
         LEAD,
         LOAD,
         WATCH,
-        LEADER
+        LEADER,
+        CHECK,
+        LEASE,
+        HOLDER
     }
 
-    @Parameters(paramLabel = "ACTION", description = "trips, lead, load, watch or leader")
+    @Parameters(paramLabel = "ACTION", description = "trips, lead, load, watch, leader, check, lease or holder")
     private Action action;
 
     @Option(names = "--cluster", paramLabel = "H:P,...", required = true, split = ",", description = "nodes, by id")
@@ -60,6 +67,18 @@ public final class GeoClientCommand implements Callable<Integer> {
     @Option(names = "--rate", paramLabel = "R", description = "operations per second of watch (${DEFAULT-VALUE})")
     private double opsPerSecond = 200;
 
+    @Option(names = "--leader", paramLabel = "REGION", description = "for check: where the leader will be")
+    private String leader = "";
+
+    @Option(names = "--redis", paramLabel = "H:P", description = "the Redis port of this region's node")
+    private String redisAddress;
+
+    @Option(names = "--run", paramLabel = "ID", description = "the same for all clients of one load, and new each time")
+    private String runId;
+
+    @Mixin
+    private LayoutOptions layout;
+
     @Spec
     private CommandSpec spec;
 
@@ -73,6 +92,8 @@ public final class GeoClientCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--seconds and --rate must be greater than 0, and --warmup not negative");
         }
+        layout.checkPrefixes(seconds);
+        List<String> holders = layout.holders(regions, action == Action.LEASE ? region : leader);
         RegionClient client = new RegionClient(region, regions, cluster);
         switch (action) {
             case TRIPS ->
@@ -83,11 +104,31 @@ public final class GeoClientCommand implements Callable<Integer> {
                 client.lead(region);
                 System.out.println(System.currentTimeMillis());
             }
-            case LOAD -> print(client.load(warmupSeconds, seconds));
+            case CHECK -> {}
+            case LEASE -> {
+                client.lead(region);
+                client.grantReadLeases(holders, layout.fastWrites().prefixes());
+            }
+            case HOLDER -> System.out.println(client.farthest(holders));
+            case LOAD -> print(load(client, holders));
             case WATCH -> print(client.watch(opsPerSecond, file, secondsMax));
             case LEADER -> System.out.println(client.leader());
         }
         return 0;
+    }
+
+    private ClientResults load(RegionClient host, List<String> holders) throws IOException, InterruptedException {
+        if (holders.isEmpty() && !layout.fastWrites().inUse()) {
+            return host.load(warmupSeconds, seconds);
+        }
+        if (redisAddress == null || runId == null) {
+            throw new ParameterException(
+                    spec.commandLine(), "with early commit or read leases, load needs --redis and --run");
+        }
+        GeoPlan plan = new GeoPlan(warmupSeconds, seconds, List.of(), 0, 0, holders, layout.fastWrites());
+        try (TenureClient client = host.connect()) {
+            return new RegionLoad(host, client, plan, redisAddress, runId).run();
+        }
     }
 
     private static void print(Object results) throws IOException {

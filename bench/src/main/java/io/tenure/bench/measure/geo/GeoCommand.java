@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -104,26 +105,8 @@ public final class GeoCommand implements Callable<Integer> {
     @Option(names = "--adaptive", description = "Tenure's nodes fit their timing to the distances (adaptiveTiming)")
     private boolean adaptive;
 
-    @Option(
-            names = "--read-leases",
-            paramLabel = "all|REGION,...",
-            arity = "0..1",
-            fallbackValue = "all",
-            description =
-                    "give read leases to the nodes in these regions (all), and compare the results with the goals of read leases")
-    private String readLeases;
-
-    @Option(
-            names = "--early-commit",
-            description = "switch early commit on, and compare the results with the goals of fast writes")
-    private boolean earlyCommit;
-
-    @Option(
-            names = "--read-lease-prefix",
-            paramLabel = "PREFIX",
-            description =
-                    "give read leases for this prefix to all nodes, or to those of --read-leases. It may be repeated, and the first one is measured")
-    private List<String> prefixes = new ArrayList<>();
+    @Mixin
+    private LayoutOptions layout;
 
     @Option(names = "--jvm-options", paramLabel = "OPTIONS", description = "added to the JVM options of the nodes")
     private String jvmOptions = "";
@@ -134,10 +117,7 @@ public final class GeoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Matrix matrix = matrix();
-        checkPrefixes();
-        if (readLeases == null && !prefixes.isEmpty()) {
-            readLeases = "all";
-        }
+        layout.checkPrefixes(seconds);
         if (leader != null && !matrix.regions().contains(leader)) {
             throw usage("--leader must be one of " + String.join(", ", matrix.regions()) + ", not " + leader);
         }
@@ -227,40 +207,12 @@ public final class GeoCommand implements Callable<Integer> {
         }
     }
 
-    private void checkPrefixes() {
-        for (String prefix : prefixes) {
-            if (!prefix.matches("[A-Za-z0-9/:._-]{1,64}")) {
-                throw usage("--read-lease-prefix takes 1 to 64 letters, digits and characters of /:._-, not '" + prefix
-                        + "'");
-            }
-            if (FastWrites.OTHER_PREFIXES.stream()
-                    .anyMatch(other -> other.startsWith(prefix) || prefix.startsWith(other))) {
-                throw usage("--read-lease-prefix " + prefix + " overlaps the benchmark's other keys "
-                        + FastWrites.OTHER_PREFIXES + "; choose another, such as config/");
-            }
-        }
-        if (!prefixes.isEmpty() && seconds < 2) {
-            throw usage("--read-lease-prefix needs --seconds 2 or more, because the prefix gets one write a second");
-        }
-    }
-
     private String home(Matrix matrix) {
         return leader != null ? leader : matrix.roundTrips().bestLeader();
     }
 
     private List<String> holders(Matrix matrix) {
-        if (readLeases == null) {
-            return List.of();
-        }
-        List<String> named = readLeases.equals("all") ? matrix.regions() : List.of(readLeases.split(",", -1));
-        if (!matrix.regions().containsAll(named)) {
-            throw usage("--read-leases takes all, or some of " + String.join(", ", matrix.regions()) + ", not "
-                    + readLeases);
-        }
-        if (named.stream().allMatch(home(matrix)::equals)) {
-            throw usage("--read-leases must name a region other than the leader's, which is " + home(matrix));
-        }
-        return named.stream().distinct().toList();
+        return layout.holders(matrix.regions(), home(matrix));
     }
 
     /** For one system only: relays whose nodes are gone look for them again and again, which would slow down the next one. */
@@ -315,24 +267,18 @@ public final class GeoCommand implements Callable<Integer> {
                     .flatMap(fault -> Collections.nCopies(times, fault).stream())
                     .toList();
             return new GeoPlan(
-                    warmupSeconds,
-                    seconds,
-                    faults,
-                    faultSeconds,
-                    opsPerSecond,
-                    holders(matrix),
-                    new FastWrites(earlyCommit, prefixes));
+                    warmupSeconds, seconds, faults, faultSeconds, opsPerSecond, holders(matrix), layout.fastWrites());
         } catch (IllegalArgumentException e) {
             throw usage(e.getMessage());
         }
     }
 
     private List<Fault> faults(Matrix matrix) {
-        if (faultNames == null && (earlyCommit || !prefixes.isEmpty())) {
+        if (faultNames == null && layout.fastWrites().inUse()) {
             return List.of(Faults.CRASH);
         }
         if (faultNames == null) {
-            return readLeases == null ? Faults.of(matrix) : List.of(holderCrash(matrix), Faults.CRASH);
+            return holders(matrix).isEmpty() ? Faults.of(matrix) : List.of(holderCrash(matrix), Faults.CRASH);
         }
         return faultNames.equals(List.of("none"))
                 ? List.of()
@@ -344,7 +290,8 @@ public final class GeoCommand implements Callable<Integer> {
             return holderCrash(matrix);
         }
         Fault fault = Faults.named(List.of(name)).get(0);
-        if ((readLeases != null || earlyCommit) && (fault == Faults.PARTITION || fault == Faults.CUTS)) {
+        if ((!holders(matrix).isEmpty() || layout.fastWrites().inUse())
+                && (fault == Faults.PARTITION || fault == Faults.CUTS)) {
             // The client addresses in the log would lead around the cut; see TenureSystem.advertiseRelays.
             throw usage("the fault " + name
                     + " cannot be combined with --read-leases, --read-lease-prefix or --early-commit");
@@ -369,9 +316,11 @@ public final class GeoCommand implements Callable<Integer> {
     private ClusterPlan nodes(int number, Path folder) {
         List<String> options = new ArrayList<>(JvmOptions.deployed(number));
         options.addAll(JvmOptions.split(jvmOptions));
-        List<String> settings = new ArrayList<>(
-                List.of("profile: geo", TenureSystem.ADAPTIVE + adaptive, "earlyCommit: " + earlyCommit));
-        if (!prefixes.isEmpty()) {
+        List<String> settings = new ArrayList<>(List.of(
+                "profile: geo",
+                TenureSystem.ADAPTIVE + adaptive,
+                "earlyCommit: " + layout.fastWrites().earlyCommit()));
+        if (!layout.fastWrites().prefixes().isEmpty()) {
             settings.add(ClusterPlan.FORMAT_4);
         }
         return new ClusterPlan(number, ClusterPlan.nodeJarOfThisBuild(), folder, settings, options);

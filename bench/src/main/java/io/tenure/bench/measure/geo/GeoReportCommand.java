@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -58,6 +59,9 @@ public final class GeoReportCommand implements Callable<Integer> {
 
     @Option(names = "--fact", paramLabel = "NAME=TEXT", description = "on how it was measured; several")
     private Map<String, String> facts = new LinkedHashMap<>();
+
+    @Mixin
+    private LayoutOptions layout;
 
     @Override
     public Integer call() throws IOException {
@@ -108,6 +112,8 @@ public final class GeoReportCommand implements Callable<Integer> {
         plan.put("date", LocalDate.now(ZoneOffset.UTC).toString());
         plan.putAll(facts);
         SystemNote note = new SystemNote(TenureSystem.NAME, TenureSystem.version(), TenureSystem.SETTINGS, List.of());
+        SystemResults system = new SystemResults(
+                note, leader, figures, timelines(), troubles, layout.holders(trips.regions(), ""), layout.fastWrites());
         return new GeoResults(
                 "Across regions: " + String.join(", ", trips.regions()),
                 "each on a host of its own",
@@ -115,9 +121,9 @@ public final class GeoReportCommand implements Callable<Integer> {
                 trips,
                 hosts,
                 plan,
-                List.of(new SystemResults(note, leader, figures, timelines(), troubles, List.of(), FastWrites.OFF)),
+                List.of(system),
                 List.of("Nobody was cut off: that is what --local is for."),
-                List.of());
+                system.fastWrites().inUse() ? Goals.ofFastWrites(system, trips) : Goals.of(system, trips));
     }
 
     /** In the order in which they were played. */

@@ -9,10 +9,11 @@ import java.util.concurrent.TimeUnit;
 /**
  * What {@code bench/run-geo.sh} had happen to a leader on a host; times in milliseconds since 1970, by the clock of a host.
  *
+ * @param victim region of the node that it happened to
  * @param struck when it had been done
  * @param next region of the node that led just before it was mended
  */
-record PlayedFault(String fault, String leader, long strike, long struck, long mended, String next) {
+record PlayedFault(String fault, String leader, String victim, long strike, long struck, long mended, String next) {
     /**
      * Puts it together with what clients saw.
      *
@@ -38,7 +39,9 @@ record PlayedFault(String fault, String leader, long strike, long struck, long m
                 seen.add(moments.seen(client.region(), kind, client.operations(), client.firstError()));
             }
         }
-        String description = Faults.named(List.of(fault)).get(0).description();
+        String description = fault.equals(HolderCrash.NAME)
+                ? new HolderCrash(victim).description()
+                : Faults.named(List.of(fault)).get(0).description();
         return moments.timeline(fault, description, leader, next, seen);
     }
 }

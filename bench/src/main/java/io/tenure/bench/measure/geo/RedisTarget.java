@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Deque;
@@ -16,20 +17,25 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Sends commands to a Redis port on this machine. Like a pooled Redis client, it has one command in flight on each connection. Keys and
+ * Sends commands to a Redis port. Like a pooled Redis client, it has one command in flight on each connection. Keys and
  * values must be ASCII without line breaks, as those of a load are.
  */
 final class RedisTarget implements Target {
     private static final int TIMEOUT_MILLIS = 20_000;
 
-    private final int port;
+    private final InetSocketAddress address;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Deque<Connection> idle = new ConcurrentLinkedDeque<>();
 
     private record Connection(Socket socket, BufferedReader in) {}
 
+    /** For a port of this machine. */
     RedisTarget(int port) {
-        this.port = port;
+        this(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    }
+
+    RedisTarget(InetSocketAddress address) {
+        this.address = address;
     }
 
     @Override
@@ -61,7 +67,7 @@ final class RedisTarget implements Target {
     }
 
     private Connection connect() throws IOException {
-        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        Socket socket = new Socket(address.getAddress(), address.getPort());
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(TIMEOUT_MILLIS);
         return new Connection(

@@ -5,9 +5,12 @@ import io.tenure.bench.load.LoadRun;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.load.TenureTarget;
 import io.tenure.bench.process.Await;
+import io.tenure.bench.process.ReadLeases;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.TenureClient;
+import io.tenure.client.members.Member;
+import io.tenure.client.members.MemberChange;
 import io.tenure.protocol.HostPort;
 import java.io.IOException;
 import java.net.Socket;
@@ -15,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -39,6 +43,42 @@ final class RegionClient {
         this.region = region;
         this.regions = regions;
         this.addresses = addresses;
+    }
+
+    String region() {
+        return region;
+    }
+
+    List<String> regions() {
+        return regions;
+    }
+
+    /** Gives read leases to exactly these regions. Machines that were kept may have others from an earlier run. */
+    void grantReadLeases(List<String> holders, List<String> prefixes) throws InterruptedException {
+        try (TenureClient client = connect()) {
+            if (!prefixes.isEmpty()) {
+                client.upgradeFormat(4);
+            }
+            for (Member member : client.members()) {
+                var update = MemberChange.update(member.id());
+                if (holders.contains(regions.get(member.id()))) {
+                    client.changeMembers(
+                            prefixes.isEmpty() ? update.withReadLease(true) : update.withReadLeasePrefixes(prefixes));
+                } else if (member.readLease()) {
+                    client.changeMembers(update.withReadLease(false));
+                }
+            }
+            ReadLeases.awaitGranted(client);
+        }
+    }
+
+    /** Of these regions, the one that is farthest from this host. There must be another than its own. */
+    String farthest(List<String> candidates) throws IOException {
+        List<Double> trips = roundTrips();
+        return candidates.stream()
+                .filter(other -> !other.equals(region))
+                .max(Comparator.comparing(other -> trips.get(regions.indexOf(other))))
+                .orElseThrow();
     }
 
     /** Milliseconds to connect to each node, which takes one round trip; medians. */
@@ -81,7 +121,7 @@ final class RegionClient {
         }
     }
 
-    private TenureClient connect() {
+    TenureClient connect() {
         return TenureClient.connect(ClientOptions.of(String.join(",", addresses)));
     }
 
@@ -100,7 +140,7 @@ final class RegionClient {
     }
 
     /** The leader's region, once somebody tells it: a node that is busy may not answer in time. */
-    private String leader(TenureClient client) throws InterruptedException {
+    String leader(TenureClient client) throws InterruptedException {
         int leader = Await.await(
                 PATIENCE,
                 () -> client.status().leader().stream().boxed().findFirst().orElse(null),
@@ -112,7 +152,6 @@ final class RegionClient {
     ClientResults load(double warmupSeconds, double seconds) throws IOException, InterruptedException {
         warmUp(warmupSeconds + seconds);
         List<RegionFigures> figures = new ArrayList<>();
-        List<String> troubles = new ArrayList<>();
         Set<String> leaders = new LinkedHashSet<>();
         for (Line line : Line.TENURE) {
             TenureClient client = connect();
@@ -121,12 +160,21 @@ final class RegionClient {
                 LoadRun run = new LoadRun(GeoPlan.of(line), List.of(target));
                 LoadReport report = run.run(warmupSeconds, seconds);
                 leaders.add(leader(client));
-                if (report.latencies().getTotalCount() == 0) {
-                    troubles.add(line.name() + ": no operation of clients in " + region
-                            + " succeeded; the first failure: " + run.firstError());
-                } else {
-                    figures.add(RegionFigures.of(region, line, report, run.firstError()));
-                }
+                figures.add(RegionFigures.of(region, line, report, run.firstError()));
+            }
+        }
+        return results(figures, leaders);
+    }
+
+    ClientResults results(List<RegionFigures> measured, Set<String> leaders) throws IOException {
+        List<RegionFigures> figures = new ArrayList<>();
+        List<String> troubles = new ArrayList<>();
+        for (RegionFigures each : measured) {
+            if (each.operations() == 0) {
+                troubles.add(each.line() + ": no operation of clients in " + region + " succeeded; the first failure: "
+                        + each.firstError());
+            } else {
+                figures.add(each);
             }
         }
         if (leaders.size() > 1) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class PlayedFaultTest {
     private static final long MILLI = 1_000_000;
 
-    private final PlayedFault crash = new PlayedFault("crash", "a", 10_000, 10_010, 14_000, "b");
+    private final PlayedFault crash = new PlayedFault("crash", "a", "a", 10_000, 10_010, 14_000, "b");
 
     /** Writes every 10 ms but from {@code quietFrom} to {@code quietTo}. */
     private static ClientWatch client(String region, long begin, long end, long quietFrom, long quietTo) {

@@ -1,0 +1,142 @@
+package io.tenure.bench.measure.geo;
+
+import io.tenure.bench.load.LoadReport;
+import io.tenure.bench.load.LoadRun;
+import io.tenure.bench.load.Preload;
+import io.tenure.bench.load.Target;
+import io.tenure.bench.load.Workload;
+import io.tenure.bench.process.Await;
+import io.tenure.bench.process.ReadLeases;
+import io.tenure.client.TenureClient;
+import io.tenure.protocol.HostPort;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+
+/** One host's share of the loads that measure early commit and read leases. All hosts begin each window together. */
+final class RegionLoad {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final int WARMUP_WINDOWS = 4;
+
+    /** Reads at a holder are slower while their key is being written, so they are measured beside a few writes. */
+    private static final Line BACKGROUND_WRITES = new Line(
+            "SET in the background",
+            Workload.SET,
+            Line.SET.reads(),
+            1,
+            Line.SET.outstanding(),
+            Line.SET.floor(),
+            Line.Access.DEFAULT.atLeader());
+
+    private final RegionClient host;
+    private final TenureClient client;
+    private final GeoPlan plan;
+    private final String redisAddress;
+    private final String runId;
+    private final Set<String> leaders = new LinkedHashSet<>();
+
+    /** {@code runId} is the same on all hosts, and differs from that of every earlier run on this cluster. */
+    RegionLoad(RegionClient host, TenureClient client, GeoPlan plan, String redisAddress, String runId) {
+        this.host = host;
+        this.client = client;
+        this.plan = plan;
+        this.redisAddress = redisAddress;
+        this.runId = runId;
+    }
+
+    ClientResults run() throws IOException, InterruptedException {
+        String leader = host.leader(client);
+        leaders.add(leader);
+        List<List<Line>> windows = windows().stream()
+                .map(lines -> lines.stream()
+                        .filter(line -> line.regions(host.regions(), leader).contains(host.region()))
+                        .toList())
+                .toList();
+        warmUp(windows.stream().flatMap(List::stream).toList());
+        List<RegionFigures> figures = new ArrayList<>();
+        for (int window = 0; window < windows.size(); window++) {
+            ReadLeases.awaitGranted(client);
+            awaitOtherHosts(window);
+            figures.addAll(measure(windows.get(window)));
+            leaders.add(host.leader(client));
+        }
+        figures.removeIf(each -> each.line().equals(BACKGROUND_WRITES.name()));
+        return host.results(figures, leaders);
+    }
+
+    private List<List<Line>> windows() {
+        if (plan.fastWrites().inUse()) {
+            return plan.fastWrites().windows();
+        }
+        return List.of(
+                List.of(Line.SET),
+                Stream.concat(Line.LOCAL_READS.stream(), Stream.of(BACKGROUND_WRITES))
+                        .toList(),
+                List.of(Line.QUORUM_GET, BACKGROUND_WRITES));
+    }
+
+    /** The measured loads are too light to get their code compiled. Meanwhile, the SDK finds the nearest node. */
+    private void warmUp(List<Line> lines) throws IOException, InterruptedException {
+        for (Line line : lines) {
+            if (line.workload() == Workload.GET) {
+                Preload.run(GeoPlan.of(line), List.of(new SharedClient(client, Line.SET)));
+            }
+        }
+        for (int window = 1; window <= WARMUP_WINDOWS; window++) {
+            int factor = window;
+            measure(lines.stream()
+                    .map(line -> line.withPace(line.opsPerSecond() * factor))
+                    .toList());
+        }
+    }
+
+    /** Otherwise, the writes of a host that is late would fall into the window without writes. */
+    private void awaitOtherHosts(int window) throws InterruptedException {
+        String key = "window-" + runId + "-" + window;
+        String all = Integer.toString(host.regions().size());
+        client.add(key, 1);
+        Await.await(
+                PATIENCE,
+                () -> client.get(key).filter(all::equals).orElse(null),
+                () -> "the load clients of the other regions");
+    }
+
+    private List<RegionFigures> measure(List<Line> lines) throws InterruptedException {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            List<Callable<RegionFigures>> loads = new ArrayList<>();
+            lines.forEach(line -> loads.add(() -> measure(line)));
+            List<RegionFigures> figures = new ArrayList<>();
+            for (Future<RegionFigures> each : threads.invokeAll(loads)) {
+                figures.add(each.get());
+            }
+            return figures;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause().getMessage(), e);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private RegionFigures measure(Line line) throws IOException, InterruptedException {
+        // Loads of exactly the same pace would meet in each of their operations, or in none.
+        double pace = line.opsPerSecond() * ThreadLocalRandom.current().nextDouble(1, 1.05);
+        try (Target target = line.access().client() == Line.Client.REDIS
+                ? new RedisTarget(HostPort.parse(redisAddress).resolve())
+                : new SharedClient(client, line)) {
+            LoadRun run = new LoadRun(GeoPlan.of(line.withPace(pace)), List.of(target));
+            LoadReport report = run.run(plan.warmupSeconds(), plan.seconds());
+            return RegionFigures.of(host.region(), line, report, run.firstError());
+        }
+    }
+}
