@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.google.protobuf.ByteString;
+import io.tenure.cli.keys.AskOption;
 import io.tenure.client.FakeCluster;
+import io.tenure.client.RequestId;
 import io.tenure.command.CommandOutput;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -77,6 +79,17 @@ class KvTest {
                 request.hasSet() ? ClientReply.newBuilder().setOutcome(Outcome.SESSION_EXPIRED) : null;
         assertThat(kv("set", "a", "1", "--ask", "77.4.3")).isEqualTo(3);
         assertThat(err.toString()).contains("read the key").doesNotContain("--ask");
+    }
+
+    @Test
+    void theLongestRequestIdThatIsPrintedIsAccepted() {
+        String advice = AskOption.advice(new RequestId((1L << 62) - 1, 4, 3, "a", "1"));
+        cluster.script = (node, request) -> request.hasSet() ? FakeCluster.SILENCE : null;
+        String id = advice.substring(advice.lastIndexOf(' ') + 1);
+        assertThat(kv("set", "a", "1", "--timeout", "200ms", "--ask", id)).isEqualTo(3);
+        assertThat(err.toString()).contains(advice);
+        assertThat(kv("set", "a", "1", "--ask", "9999999999999999999.4.3")).isEqualTo(1);
+        assertThat(err.toString()).contains("not a request ID");
     }
 
     @Test
@@ -457,7 +470,7 @@ class KvTest {
                 "get a --since 5|kv: --since requires --read session and a log index of 0 or more",
                 "get a -o xml|kv: Invalid value for option '--output': expected one of [TEXT, JSON]"
                         + " (case-insensitive) but was 'xml'",
-                "get a --timeout 5|kv: Invalid value for option '--timeout': '5' is not a duration; use an integer of up to 8 digits and a unit (ms, s, m, h or d), such as 5s",
+                "get a --timeout 5|kv: Invalid value for option '--timeout': '5' is not a duration; use units (d, h, m, s, ms) as in 5s or 1h30m, for whole milliseconds up to 99999999d",
                 "get a --timeout 0s|kv: timeout is 0 ms; it must be 1 ms to 1 day",
                 "get a --cluster nowhere|kv: \"nowhere\" has no port; write host:port",
                 "get a --cluster h:1,|kv: \"\" has no port; write host:port",

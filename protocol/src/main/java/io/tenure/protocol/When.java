@@ -1,16 +1,13 @@
 package io.tenure.protocol;
 
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.temporal.ChronoUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
 
 /** A state of the store, as a user names it in {@code kv} or over HTTP. */
 public sealed interface When {
     /** The accepted forms, for help texts and errors. */
-    String FORMS = "a revision, an age such as 10m, a time with a zone such as 2026-03-01T14:30:00Z, or now";
+    String FORMS = "a revision, an age such as 1h30m, a time with a zone such as 2026-03-01T14:30:00Z,"
+            + " a Unix time such as @1772375400, or now";
 
     /** The state that has every acknowledged write. */
     record Now() implements When {}
@@ -33,22 +30,19 @@ public sealed interface When {
         if (text.matches("[0-9]{1,18}")) {
             return new Revision(Long.parseLong(text));
         }
-        Matcher age = Pattern.compile("([0-9]{1,8})(ms|s|m|h|d)").matcher(text);
-        if (age.matches()) {
-            ChronoUnit unit = switch (age.group(2)) {
-                case "ms" -> ChronoUnit.MILLIS;
-                case "s" -> ChronoUnit.SECONDS;
-                case "m" -> ChronoUnit.MINUTES;
-                case "h" -> ChronoUnit.HOURS;
-                default -> ChronoUnit.DAYS;
-            };
-            return new Time(now.minus(Long.parseLong(age.group(1)), unit));
+        Optional<Instant> time = DurationText.parse(text.replaceFirst(" ago$", ""))
+                .map(now::minus)
+                .or(() -> TimeText.parse(text));
+        if (time.isPresent()) {
+            return new Time(time.get());
         }
-        try {
-            return new Time(OffsetDateTime.parse(text).toInstant());
-        } catch (DateTimeException e) {
-            throw new IllegalArgumentException("'" + OneLine.of(text, 100) + "' is not " + FORMS, e);
+        String problem = "is not ";
+        if (text.matches("\\d{4}-\\d\\d-\\d\\d")) {
+            problem = "has no time of day (a time with spaces needs quotes); use ";
+        } else if (TimeText.parse(text.replaceFirst(" [A-Z]{3,5}$", "") + 'Z').isPresent()) {
+            problem = "needs Z, UTC or an offset such as +05:30 as its zone; use ";
         }
+        throw new IllegalArgumentException("'" + OneLine.of(text, 100) + "' " + problem + FORMS);
     }
 
     /** Returns the time for a request. Times that no node can have seen are moved to the nearest that a request can have. */

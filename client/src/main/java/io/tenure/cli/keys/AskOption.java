@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 
 /** Sends a write, or retries one whose outcome was unknown under its original request ID. */
 public final class AskOption {
-    private static final Pattern NAME = Pattern.compile("[1-9]\\d{0,17}\\.\\d{1,18}\\.[1-9]\\d{0,17}");
+    private static final Pattern NAME = Pattern.compile("[1-9]\\d{0,18}\\.\\d{1,19}\\.[1-9]\\d{0,18}");
 
     @Option(
             names = "--ask",
@@ -43,7 +43,8 @@ public final class AskOption {
     }
 
     private long[] parts() throws IOException {
-        if (!NAME.matcher(name).matches()) {
+        if (!NAME.matcher(name).matches()
+                || Stream.of(name.split("\\.")).anyMatch(part -> Long.parseUnsignedLong(part) < 0)) {
             throw new IOException("'" + name
                     + "' is not a request ID; --ask needs the three numbers that kv printed, such as 4294967297.1.1");
         }

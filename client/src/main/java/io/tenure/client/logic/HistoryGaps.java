@@ -30,7 +30,15 @@ public final class HistoryGaps {
 
     /** Returns the error message for a revision that the cluster has not reached. */
     public static String explainFuture(long revision, long current) {
-        return "revision " + revision + " is in the future; the current revision is " + current;
+        return "revision " + revision + " is in the future; the current revision is " + current
+                + unixTimeHint(revision);
+    }
+
+    /** A busy cluster reaches such revisions, so the number is never taken for a time. */
+    private static String unixTimeHint(long revision) {
+        return Long.toString(revision).matches("[12]\\d{9}(\\d{3})?")
+                ? "; if you mean a Unix time, write @" + revision
+                : "";
     }
 
     /** Returns the error message for a request that has ended in this gap. */
@@ -49,7 +57,8 @@ public final class HistoryGaps {
                     + (gap.hasBefore()
                             ? "; the history continues at revision "
                                     + gap.getBefore().getRevision()
-                            : " and before");
+                            : " and before")
+                    + unixTimeHint(request.getChanges().getUntilRevision());
         }
         String wanted = request.hasScan()
                 ? "revision " + request.getScan().getRevision()
@@ -61,7 +70,8 @@ public final class HistoryGaps {
                     default -> " is not in the history";
                 }
                 + (gap.hasBefore() ? "; the nearest earlier state is " + describe(gap.getBefore()) : "")
-                + (gap.hasAfter() ? "; the nearest later state is " + describe(gap.getAfter()) : "");
+                + (gap.hasAfter() ? "; the nearest later state is " + describe(gap.getAfter()) : "")
+                + unixTimeHint(request.getScan().getRevision());
     }
 
     private static String describe(PastMoment moment) {

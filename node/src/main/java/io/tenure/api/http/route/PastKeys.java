@@ -24,10 +24,14 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** Serves one {@code GET} of {@code /keys} or {@code /keys/KEY} that has the parameter {@code at}. Confined to the HTTP thread. */
 record PastKeys(Request request, HistoryCalls history) {
     private static final String REVISION_HEADER = "tenure-revision";
+
+    /** A plus sign that is not percent-encoded, as in the zone +01:00, arrives as a space. */
+    private static final Pattern LOST_PLUS = Pattern.compile("^([\\d-]{10}[Tt ][\\d:.,]{5,18} ?(?:UTC|GMT)?) (?=\\d)");
 
     static boolean isRequested(Request request) {
         return request.text("at").isPresent();
@@ -76,8 +80,8 @@ record PastKeys(Request request, HistoryCalls history) {
     private CompletableFuture<Long> revision(KeySpan span) {
         When when;
         try {
-            // A plus sign that is not percent-encoded, as in the zone +01:00, arrives as a space.
-            when = When.parse(request.text("at").orElseThrow().replaceFirst(" (?=\\d\\d:\\d\\d$)", "+"), Instant.now());
+            when = When.parse(
+                    LOST_PLUS.matcher(request.text("at").orElseThrow()).replaceFirst("$1+"), Instant.now());
         } catch (IllegalArgumentException e) {
             throw HttpException.badRequest("at: " + e.getMessage());
         }
