@@ -156,6 +156,9 @@ final class Delivery {
     }
 
     private Result failure(Operation operation, String because) {
+        if (operation.historyResponses != null && operation.historyResponses.approximate != null) {
+            return operation.historyResponses.approximate;
+        }
         if (operation.kind != OperationCase.STATUS) {
             String gone = choice.whyGone();
             if (gone != null) {

@@ -21,6 +21,9 @@ final class HistoryRouting {
     /** How long a node may work on a request before it reports its progress. */
     static final long WAIT_NANOS = 1_000_000_000;
 
+    /** How long the other nodes are asked for a time that one node has already resolved. */
+    private static final long EXACT_TIME_NANOS = 2_000_000_000;
+
     private static final int REMEMBERED_MAX = 64;
 
     /** If all other nodes lack a state, one that is down is waited for this long, even with a longer timeout. */
@@ -33,6 +36,9 @@ final class HistoryRouting {
 
         /** Null while only old nodes are lacking. */
         private HistoryGap gap;
+
+        /** The result if no node has a sample of exactly the requested time, or null. */
+        Result approximate;
     }
 
     private final Delivery delivery;
@@ -60,6 +66,9 @@ final class HistoryRouting {
     /** Returns false if the reply is to be handled like that to any other read. */
     boolean handles(long now, Attempt attempt, ClientReply reply) {
         Operation operation = attempt.operation();
+        if (seeksExactTime(now, attempt, reply)) {
+            return true;
+        }
         if (FixedReasons.isUnknownRequest(reply) || reply.getHistory().hasGap()) {
             if (operation.current == attempt) {
                 onLacking(now, attempt, reply);
@@ -75,6 +84,36 @@ final class HistoryRouting {
             }
         }
         return false;
+    }
+
+    /**
+     * The time of a listed change is a sample of one node. The last sample of another node may precede the change, so
+     * a node that knows the state at exactly that time is preferred.
+     */
+    private boolean seeksExactTime(long now, Attempt attempt, ClientReply reply) {
+        Operation operation = attempt.operation();
+        Responses responses = operation.historyResponses;
+        if (reply.getHistory().hasMoment()) {
+            long wantedMillis = operation.rangeRequest.getHistory().getTimeMillis();
+            if (reply.getHistory().getMoment().getTimeMillis() == wantedMillis) {
+                return false;
+            }
+            if (responses.approximate == null) {
+                responses.approximate = new Result.RangeRead(reply);
+                operation.deadlineNanos = Math.min(operation.deadlineNanos, now + EXACT_TIME_NANOS);
+            }
+        }
+        if (responses.approximate == null) {
+            return false;
+        }
+        responses.lacking.add(attempt.node().id);
+        if (!operation.isInFirstRound() || !findOtherNode(responses.lacking)) {
+            delivery.end(operation, responses.approximate);
+        } else if (operation.current == attempt) {
+            operation.tried(attempt.node());
+            delivery.submit(operation);
+        }
+        return true;
     }
 
     private void onLacking(long now, Attempt attempt, ClientReply reply) {

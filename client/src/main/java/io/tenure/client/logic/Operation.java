@@ -47,7 +47,7 @@ final class Operation {
     Node holder;
 
     final long startedAtNanos;
-    final long deadlineNanos;
+    long deadlineNanos;
 
     /** Whether the operation needs a request ID: a write, or any transaction, even one that only reads. */
     boolean isWrite;

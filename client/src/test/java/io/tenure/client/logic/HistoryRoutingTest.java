@@ -82,6 +82,46 @@ final class HistoryRoutingTest {
     }
 
     @Test
+    void aTimeIsResolvedByTheNodeThatHasSampledItOrElseByTheFirst() {
+        HistoryRequest time = HistoryRequest.newBuilder().setTimeMillis(5_400).build();
+        assertThat(historyOf(read(time, moment(7, 5_000), gap(1, 9), old()))
+                        .getMoment()
+                        .getRevision())
+                .isEqualTo(7);
+        assertThat(historyOf(read(time, moment(7, 5_000), old(), moment(8, 5_400)))
+                        .getMoment()
+                        .getRevision())
+                .isEqualTo(8);
+    }
+
+    @Test
+    void aTimeIsResolvedAlthoughAnotherNodeIsDown() {
+        script.down.add(2);
+        HistoryRequest time = HistoryRequest.newBuilder().setTimeMillis(5_400).build();
+        assertThat(historyOf(read(time, moment(7, 5_000), moment(6, 4_900)))
+                        .getMoment()
+                        .getRevision())
+                .isEqualTo(7);
+    }
+
+    @Test
+    void aTimeIsResolvedWithinTwoSecondsAlthoughTheOtherNodesHang() {
+        HistoryRequest time = HistoryRequest.newBuilder().setTimeMillis(5_400).build();
+        timeoutMillis = 60_000;
+        long start = script.now;
+        assertThat(historyOf(read(time, moment(7, 5_000), null, null))
+                        .getMoment()
+                        .getRevision())
+                .isEqualTo(7);
+        assertThat(script.now - start).isLessThan(2_100 * LogicScript.MILLIS);
+    }
+
+    private static ClientReply.Builder moment(long revision, long timeMillis) {
+        return done(HistoryReply.newBuilder()
+                .setMoment(PastMoment.newBuilder().setRevision(revision).setTimeMillis(timeMillis)));
+    }
+
+    @Test
     void aClusterOfOldNodesRefusesAtOnce() {
         Result.Failed failed = (Result.Failed) read(STATE, old(), old(), old());
         assertThat(failed.failure()).isEqualTo(Result.Failure.INVALID);
@@ -126,7 +166,7 @@ final class HistoryRoutingTest {
             LogicScript.Sent sent = script.sent.poll();
             if (sent == null) {
                 script.pass(1);
-            } else if (sent.request().hasHistory()) {
+            } else if (sent.request().hasHistory() && replyByNode[sent.node()] != null) {
                 asked.add(sent.node());
                 script.answer(sent, replyByNode[sent.node()].setNodeId(sent.node()));
             }
