@@ -2,29 +2,71 @@ package io.tenure.cli.cluster;
 
 import io.tenure.client.ClusterStatus;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** How far back the history reaches. Older nodes report nothing, and secured ones report only to a monitor. */
-final class HistoryStatus {
+public final class HistoryStatus {
+    /** Nodes that started together differ by a few seconds. */
+    private static final long NOTABLE_MILLIS = 10_000;
+
+    private static final long NONE = Long.MAX_VALUE;
+
+    /** The oldest revision and time that any of some nodes can read. */
+    private record Reach(long revision, long millis) {
+        static Reach without(ClusterStatus status, List<Integer> ids) {
+            return new Reach(
+                    least(status, ids, "historyOldestRevision", 0), least(status, ids, "historyOldestMillis", 1));
+        }
+
+        boolean isShorterThan(Reach other) {
+            return revision > other.revision || millis - other.millis > NOTABLE_MILLIS;
+        }
+
+        String text() {
+            return "revision " + revision
+                    + (millis == NONE ? "" : ", and by time to " + Instant.ofEpochSecond((millis + 999) / 1000));
+        }
+    }
+
     private HistoryStatus() {}
 
     /** The line for {@code kv status}. A read uses any node that has the state, so the longest history counts. */
     static Optional<String> line(ClusterStatus status) {
-        String time = numbers(status, "historyOldestMillis")
-                .filter(millis -> millis > 0)
-                .min(Long::compare)
-                .map(millis -> ", and by time to " + Instant.ofEpochSecond((millis + 999) / 1000))
-                .orElse("");
-        return numbers(status, "historyOldestRevision")
-                .filter(revision -> revision >= 0)
-                .min(Long::compare)
-                .map(revision -> "history: reaches back to revision " + revision + time);
+        Reach all = Reach.without(status, List.of());
+        String onlyCopy = status.nodes().stream()
+                .flatMap(node -> node.id().stream().boxed())
+                .flatMap(id -> Stream.of(Reach.without(status, List.of(id)))
+                        .filter(rest -> rest.revision != NONE && rest.isShorterThan(all))
+                        .map(rest -> "; without node " + id + ", only to " + rest.text()))
+                .collect(Collectors.joining());
+        return all.revision == NONE
+                ? Optional.empty()
+                : Optional.of("history: reaches back to " + all.text() + onlyCopy);
     }
 
-    private static Stream<Long> numbers(ClusterStatus status, String name) {
+    /** Returns a warning if the other nodes that respond have a shorter history than these members. */
+    public static Optional<String> lossByRemoving(ClusterStatus status, List<Integer> ids) {
+        Reach all = Reach.without(status, List.of());
+        Reach rest = Reach.without(status, ids);
+        if (!rest.isShorterThan(all)) {
+            return Optional.empty();
+        }
+        return Optional.of("this change shortens the history, which is not copied between members. It reaches back to "
+                + all.text() + ". On the remaining members that respond, "
+                + (rest.revision == NONE ? "there is none" : "it reaches only to " + rest.text()));
+    }
+
+    private static long least(ClusterStatus status, List<Integer> excludedIds, String name, long validMin) {
         return status.nodes().stream()
+                .filter(node -> node.id().stream().noneMatch(excludedIds::contains))
                 .flatMap(node -> node.report().stream())
-                .flatMap(report -> Stream.ofNullable(report.numbers().get(name)));
+                .filter(report -> !report.role().equals(ClusterStatus.Report.REMOVED))
+                .mapToLong(report -> report.numbers().getOrDefault(name, NONE))
+                .filter(number -> number >= validMin)
+                .min()
+                .orElse(NONE);
     }
 }

@@ -1,16 +1,20 @@
 package io.tenure.cli.members;
 
+import io.tenure.cli.cluster.HistoryStatus;
 import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
 import io.tenure.cli.common.Invocation;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.TimeConverter;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.TenureClient;
 import io.tenure.client.members.ChangeOptions;
 import io.tenure.client.members.Member;
 import io.tenure.client.members.MemberChange;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -41,6 +45,7 @@ import picocli.CommandLine.Spec;
         footerHeading = Subcommand.EXAMPLES,
         footer = {"  kv members", "  kv members add 3 4", "  kv members replace 1 3", "  kv help members remove"})
 public final class MembersCommand extends Subcommand {
+    private static final Duration STATUS_TIMEOUT_MAX = Duration.ofSeconds(5);
     private static final String YES = "Allow the change to leave only one or two voters, which tolerate no failure.";
 
     @Override
@@ -111,6 +116,10 @@ public final class MembersCommand extends Subcommand {
                 throw new ParameterException(spec.commandLine(), e.getMessage(), e);
             }
             warnings().forEach(warning -> kv.err().println("kv: warning: " + warning));
+            if (change instanceof MemberChange.AddAndRemove voters
+                    && !voters.remove().isEmpty()) {
+                warnOfLostHistory(kv, voters.remove());
+            }
             List<Member> members = kv.client().changeMembers(change, options);
             kv.recordWrite(true);
             parent.print(members);
@@ -271,6 +280,16 @@ public final class MembersCommand extends Subcommand {
                     priority == null ? OptionalInt.empty() : OptionalInt.of(priority),
                     Optional.ofNullable(readLease).map("on"::equals));
             return prefixes == null ? update : update.withReadLeasePrefixes(prefixes);
+        }
+    }
+
+    /** A member that is removed is often dead, so its status must not be awaited for a long {@code --timeout}. */
+    private static void warnOfLostHistory(Invocation kv, List<Integer> removed) {
+        ClientOptions options = kv.client().options();
+        Duration timeout = Collections.min(List.of(options.timeout(), STATUS_TIMEOUT_MAX));
+        try (TenureClient client = TenureClient.connect(options.withTimeout(timeout))) {
+            HistoryStatus.lossByRemoving(client.status(), removed)
+                    .ifPresent(warning -> kv.err().println("kv: warning: " + warning));
         }
     }
 

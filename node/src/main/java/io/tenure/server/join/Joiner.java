@@ -200,6 +200,12 @@ public final class Joiner {
                 settings.nodeId(),
                 becomesVoter() ? "" : ". To make it a voter, run \"kv members add " + settings.nodeId() + '"');
         warnOfOtherPlacement(joined, settings);
+        for (int old : replaced(joined, settings)) {
+            LOGGER.warn(
+                    "this node does not get the history of node {}, which it replaces."
+                            + " \"kv status\" shows how far back the history reaches",
+                    old);
+        }
         return settings;
     }
 
