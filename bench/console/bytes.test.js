@@ -1,6 +1,7 @@
 // The conversions behind the editor, without a browser.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { duration, exactTime } from "../../node/src/main/resources/io/tenure/api/http/console/format.js";
 import { fromEscaped, fromText, toEscaped, toName } from "../../node/src/main/resources/io/tenure/api/http/console/keys/bytes.js";
 import { indentJson } from "../../node/src/main/resources/io/tenure/api/http/console/keys/json.js";
 import { NOTATIONS, draftOf } from "../../node/src/main/resources/io/tenure/api/http/console/keys/notations.js";
@@ -38,7 +39,7 @@ test("a name escapes what would look like another key", () => {
 
 test("a TTL has the notation of kv", () => {
   assert.deepEqual(["", "500ms", "30s", "2m", " 1h ", "7d"].map((text) => parseTtl(text).millis), [undefined, 500, 30_000, 120_000, 3_600_000, 604_800_000]);
-  for (const text of [" ", "1", "0", "0s", "-1s", "1.5h", "1e3s", "1h30m", "1M", "h", "123456789ms", "36526d"]) assert.ok(parseTtl(text).problem, text);
+  for (const text of [" ", "1", "0", "0s", "-1s", "1,500s", "1e3s", "30m1h", "1M", "h", "1h30", "36526d"]) assert.ok(parseTtl(text).problem, text);
   for (const millis of [0, 1001, 99_999_999_001, 36_525 * 86_400_000]) assert.ok(parseTtl(formatTtl(millis)).millis >= millis, `${millis}`);
 });
 
@@ -50,4 +51,15 @@ test("indenting JSON changes only white space", () => {
   assert.equal(indentJson('{"2":1E400,"1":-0.0,"1":"\\u0041"}', Infinity), '{\n  "2": 1E400,\n  "1": -0.0,\n  "1": "\\u0041"\n}');
   for (const text of ["", "1", "null", '"a"', "{a:1}", "[1,", "[] []"]) assert.equal(indentJson(text, Infinity), undefined, text);
   assert.ok(indentJson("[".repeat(2000) + "]".repeat(2000), 1000).length < 2000);
+});
+
+test("a TTL and a time can be pasted as they are shown", () => {
+  for (const millis of [250, 9530, 65_000, 5_400_000, 86_407_200_000]) {
+    assert.equal(parseTtl(duration(millis)).millis, millis);
+  }
+  for (const text of ["1h30m", "1.5h", "5400000ms"]) assert.equal(parseTtl(text).millis, 5_400_000);
+  for (const [zone, time] of [["Asia/Kolkata", "14:30:00.412+05:30"], ["America/St_Johns", "05:30:00.412-03:30"]]) {
+    process.env.TZ = zone;
+    assert.equal(exactTime(Date.parse("2026-03-01T09:00:00.412Z")), `2026-03-01 ${time}`);
+  }
 });

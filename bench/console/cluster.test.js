@@ -105,6 +105,17 @@ describe("an open cluster", () => {
     }, CONFLICT);
   });
 
+  test("the commands that the regions view prints make the change", async () => {
+    const node = ((await cluster.leader()) + 1) % 3;
+    for (const group of ["Read leases", "Read leases", "Leader"]) {
+      await atNode(0, "regions", async (page) => {
+        await click(page.getByRole("group", { name: group }), `Node ${node}`);
+        await cluster.kv(...(await page.locator("pre").innerText()).split(" ").slice(1));
+        await page.locator("pre").waitFor({ state: "detached" });
+      });
+    }
+  });
+
   test("the history compares complete versions, and restores one of a deleted key unless it has changed", async () => {
     const settings = (limit, owner) => JSON.stringify({ padding: "x".repeat(5000), a: 1, b: 2, c: 3, limit, unit: "ms", owner });
     await cluster.set("undo/a", settings(10, "ann"));
@@ -134,6 +145,23 @@ describe("an open cluster", () => {
       await confirm(page, "Restore anyway");
       assert.equal(await valueOf("undo/a"), settings(99, "<b>bob</b>"));
     }, CONFLICT);
+  });
+
+  test("the history restores the value from before its oldest change", async () => {
+    const good = `${"x".repeat(5000)}good`;
+    await cluster.set("undo/old", good);
+    await cluster.set("undo/old", "bad");
+    const { changes: [bad, first] } = await cluster.call(0, "GET", "/history?key=undo/old");
+    const earlier = { ...first, revision: bad.revision - 1, time: undefined };
+    await atKeys({ key: "undo/old" }, async (page) => {
+      const json = { changes: [{ ...bad, revision: 1234567 }], earlier, searchedFrom: bad.revision, compacted: true };
+      await page.route(/\/history\?/, (route) => route.fulfill({ json }));
+      await click(page, "History");
+      await sees(details(page), "Revision 1234567");
+      await click(details(page).getByRole("article").filter({ hasText: "Earlier value" }), "Restore");
+      await confirm(page, "Restore");
+      assert.equal(await valueOf("undo/old"), good);
+    });
   });
 
   test("creating, changing the TTL and deleting check the revision too", async () => {

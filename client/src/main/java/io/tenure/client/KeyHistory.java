@@ -79,6 +79,11 @@ public final class KeyHistory {
      * of the nodes that respond ends.
      */
     public Stream<KeyChange> stream() {
+        return pages().flatMap(page -> page.changes().stream());
+    }
+
+    /** Like {@link #stream}, but returns the pages, which also show how far a search without results has come. */
+    public Stream<ChangePage> pages() {
         KeyRange range = new KeyRange(query.getSpan());
         long after = Math.max(0, query.getAfterRevision());
         long until =
@@ -92,8 +97,9 @@ public final class KeyHistory {
                 .setUntilRevision(until)
                 .build();
         return Stream.iterate(read(first), Objects::nonNull, page -> page.hasNext() ? read(page.getNext()) : null)
-                .flatMap(page -> page.getChangesList().stream())
-                .map(KeyChange::new);
+                .map(page -> new ChangePage(
+                        page.getChangesList().stream().map(KeyChange::new).toList(),
+                        page.hasNext() ? page.getNext().getUntilRevision() : after));
     }
 
     private HistoryRequest.Builder wire(ChangesRequest page) {
@@ -103,6 +109,7 @@ public final class KeyHistory {
                 : request.setOrigins(origins.toBuilder().setChanges(page));
     }
 
+    /** Returns null at the end of the history. */
     private ChangesReply read(ChangesRequest request) {
         try {
             return requests.send(wire(request)).getChanges();
@@ -110,7 +117,7 @@ public final class KeyHistory {
             if (query.getAfterRevision() != UNSET) {
                 throw e;
             }
-            return ChangesReply.getDefaultInstance();
+            return null;
         }
     }
 }

@@ -2,9 +2,11 @@ package io.tenure.cli.history;
 
 import io.tenure.client.KeyChange;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /** Changes of one kind that probably came from one command. The log does not record commands, so this is a guess from sizes, keys and times. */
 final class ChangeGroup {
@@ -22,6 +24,10 @@ final class ChangeGroup {
     long count = 1;
     byte[] lowestKey;
     byte[] highestKey;
+    boolean isPrinted;
+
+    /** How often the change of a single key was made. */
+    long times = 1;
 
     /** All changes, unless it is a bulk change. */
     final List<KeyChange> changes = new ArrayList<>();
@@ -52,6 +58,19 @@ final class ChangeGroup {
             changes.addAll(older.changes);
         }
         return this;
+    }
+
+    void repeat(KeyChange older) {
+        oldest = older;
+        times++;
+    }
+
+    /** Whether all changes up to a revision are too old to belong to this group. */
+    boolean beganAfter(long revision, ToLongFunction<Instant> revisionAt) {
+        return oldest.revision() - revision > PAUSE_REVISIONS_MAX
+                && oldest.time()
+                        .map(time -> revision < revisionAt.applyAsLong(time.minus(PAUSE_MAX)))
+                        .orElse(true);
     }
 
     /** Whether a change that is older than this group is too old to belong to it. */

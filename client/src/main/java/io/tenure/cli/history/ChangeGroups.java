@@ -1,13 +1,14 @@
 package io.tenure.cli.history;
 
 import io.tenure.client.KeyChange;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.function.ToLongFunction;
 
 /** Collects changes, newest first, into groups, so that a million deletions are one row even while other clients write. */
 final class ChangeGroups {
@@ -18,11 +19,15 @@ final class ChangeGroups {
     private final Map<KeyChange.Kind, ChangeGroup> transaction = new EnumMap<>(KeyChange.Kind.class);
     private final Map<KeyChange.Kind, ChangeGroup> growing = new EnumMap<>(KeyChange.Kind.class);
     private final Deque<ChangeGroup> waiting = new ArrayDeque<>();
+    private final Repeats repeats = new Repeats(this::enqueue);
+    private final ToLongFunction<Instant> revisionAt;
+    private boolean hasLeftOut;
     private long rowsLeft;
     private long revision;
 
-    /** Passes up to {@code rowsMax} rows to the consumer. Each is a single change or a complete bulk change. */
-    ChangeGroups(long rowsMax, Consumer<ChangeGroup> rows) {
+    /** Passes up to {@code rowsMax} rows to the consumer. Each is a change with its repeats, or a bulk change. */
+    ChangeGroups(long rowsMax, ToLongFunction<Instant> revisionAt, Consumer<ChangeGroup> rows) {
+        this.revisionAt = revisionAt;
         this.rows = rows;
         rowsLeft = rowsMax;
     }
@@ -31,22 +36,36 @@ final class ChangeGroups {
         return rowsLeft == 0;
     }
 
+    /** Whether a row was found beyond the limit. */
+    boolean hasLeftOut() {
+        return hasLeftOut;
+    }
+
     /** A change that is not listed still shows that time has passed. */
     void add(KeyChange change, boolean isListed) {
         if (change.revision() != revision) {
             revision = change.revision();
             endTransaction();
             growing.values().removeIf(group -> group.beganAfter(change) || waiting.size() > WAITING_MAX);
-            deliver();
         }
         if (isListed) {
             transaction.merge(change.kind(), new ChangeGroup(change), ChangeGroup::add);
         }
     }
 
+    /** Passes on the complete rows. In a quiet range, only the progress of the search shows that a group has ended. */
+    void endPage(long searchedAfter) {
+        if (searchedAfter < revision) {
+            endTransaction();
+            growing.values().removeIf(group -> group.beganAfter(searchedAfter, revisionAt));
+        }
+        deliver();
+    }
+
     /** Ends all groups. */
     void flush() {
         endTransaction();
+        repeats.endAll();
         growing.clear();
         deliver();
     }
@@ -54,6 +73,11 @@ final class ChangeGroups {
     private void endTransaction() {
         transaction.forEach((kind, changes) -> {
             boolean isDeletion = kind == KeyChange.Kind.DELETED;
+            if (!isDeletion && !changes.isBulk()) {
+                changes.changes.forEach(repeats::add);
+                return;
+            }
+            repeats.endWithin(changes);
             if (isDeletion && changes.isBulk()) {
                 growing.remove(KeyChange.Kind.SET); // A revert is not a part of the import before the deletion.
             }
@@ -62,26 +86,32 @@ final class ChangeGroups {
                 newer.add(changes);
                 return;
             }
-            if (waiting.size() < rowsLeft) {
-                waiting.add(changes);
-            }
-            if (changes.isBulk() || (isDeletion && (newer == null || !newer.isBulk()))) {
+            enqueue(changes);
+            if (changes.isBulk() || newer == null || !newer.isBulk()) {
                 growing.put(kind, changes);
             }
         });
         transaction.clear();
     }
 
+    private void enqueue(ChangeGroup group) {
+        if (waiting.size() < rowsLeft) {
+            waiting.add(group);
+        } else {
+            hasLeftOut = true;
+        }
+    }
+
     private void deliver() {
         while (!waiting.isEmpty() && !growing.containsValue(waiting.peek())) {
             ChangeGroup group = waiting.remove();
-            List<ChangeGroup> parts = (group.isBulk()
-                            ? Stream.of(group)
-                            : group.changes.stream().map(ChangeGroup::new))
-                    .limit(rowsLeft)
-                    .toList();
-            rowsLeft -= parts.size();
-            parts.forEach(rows);
+            group.isPrinted = true;
+            List<ChangeGroup> parts = group.isBulk() || group.count == 1
+                    ? List.of(group)
+                    : group.changes.stream().map(ChangeGroup::new).toList();
+            hasLeftOut |= parts.size() > rowsLeft;
+            parts.stream().limit(rowsLeft).forEach(rows);
+            rowsLeft = Math.max(0, rowsLeft - parts.size());
         }
     }
 }

@@ -1,29 +1,31 @@
 package io.tenure.cli.history;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
 import io.tenure.cli.common.PrintedCommand;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.WhenConverter;
-import io.tenure.cli.keys.KeyAnswers;
 import io.tenure.cli.keys.RangeOptions;
 import io.tenure.cli.keys.Spelling;
 import io.tenure.cli.terminal.Progress;
+import io.tenure.client.ChangePage;
 import io.tenure.client.HistoryUnavailableException;
 import io.tenure.client.KeyChange;
+import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyHistory;
 import io.tenure.client.KeyRange;
+import io.tenure.client.NotDoneException;
+import io.tenure.client.Scan;
+import io.tenure.client.logic.HistoryGaps;
 import io.tenure.protocol.When;
 import java.io.IOException;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,14 +35,19 @@ import picocli.CommandLine.Option;
         name = "history",
         description = {
             "List what has changed and when, newest first.",
-            "A bulk change, such as FLUSHDB or an import, is one row. BEFORE is the revision just before a change, and"
+            "A bulk change, such as FLUSHDB or an import, is one row, and so are the renewals of a lock."
+                    + " BEFORE is the revision just before a change, and"
                     + " REVISION is the one at its end: pass them to 'kv revert' as --to and --until. With -o json, each"
                     + " line is one change of one key, with its complete value."
         },
         footerHeading = Subcommand.EXAMPLES,
-        footer = {"  kv history app/", "  kv history app/ --deleted", "  kv history --key app/limit --until 1h"})
+        footer = {
+            "  kv history app/",
+            "  kv history app/ --deleted --since 1h30m",
+            "  kv history --key app/limit --until 1h"
+        })
 public final class HistoryCommand extends Subcommand {
-    private static final int REVISION_CHARS_MIN = 10;
+    private static final int LIMIT_DEFAULT = 20;
 
     @Mixin
     private RangeOptions keys;
@@ -48,8 +55,18 @@ public final class HistoryCommand extends Subcommand {
     @Mixin
     private Spelling spelling;
 
-    @Option(names = "--limit", paramLabel = "N", description = "Print at most N rows (default: 20).")
-    private long limit = 20;
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description = "Print at most N rows (default: 20, or all with --since).")
+    private Long limit;
+
+    @Option(
+            names = "--since",
+            paramLabel = "WHEN",
+            converter = WhenConverter.class,
+            description = "List only the changes after this state. It has the same forms as --until.")
+    private When since;
 
     @Option(
             names = "--until",
@@ -61,33 +78,44 @@ public final class HistoryCommand extends Subcommand {
     @Option(names = "--deleted", description = "List only deletions by clients.")
     private boolean isDeletedOnly;
 
-    @Option(names = "--each", description = "List each key of a bulk change.")
+    @Option(names = "--each", description = "List each key of a bulk change, and each repeat of a change.")
     private boolean listsEach;
 
     private long rows;
-    private String rowFormat;
+    private HistoryTable table;
+
+    /** The revisions just before the oldest listed change, and just before the oldest that was not only of a TTL. */
+    private long beforeChanges;
+
+    private long beforeWrites;
 
     /** The newest deletion that was listed, and the newest bulk deletion if that is another. Either may be the mistake. */
     private final List<ChangeGroup> suspects = new ArrayList<>();
 
     @Override
     public Integer call() throws IOException {
-        if (limit < 1) {
+        if (limit != null && limit < 1) {
             throw new IOException("--limit is " + limit + "; it must be at least 1");
         }
         KeyRange range = keys.range(spelling);
         long revision = WhenConverter.resolve(kv.client(), until, range).revision();
-        KeyHistory history = kv.client().history(range).after(0).until(revision);
+        long after = since == null ? 0 : resolveSince(range, revision);
+        KeyHistory history = kv.client().history(range).after(after).until(revision);
         boolean isText = kv.format() == Format.TEXT;
         if (isText || isDeletedOnly) {
-            history = history.withValueBytesMax(isDeletedOnly ? 0 : Spelling.PREVIEW_BYTES + 1);
+            history = history.withValueBytesMax(isDeletedOnly ? 0 : ValuePreviews.START_BYTES);
         }
-        Iterator<KeyChange> changes = history.stream().iterator();
-        Optional<String> end = list(changes, isText && !listsEach && !keys.isSingleKey());
+        table = new HistoryTable(kv, spelling);
+        beforeChanges = revision;
+        beforeWrites = revision;
+        Optional<String> end = list(history, isText && !listsEach);
+        if (keys.isSingleKey() && !isDeletedOnly && rows < rowsMax() && (end.isPresent() || after > 0)) {
+            printEarlierValue(range);
+        }
         if (rows == 0) {
             kv.err()
-                    .println("kv: no " + (isDeletedOnly ? "deletion" : "change") + " was found up to revision "
-                            + revision);
+                    .println("kv: no " + (isDeletedOnly ? "deletion" : "change") + " was found "
+                            + (after > 0 ? "after revision " + after + " and " : "") + "up to revision " + revision);
         }
         end.ifPresent(note -> kv.err().println("kv: " + note));
         if (!listsEach) {
@@ -106,98 +134,112 @@ public final class HistoryCommand extends Subcommand {
         kv.err().println("  " + PrintedCommand.revert(kv, keys.words(spelling), options));
     }
 
-    /** Returns why the list ends, unless it has reached the cluster's first write. */
-    private Optional<String> list(Iterator<KeyChange> changes, boolean isGrouped) {
+    private long rowsMax() {
+        return Objects.requireNonNullElse(limit, since == null ? LIMIT_DEFAULT : Long.MAX_VALUE);
+    }
+
+    /** If the nodes do not know the time, the list begins earlier, so that it lacks no change. */
+    private long resolveSince(KeyRange range, long untilRevision) throws IOException {
+        long revision;
+        try {
+            revision = WhenConverter.resolve(kv.client(), since, range).revision();
+        } catch (HistoryUnavailableException | NotDoneException e) {
+            revision = e instanceof HistoryUnavailableException gap
+                    ? gap.earlierRevision().orElse(0)
+                    : 0;
+            kv.err().println("kv: the list may have changes from before --since, because " + e.getMessage());
+        }
+        if (revision <= untilRevision) {
+            return revision;
+        }
+        if (!(until instanceof When.Now)) {
+            throw new IOException(
+                    "--since (revision " + revision + ") must not be after --until (revision " + untilRevision + ")");
+        }
+        if (since instanceof When.Revision) {
+            throw new IOException(HistoryGaps.explainFuture(revision, untilRevision));
+        }
+        return untilRevision;
+    }
+
+    /** Returns why the list ends, unless it has reached {@code --since} or the cluster's first write. */
+    private Optional<String> list(KeyHistory history, boolean isGrouped) {
         Progress progress = Progress.onStandardError(kv.err());
-        ChangeGroups groups = new ChangeGroups(limit, row -> {
+        ChangeGroups groups = new ChangeGroups(rowsMax(), this::revisionAt, row -> {
             progress.erase();
             print(row);
         });
         try (progress) {
-            for (long seen = 1;
-                    !groups.isFull() && (seen % 1000 != 0 || kv.out().isWritable()) && changes.hasNext();
-                    seen++) {
-                KeyChange change = changes.next();
-                groups.add(change, !isDeletedOnly || change.kind() == KeyChange.Kind.DELETED);
-                if (!isGrouped) {
-                    groups.flush();
+            long seen = 0;
+            Iterator<ChangePage> pages = history.pages().iterator();
+            while (!groups.isFull() && kv.out().isWritable() && pages.hasNext()) {
+                ChangePage page = pages.next();
+                for (KeyChange change : page.changes()) {
+                    groups.add(change, !isDeletedOnly || change.kind() == KeyChange.Kind.DELETED);
+                    if (!isGrouped) {
+                        groups.flush();
+                    }
                 }
+                groups.endPage(page.searchedAfter());
+                seen += page.changes().size();
                 progress.show("searched the changes of", seen, Progress.TOTAL_UNKNOWN);
             }
             groups.flush();
         } catch (HistoryUnavailableException e) {
             groups.flush();
-            return Optional.of(e.getMessage()
-                    + (isGrouped && rows > 0 ? "; a bulk change may have begun earlier than shown" : ""));
+            if (!groups.hasLeftOut()) {
+                boolean mayBeCut = isGrouped && rows > 0 && !keys.isSingleKey();
+                return Optional.of(
+                        e.getMessage() + (mayBeCut ? "; a bulk change may have begun earlier than shown" : ""));
+            }
         }
-        return groups.isFull() && kv.format() == Format.TEXT
-                ? Optional.of("for older changes, raise --limit or use --until")
+        return groups.isFull()
+                ? Optional.of("the list ends at --limit " + rows + "; for older changes, raise --limit or use --until")
                 : Optional.empty();
+    }
+
+    /** Returns the revision at a time, or else a revision below which the changes have no usable times. */
+    private long revisionAt(Instant time) {
+        try {
+            return kv.client().at(time).revision();
+        } catch (HistoryUnavailableException e) {
+            return e.laterRevision().orElse(Long.MAX_VALUE);
+        } catch (NotDoneException onlyASilentNodeMayKnow) {
+            return Long.MAX_VALUE;
+        }
+    }
+
+    /** The log can reach further back than the oldest readable state, so the first revision may be unreadable. */
+    private void printEarlierValue(KeyRange key) {
+        String problem = "";
+        for (long revision :
+                LongStream.of(beforeChanges, beforeWrites).distinct().toArray()) {
+            try (Progress progress = Progress.onStandardError(kv.err())) {
+                Optional<KeyEntry> entry = kv.client()
+                        .at(revision)
+                        .withProgress(progress::showReplay)
+                        .scanAll(Scan.of(key).withLimit(1))
+                        .findFirst();
+                progress.erase();
+                entry.ifPresent(found -> table.printEarlier(revision, found));
+                return;
+            } catch (HistoryUnavailableException | NotDoneException e) {
+                problem = e.getMessage();
+            }
+        }
+        kv.err().println("kv: the key's earlier value cannot be read: " + problem);
     }
 
     private void print(ChangeGroup row) {
         rows++;
-        if (kv.format() == Format.JSON) {
-            Answers.printJson(kv.out(), json -> write(json, row.newest));
-            return;
+        table.print(row);
+        beforeChanges = row.oldest.revision() - 1;
+        if (row.kind() != KeyChange.Kind.TTL_CHANGED) {
+            beforeWrites = beforeChanges;
         }
-        if (rows == 1) {
-            rowFormat = rowFormat(row.newest.revision());
-            kv.out().println(String.format(rowFormat, "TIME", "BEFORE", "REVISION", "CHANGE", "KEY"));
-        }
-        String time = row.oldest
-                .time()
-                .map(instant -> instant.truncatedTo(ChronoUnit.SECONDS).toString())
-                .orElse("-");
-        kv.out()
-                .println(String.format(
-                        rowFormat,
-                        time,
-                        row.oldest.revision() - 1,
-                        row.newest.revision(),
-                        nameOf(row.kind()),
-                        describe(row)));
-        kv.out().flush();
         if (row.kind() == KeyChange.Kind.DELETED
                 && (suspects.isEmpty() || (row.isBulk() && suspects.stream().noneMatch(ChangeGroup::isBulk)))) {
             suspects.add(row);
         }
-    }
-
-    /** Rows are printed while the search continues, so the first one sets the widths. A restored cluster has very long revisions. */
-    private static String rowFormat(long newestRevision) {
-        String revision = "%-"
-                + Math.max(REVISION_CHARS_MIN, Long.toString(newestRevision).length()) + "s";
-        return String.join("  ", "%-20s", revision, revision, "%-7s", "%s");
-    }
-
-    private String describe(ChangeGroup row) {
-        String key = spelling.field(row.lowestKey);
-        if (row.isBulk()) {
-            return String.format(Locale.ROOT, "%,d keys from %s to %s", row.count, key, spelling.field(row.highestKey));
-        }
-        KeyChange change = row.newest;
-        return switch (change.kind()) {
-            case SET ->
-                key + " = " + spelling.preview(change.valueBytes(), change.valueLength())
-                        + (change.hasTimeToLive() ? " (with a TTL)" : "");
-            case TTL_CHANGED -> key + (change.hasTimeToLive() ? " (new TTL)" : " (TTL removed)");
-            case DELETED, EXPIRED -> key;
-        };
-    }
-
-    private void write(JsonGenerator json, KeyChange change) throws IOException {
-        json.writeNumberField("revision", change.revision());
-        json.writeStringField("time", change.time().map(Instant::toString).orElse(null));
-        json.writeStringField("change", nameOf(change.kind()));
-        KeyAnswers.writeTextOrBase64(json, spelling, "key", change.keyBytes());
-        if (change.kind() == KeyChange.Kind.SET) {
-            KeyAnswers.writeTextOrBase64(json, spelling, "value", change.valueBytes());
-        }
-        json.writeBooleanField("hasTtl", change.hasTimeToLive());
-    }
-
-    private static String nameOf(KeyChange.Kind kind) {
-        return kind == KeyChange.Kind.TTL_CHANGED ? "ttl" : kind.name().toLowerCase(Locale.ROOT);
     }
 }

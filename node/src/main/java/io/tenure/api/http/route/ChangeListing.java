@@ -3,6 +3,7 @@ package io.tenure.api.http.route;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.tenure.api.http.connection.HttpException;
 import io.tenure.api.http.connection.Json;
 import io.tenure.api.http.connection.Quota;
 import io.tenure.api.http.connection.Request;
@@ -12,7 +13,10 @@ import io.tenure.protocol.proto.ChangesRequest;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HistoryRequest;
 import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.KeyState;
+import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.PastChange;
+import io.tenure.protocol.proto.PastScanRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.stage.Clock;
@@ -21,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /** Serves one request for {@code /history}. Confined to the HTTP thread. */
@@ -37,6 +42,14 @@ public final class ChangeListing {
 
     /** The newest comes first. */
     private final List<PastChange> changes = new ArrayList<>();
+
+    /** The newest revision that this response covers. */
+    private long newestRevision;
+
+    /** The value from before the oldest change, or why it could not be read. Both may be null. */
+    private PastChange earlier;
+
+    private String earlierError;
 
     private ChangeListing(Request request) {
         request.allow("key", "limit", "before");
@@ -70,6 +83,7 @@ public final class ChangeListing {
             long revision = reply.getScan().getKeysCount() == 0
                     ? 0
                     : reply.getScan().getKeys(0).getVersion().getRevision();
+            newestRevision = Math.min(before - 1, Math.max(revision, reply.getIndex()));
             ChangesRequest first = ChangesRequest.newBuilder()
                     .setSpan(span)
                     .setUntilRevision(Math.min(before - 1, revision > 0 ? revision : reply.getIndex()))
@@ -84,7 +98,7 @@ public final class ChangeListing {
         return history.read(HistoryRequest.newBuilder().setChanges(query).build())
                 .thenCompose(reply -> {
                     if (reply.hasGap()) {
-                        return respond(query.getUntilRevision() + 1, true);
+                        return endOfHistory(history, query);
                     }
                     reply.getChanges().getChangesList().stream()
                             .filter(change -> change.getKind() != PastChange.Kind.TTL_CHANGED)
@@ -105,6 +119,48 @@ public final class ChangeListing {
                 });
     }
 
+    /** The changes are useful even if the nodes are too busy to rebuild the state before them. */
+    private CompletableFuture<Response> endOfHistory(HistoryCalls history, ChangesRequest missing) {
+        long revision = changes.isEmpty()
+                ? newestRevision
+                : changes.get(changes.size() - 1).getRevision() - 1;
+        return readEarlier(history, missing, revision)
+                .exceptionally(thrown -> {
+                    if (!(thrown.getCause() instanceof HttpException)) {
+                        throw new CompletionException(thrown.getCause());
+                    }
+                    earlierError = "the key's earlier value could not be read; retry, or read it with at=" + revision;
+                    return null;
+                })
+                .thenCompose(done -> respond(missing.getUntilRevision() + 1, true));
+    }
+
+    /** A page can begin below the oldest readable state. That state serves if the key's revision is older still. */
+    private CompletableFuture<Void> readEarlier(HistoryCalls history, ChangesRequest missing, long revision) {
+        PastScanRequest.Builder scan = PastScanRequest.newBuilder()
+                .setSpan(missing.getSpan())
+                .setRevision(revision)
+                .setLimit(1);
+        return history.read(HistoryRequest.newBuilder().setScan(scan).build()).thenCompose(reply -> {
+            if (reply.getGap().hasAfter() && revision == newestRevision) {
+                return readEarlier(history, missing, reply.getGap().getAfter().getRevision());
+            }
+            for (KeyState key : reply.getScan().getKeysList()) {
+                KeyVersion version = key.getVersion();
+                if (revision <= newestRevision
+                        || (version.getRevision() > 0 && version.getRevision() <= missing.getUntilRevision())) {
+                    earlier = PastChange.newBuilder()
+                            .setRevision(revision)
+                            .setValue(beginningOf(version.getValue()))
+                            .setValueBytes(version.getValue().size())
+                            .setDeadlineMillis(version.getDeadlineMillis())
+                            .build();
+                }
+            }
+            return CompletableFuture.completedFuture(null);
+        });
+    }
+
     /** Text is not cut inside a character. */
     private static ByteString beginningOf(ByteString value) {
         int end = Math.min(value.size(), VALUE_BYTES_MAX);
@@ -122,6 +178,12 @@ public final class ChangeListing {
                 write(json, change);
             }
             json.writeEndArray();
+            if (earlier != null) {
+                json.writeFieldName("earlier");
+                write(json, earlier);
+            } else if (earlierError != null) {
+                json.writeStringField("earlierError", earlierError);
+            }
             json.writeNumberField("searchedFrom", searchedFrom);
             json.writeBooleanField("compacted", isCompacted);
             if (!isCompacted && searchedFrom > 1) {

@@ -48,6 +48,13 @@ export function clockTime(epochMillis) {
   return day + date.toLocaleTimeString("en-GB");
 }
 
+/** The local time with its milliseconds and zone, which `kv --at` needs. @param {number} epochMillis */
+export function exactTime(epochMillis) {
+  const offsetMillis = -new Date(epochMillis).getTimezoneOffset() * 60_000;
+  const zone = (offsetMillis < 0 ? "-" : "+") + new Date(Math.abs(offsetMillis)).toISOString().slice(11, 16);
+  return new Date(epochMillis + offsetMillis).toISOString().replace("T", " ").replace("Z", zone);
+}
+
 /** Returns "node 1" or "nodes 1 and 2". @param {number[]} ids */
 export const nodes = (ids) => `${ids.length === 1 ? "node" : "nodes"} ${list.format(ids.map(String))}`;
 

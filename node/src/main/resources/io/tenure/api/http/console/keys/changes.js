@@ -1,5 +1,5 @@
 // What all changes of a key share, and the dialogs that delete a key and change its TTL.
-import { count, duration } from "../format.js";
+import { duration } from "../format.js";
 import { html, useLayoutEffect, useRef, useState } from "../libraries.js";
 import { Notice } from "../parts/basics.js";
 import { Dialog } from "../parts/dialog.js";
@@ -62,7 +62,7 @@ export function Conflict({ change: { conflict, isNew, isBlocked, setAccepted }, 
     <div class="stack" ref=${element}>
       ${version
         ? html`<${Notice} tone="warn" title=${isNew ? "Conflict: this key already exists." : "Conflict: this key has changed meanwhile."}>
-            This attempt changed nothing. The key now has ${ttlMillis == null ? "no TTL" : `a TTL of ${duration(ttlMillis)}`} and this value, at revision ${count(version.revision)}:
+            This attempt changed nothing. The key now has ${ttlMillis == null ? "no TTL" : `a TTL of ${duration(ttlMillis)}`} and this value, at revision ${version.revision}:
             <${Value} value=${version.value} />
           <//>`
         : html`<${Notice} tone="warn" title="Conflict: the key no longer exists.">It was deleted or has expired. This attempt changed nothing.<//>`}

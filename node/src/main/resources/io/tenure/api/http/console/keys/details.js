@@ -1,4 +1,4 @@
-import { count, duration, size } from "../format.js";
+import { UNKNOWN, duration, size } from "../format.js";
 import { html, useEffect, useMemo, useRef, useState } from "../libraries.js";
 import { Choice, Empty } from "../parts/basics.js";
 import { Icon } from "../parts/icons.js";
@@ -62,12 +62,12 @@ function Current({ name, state: { version, revision, ttlMillis }, onOpen }) {
   if (!version) return html`<${Empty} icon="keys" title="This key does not exist">It was deleted, has expired, or was never written. History has its earlier values.<//>`;
   return html`
     <dl class="figures">
-      <div><dt>Revision</dt><dd>${count(version.revision === NO_REVISION ? null : version.revision)}</dd></div>
+      <div><dt>Revision</dt><dd>${version.revision === NO_REVISION ? UNKNOWN : version.revision}</dd></div>
       <div><dt>Size</dt><dd>${size(version.value.length)}</dd></div>
       <div><dt>TTL</dt><dd>${ttlMillis == null ? "None" : duration(ttlMillis)}</dd></div>
     </dl>
     <${Value} value=${version.value} />
-    ${version.revision < revision && html`<p class="hint">Revision ${count(revision)} is newer. A large value is reloaded less often.</p>`}
+    ${version.revision < revision && html`<p class="hint">Revision ${revision} is newer. A large value is reloaded less often.</p>`}
     <div class="actions">
       ${onOpen && html`<button onClick=${() => onOpen(Editor)}>Edit</button><button onClick=${() => onOpen(TtlDialog)}>Change TTL</button>`}
       <button onClick=${() => download(name, version.value)}>Download</button>

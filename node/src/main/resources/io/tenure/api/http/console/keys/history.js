@@ -1,4 +1,4 @@
-import { clockTime, count, size } from "../format.js";
+import { exactTime, sentence, size } from "../format.js";
 import { html, useState } from "../libraries.js";
 import { Badge } from "../parts/basics.js";
 import { Loaded } from "../parts/loaded.js";
@@ -21,29 +21,36 @@ export function KeyHistory({ name, before, newer = [], onRestore }) {
   const [isContinued, setContinued] = useState(false);
 
   /** @param {Api.History} data */
-  function rest({ changes, next, compacted, searchedFrom }) {
+  function rest({ changes, next, compacted, searchedFrom, earlierError }) {
     if (!next) {
       const end = compacted ? "Older changes are no longer kept." : "The search has reached the start of the log.";
-      return html`<p class="hint">${changes.length === 0 && !before && "No change of this key was found. "}${end}</p>`;
+      return html`<p class="hint">${changes.length === 0 && !before && "No change of this key was found. "}${end}</p>
+        ${earlierError && html`<p class="hint">${sentence(earlierError)}</p>`}`;
     }
     return isContinued
       ? html`<${KeyHistory} name=${name} before=${searchedFrom} newer=${[...newer, ...changes]} onRestore=${onRestore} />`
       : html`<div class="actions">
           <button class="small" onClick=${() => setContinued(true)}>Search further back</button>
-          <span class="hint">The search has reached revision ${count(searchedFrom)}.</span>
+          <span class="hint">The search has reached revision ${searchedFrom}.</span>
         </div>`;
   }
   /** @param {Api.History} data */
-  const versions = ({ changes }) =>
-    changes.map((change) => html`<${Version} key=${change.revision} name=${name} change=${change} all=${[...newer, ...changes]} onRestore=${onRestore} />`);
+  function versions({ changes, earlier }) {
+    const own = earlier ? [...changes, earlier] : changes;
+    const shared = { name, all: [...newer, ...own], onRestore };
+    return own.map((change) => html`
+      <${Version} key=${change.revision} change=${change} isEarlier=${change === earlier} ...${shared} />
+    `);
+  }
   return html`<${Loaded} polled=${history}>${(/** @type {Api.History} */ data) => html`${versions(data)}${rest(data)}`}<//>`;
 }
 
 /**
  * One change, with its value or its difference from another change.
- * @param {{name: Bytes, change: Change, all: Change[], onRestore: OnRestore}} props `all` has the newest first
+ * @param {{name: Bytes, change: Change, isEarlier: boolean, all: Change[], onRestore: OnRestore}} props
+ *   `all` has the newest first. An earlier value was written before the history begins.
  */
-function Version({ name, change, all, onRestore }) {
+function Version({ name, change, isEarlier, all, onRestore }) {
   const { revision, time, deleted, expired, value, valueBase64, valueBytes, truncated } = change;
   const [otherRevision, setOtherRevision] = useState(0);
   const others = all.filter((each) => each !== change);
@@ -52,8 +59,8 @@ function Version({ name, change, all, onRestore }) {
   return html`
     <article class="change" aria-label=${`Revision ${revision}`}>
       <header>
-        <strong>Revision ${count(revision)}</strong>
-        ${time && html`<time class="hint" datetime=${time}>${clockTime(Date.parse(time))}</time>`}
+        <strong>${isEarlier ? "Earlier value, as of revision" : "Revision"} ${revision}</strong>
+        ${time && html`<time class="hint" datetime=${time}>${exactTime(Date.parse(time))}</time>`}
         ${deleted ? html`<${Badge} tone="warn">${expired ? "Expired" : "Deleted"}<//>` : html`<span class="hint">${truncated && !other && "The start of "}${size(valueBytes)}</span>`}
         <span class="actions">
           ${neighbor && html`<button class="small" onClick=${() => setOtherRevision(other ? 0 : neighbor.revision)}>${other ? "Stop comparing" : "Compare"}</button>`}
@@ -64,7 +71,7 @@ function Version({ name, change, all, onRestore }) {
         ? html`<label class="actions hint">
               Compare with
               <select value=${otherRevision} onChange=${(/** @type {{target: HTMLSelectElement}} */ event) => setOtherRevision(Number(event.target.value))}>
-                ${others.map((each) => html`<option value=${each.revision}>Revision ${count(each.revision)}</option>`)}
+                ${others.map((each) => html`<option value=${each.revision}>Revision ${each.revision}</option>`)}
               </select>
             </label>
             <${Comparison} key=${otherRevision} name=${name} pair=${otherRevision < revision ? [other, change] : [change, other]} />`
@@ -79,6 +86,6 @@ function Comparison({ name, pair: [older, newer] }) {
   const values = usePoll(async (signal) => ({ before: await read(older, signal), after: await read(newer, signal) }), Infinity);
   return html`
     <${Loaded} polled=${values}>${(/** @type {{before?: Bytes, after?: Bytes}} */ both) => html`<${Difference} ...${both} />`}<//>
-    <p class="hint">From revision ${count(older.revision)} to revision ${count(newer.revision)}.</p>
+    <p class="hint">From revision ${older.revision} to revision ${newer.revision}.</p>
   `;
 }

@@ -1,4 +1,4 @@
-import { count, plural, sentence } from "../format.js";
+import { UNKNOWN, plural, sentence } from "../format.js";
 import { html, useMemo, useRef, useState } from "../libraries.js";
 import { Choice, Empty, Notice, Panel } from "../parts/basics.js";
 import { Icon } from "../parts/icons.js";
@@ -75,7 +75,7 @@ function Rows({ rows, prefix, selected, linkWith }) {
       <th scope="row"><a href=${linkWith({ key })} aria-current=${key === selected}><${Icon} name="keys" /><${KeyName} name=${key} prefix=${prefix} /></a></th>
       <td class=${preview && preview.revision >= revision ? "preview" : "preview old"}>${preview ? previewOf(preview.value) : "…"}</td>
       <td class="number">
-        <span key=${revision} class=${revision > newestAtFirst.current ? "changed" : ""}>${count(revision === NO_REVISION ? null : revision)}</span>
+        <span key=${revision} class=${revision > newestAtFirst.current ? "changed" : ""}>${revision === NO_REVISION ? UNKNOWN : revision}</span>
       </td>
     </tr>
   `;

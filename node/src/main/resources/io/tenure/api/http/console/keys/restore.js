@@ -1,4 +1,3 @@
-import { count } from "../format.js";
 import { html, useState } from "../libraries.js";
 import { Notice } from "../parts/basics.js";
 import { Dialog } from "../parts/dialog.js";
@@ -32,7 +31,7 @@ export function RestoreDialog(props) {
   `;
   return html`
     <${Dialog}
-      title=${`Restore revision ${count(past.revision)}?`}
+      title=${`Restore revision ${past.revision}?`}
       action=${change.conflict ? "Restore anyway" : "Restore"}
       isBlocked=${!loaded.data || change.isBlocked || Boolean(problem && !current)}
       onSubmit=${async () => loaded.data && change.submit({ op: "set", valueBase64: btoa(loaded.data.value), ...ttl })}

@@ -106,7 +106,8 @@ export function keyLoader(key) {
 }
 
 /** @param {Bytes} key @param {number} [before] @param {AbortSignal} [signal] @returns {Promise<Api.History>} */
-export const readHistory = (key, before, signal) => get(`/history?key=${toUrl(key)}${before ? `&before=${before}` : ""}`, signal);
+export const readHistory = (key, before, signal) =>
+  get(`/history?key=${toUrl(key)}${before ? `&before=${before}` : ""}`, signal, PAST_TIMEOUT_MILLIS);
 
 /** The complete value of a change, of which the history may have only the start. @param {Bytes} key @param {Change} change @param {AbortSignal} [signal] */
 export async function readFullValue(key, { revision, value, valueBase64, truncated }, signal) {

@@ -1,7 +1,9 @@
 // Reads and writes a TTL in the notation of the kv command.
 
-/** @type {Record<string, number>} */
-const UNIT_MILLIS = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+/** The spellings of each unit, in the order in which they must appear. */
+const UNITS = Object.entries({ "days?|d": 86_400_000, h: 3_600_000, "min|m": 60_000, s: 1000, ms: 1 });
+const NUMBER = String.raw`\d{1,2},\d{3}(?= days)|\d{1,18}(?:\.\d{1,9})?`;
+const DURATION = new RegExp(`^(?=.)${UNITS.map(([unit]) => `(?:(${NUMBER}) ?(?:${unit}) ?)?`).join("")}$`);
 
 /** A hundred years, which is the node's limit. */
 const DAYS_MAX = 36_525;
@@ -9,9 +11,9 @@ const DAYS_MAX = 36_525;
 /** An empty text means no TTL, and has neither field. @param {string} text @returns {{millis?: number, problem?: string}} */
 export function parseTtl(text) {
   if (text === "") return {};
-  const [, digits, unit = ""] = /^(\d{1,8})(ms|s|m|h|d)$/.exec(text.trim()) ?? [];
-  if (!digits) return { problem: "Use an integer of up to 8 digits and a unit (ms, s, m, h or d), such as 90s or 1h." };
-  const millis = Number(digits) * Number(UNIT_MILLIS[unit]);
+  const numbers = DURATION.exec(text.trim())?.slice(1).map((number = "0") => Number(number.replace(",", "")));
+  if (!numbers) return { problem: "Use numbers with units (d, h, m, s, ms), such as 90s or 1h30m." };
+  const millis = Math.round(UNITS.reduce((sum, [, unit], index) => sum + unit * (numbers[index] ?? 0), 0));
   return millis >= 1 && millis <= DAYS_MAX * 86_400_000 ? { millis } : { problem: `A TTL must be from 1ms to ${DAYS_MAX}d.` };
 }
 

@@ -1,0 +1,107 @@
+package io.tenure.cli.history;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tenure.cli.common.Answers;
+import io.tenure.cli.common.Format;
+import io.tenure.cli.common.Invocation;
+import io.tenure.cli.keys.KeyAnswers;
+import io.tenure.cli.keys.Spelling;
+import io.tenure.client.KeyChange;
+import io.tenure.client.KeyEntry;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.Locale;
+
+/** Prints the rows of {@code kv history}, as a table or as JSON. */
+final class HistoryTable {
+    private static final int REVISION_CHARS_MIN = 10;
+    private static final String EARLIER = "earlier";
+    private static final String WITH_TTL = " (with a TTL)";
+
+    /** Without its milliseconds, a time would name a state before its row. */
+    private static final DateTimeFormatter TIME =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
+
+    private final Invocation kv;
+    private final Spelling spelling;
+    private final ValuePreviews previews;
+    private String rowFormat;
+
+    HistoryTable(Invocation kv, Spelling spelling) {
+        this.kv = kv;
+        this.spelling = spelling;
+        previews = new ValuePreviews(kv.client(), spelling);
+    }
+
+    void print(ChangeGroup row) {
+        if (kv.format() == Format.JSON) {
+            Answers.printJson(kv.out(), json -> write(json, row.newest));
+            return;
+        }
+        printRow(
+                row.newest.time().map(TIME::format).orElse("-"),
+                Long.toString(row.oldest.revision() - 1),
+                row.newest.revision(),
+                nameOf(row.kind()),
+                describe(row) + (row.times > 1 ? String.format(Locale.ROOT, " (%,d times)", row.times) : ""));
+    }
+
+    /** Prints a key as it was at a revision, when the write of that value is not listed. */
+    void printEarlier(long revision, KeyEntry entry) {
+        if (kv.format() == Format.TEXT) {
+            String value = previews.of(entry.keyBytes(), entry.valueBytes()) + (entry.hasTimeToLive() ? WITH_TTL : "");
+            printRow("-", "-", revision, EARLIER, spelling.field(entry.keyBytes()) + " = " + value);
+            return;
+        }
+        Answers.printJson(kv.out(), json -> {
+            json.writeNumberField("revision", revision);
+            json.writeNullField("time");
+            json.writeStringField("change", EARLIER);
+            KeyAnswers.writeTextOrBase64(json, spelling, "key", entry.keyBytes());
+            KeyAnswers.writeTextOrBase64(json, spelling, "value", entry.valueBytes());
+            json.writeBooleanField("hasTtl", entry.hasTimeToLive());
+        });
+    }
+
+    /** Rows are printed during the search, so the first sets the widths. A restored cluster has long revisions. */
+    private void printRow(String time, String before, long revision, String change, String description) {
+        if (rowFormat == null) {
+            String number =
+                    "%-" + Math.max(REVISION_CHARS_MIN, Long.toString(revision).length()) + "s";
+            rowFormat = String.join("  ", "%-24s", number, number, "%-7s", "%s");
+            kv.out().println(String.format(rowFormat, "TIME", "BEFORE", "REVISION", "CHANGE", "KEY"));
+        }
+        kv.out().println(String.format(rowFormat, time, before, revision, change, description));
+        kv.out().flush();
+    }
+
+    private String describe(ChangeGroup row) {
+        String key = spelling.field(row.lowestKey);
+        if (row.isBulk()) {
+            return String.format(Locale.ROOT, "%,d keys from %s to %s", row.count, key, spelling.field(row.highestKey));
+        }
+        KeyChange change = row.newest;
+        return switch (change.kind()) {
+            case SET -> key + " = " + previews.of(change) + (change.hasTimeToLive() ? WITH_TTL : "");
+            case TTL_CHANGED -> key + (change.hasTimeToLive() ? " (new TTL)" : " (TTL removed)");
+            case DELETED, EXPIRED -> key;
+        };
+    }
+
+    private void write(JsonGenerator json, KeyChange change) throws IOException {
+        json.writeNumberField("revision", change.revision());
+        json.writeStringField("time", change.time().map(Instant::toString).orElse(null));
+        json.writeStringField("change", nameOf(change.kind()));
+        KeyAnswers.writeTextOrBase64(json, spelling, "key", change.keyBytes());
+        if (change.kind() == KeyChange.Kind.SET) {
+            KeyAnswers.writeTextOrBase64(json, spelling, "value", change.valueBytes());
+        }
+        json.writeBooleanField("hasTtl", change.hasTimeToLive());
+    }
+
+    private static String nameOf(KeyChange.Kind kind) {
+        return kind == KeyChange.Kind.TTL_CHANGED ? "ttl" : kind.name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,167 @@
+package io.tenure.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tenure.client.FakeCluster;
+import io.tenure.command.CommandOutput;
+import io.tenure.protocol.proto.ChangesReply;
+import io.tenure.protocol.proto.ChangesRequest;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.HistoryReply;
+import io.tenure.protocol.proto.HistoryRequest;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.PastChange;
+import io.tenure.protocol.proto.PastChange.Kind;
+import io.tenure.protocol.proto.PastMoment;
+import io.tenure.protocol.proto.ScanReply;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The rows of {@code kv history}, for a log that has one entry in each millisecond since 1970. */
+@Timeout(60)
+final class HistoryCommandTest {
+    private static final int PAGE_REVISIONS = 2_000;
+
+    private final FakeCluster cluster = new FakeCluster(1);
+    private final Deque<PastChange> newestFirst = new ConcurrentLinkedDeque<>();
+    private final AtomicInteger pages = new AtomicInteger();
+    private final StringWriter err = new StringWriter();
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void renewalsAndEqualWritesDoNotPushAMistakeOffTheList() {
+        log(10, Kind.WRITTEN, "limit", "bad");
+        for (int revision = 100; revision < 160; revision += 2) {
+            log(revision, Kind.TTL_CHANGED, "lock", "");
+            log(revision + 1, Kind.WRITTEN, "service", "up");
+        }
+        assertThat(rows(0, "history"))
+                .containsExactly(
+                        "100 159 set service = up (30 times)",
+                        "99 158 ttl lock (new TTL) (30 times)",
+                        "9 10 set limit = bad");
+        assertThat(rows(0, "history --each --since 10")).hasSize(60);
+        assertThat(rows(0, "history --each --since 150 --until 152")).hasSize(2);
+        rows(0, "history -o json");
+        assertThat(err.toString()).contains("ends at --limit 20");
+        rows(1, "history --since 9 --until 8");
+        assertThat(err.toString()).contains("must not be after --until");
+    }
+
+    @Test
+    void repeatsOnManyPagesTakeTwoRowsAndEndAtAnyOtherChangeOfTheKey() {
+        log(1, Kind.TTL_CHANGED, "lock", "");
+        log(2, Kind.DELETED, "lock", "");
+        for (int revision = 1_000; revision <= 90_000; revision += 1_000) {
+            log(revision, Kind.TTL_CHANGED, "lock", "");
+        }
+        assertThat(rows(0, "history --since @89")).containsExactly("89999 90000 ttl lock (new TTL)");
+        assertThat(rows(0, "history --key lock"))
+                .containsExactly(
+                        "88999 90000 ttl lock (new TTL) (2 times)",
+                        "999 88000 ttl lock (new TTL) (88 times)",
+                        "1 2 deleted lock",
+                        "0 1 ttl lock (new TTL)");
+    }
+
+    @Test
+    void theSearchForTheNewestDeletionEndsSoonAfterItsFirstBatch() {
+        for (int key = 10; key < 30; key++) {
+            log(key < 20 ? 95_500 : 100_000, Kind.DELETED, "k" + key, "");
+        }
+        assertThat(rows(0, "history --deleted --limit 1"))
+                .containsExactly("95499 100000 deleted 20 keys from k10 to k29");
+        assertThat(pages).hasValue(5);
+    }
+
+    @Test
+    void longValuesShowWhereTheyDiffer() {
+        String padding = "é".repeat(500);
+        log(1, Kind.WRITTEN, "k", padding + "max=100" + padding);
+        log(2, Kind.WRITTEN, "k", padding + "max=199" + padding);
+        log(3, Kind.WRITTEN, "k", padding + "max=199" + padding);
+        List<String> rows = rows(0, "history");
+        assertThat(rows.get(1)).endsWith("(as at revision 3)");
+        assertThat(rows.get(2)).containsSubsequence("émax=100é", "revision 2 has", "émax=199é");
+    }
+
+    @Test
+    void aBareUnixTimeIsExplained() {
+        for (String command : List.of("history --until", "history --since", "get k --at")) {
+            rows(1, command + " 1772375400");
+            assertThat(err.toString()).contains("a Unix time, write @1772375400");
+        }
+    }
+
+    private void log(long revision, Kind kind, String key, String value) {
+        ByteString bytes = ByteString.copyFromUtf8(value);
+        newestFirst.push(PastChange.newBuilder()
+                .setRevision(revision)
+                .setTimeMillis(revision)
+                .setKind(kind)
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(bytes)
+                .setValueBytes(bytes.size())
+                .setDeadlineMillis(kind == Kind.TTL_CHANGED ? revision : 0)
+                .build());
+    }
+
+    private HistoryReply.Builder respond(HistoryRequest request) {
+        if (request.hasTimeMillis()) {
+            long millis = request.getTimeMillis();
+            return HistoryReply.newBuilder()
+                    .setMoment(PastMoment.newBuilder().setRevision(millis).setTimeMillis(millis));
+        }
+        pages.incrementAndGet();
+        ChangesRequest query = request.getChanges();
+        long after = Math.max(query.getAfterRevision(), query.getUntilRevision() - PAGE_REVISIONS);
+        int bytesMax = query.hasValueBytesMax() ? query.getValueBytesMax() : Integer.MAX_VALUE;
+        ChangesReply.Builder page = ChangesReply.newBuilder();
+        for (PastChange change : newestFirst) {
+            if (change.getRevision() > after && change.getRevision() <= query.getUntilRevision()) {
+                ByteString start = change.getValue().substring(0, Math.min(bytesMax, change.getValueBytes()));
+                page.addChanges(change.toBuilder().setValue(start));
+            }
+        }
+        if (after > query.getAfterRevision()) {
+            page.setNext(query.toBuilder().setUntilRevision(after));
+        }
+        return HistoryReply.newBuilder().setChanges(page);
+    }
+
+    /** Returns the rows without their times. */
+    private List<String> rows(int exitCode, String words) {
+        cluster.script = (node, request) -> {
+            ClientReply.Builder done =
+                    ClientReply.newBuilder().setOutcome(Outcome.DONE).setIndex(100_000);
+            return switch (request.getOperationCase()) {
+                case SCAN -> done.setScan(ScanReply.getDefaultInstance());
+                case HISTORY -> done.setHistory(respond(request.getHistory()));
+                default -> null;
+            };
+        };
+        Printed out = new Printed();
+        err.getBuffer().setLength(0);
+        String[] args = ("--timeout 30s --cluster " + cluster.addresses() + " " + words).split(" ");
+        int code = Kv.run(InputStream.nullInputStream(), new CommandOutput(out), new PrintWriter(err, true), args);
+        assertThat(code).as(err.toString()).isEqualTo(exitCode);
+        return out.toString()
+                .lines()
+                .skip(1)
+                .map(row -> row.replaceFirst("^\\S+ +", "").replaceAll(" +", " "))
+                .toList();
+    }
+}

@@ -1,0 +1,170 @@
+package io.tenure.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.cli.shell.Words;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.TenureClient;
+import io.tenure.server.ClusterWithPorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Feeds what {@code kv} and the HTTP API print back to them, with whole nodes. */
+@Timeout(120)
+@Tag("full")
+final class PrintedValuesTest {
+    private static final String SHORT_HISTORY = """
+            profile: lan
+            history: {bytesMax: 0}
+            limits: {segmentBytes: 64KiB}
+            snapshots: {everyLogBytes: 1MiB, keepLogBytes: 0KiB}""";
+
+    @TempDir
+    private Path directory;
+
+    private ClusterWithPorts cluster;
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void theTimeOfARowNamesTheStateAfterItOnEveryNode() throws IOException {
+        cluster = new ClusterWithPorts(directory, 3, "profile: lan");
+        String[] row = new String[1];
+        ClusterWithPorts.await("a change with a time", () -> {
+            kv("add n");
+            row[0] = find("\n(.*)", kv("history --key n --limit 1"));
+            return !row[0].startsWith("-");
+        });
+        String time = find("(\\S+)", row[0]);
+        String value = find("n = (\\d+)", row[0]);
+        for (int node = 0; node < 3; node++) {
+            ClientOptions options = ClientOptions.of("127.0.0.1:" + cluster.clientPort(node));
+            try (TenureClient client = TenureClient.connect(options.withTimeout(Duration.ofMinutes(1)))) {
+                assertThat(KvRun.of(client, "get", "n", "--at", time).out()).isEqualTo(value + "\n");
+            }
+            for (String zone : new String[] {"Z", "+0000", "%20+00:00", "+UTC"}) {
+                JsonNode found =
+                        http(node, "/keys/n?at=" + time.replace("T", "%20").replace("Z", zone));
+                assertThat(found.get("value").asText()).isEqualTo(value);
+            }
+        }
+    }
+
+    @Test
+    void revisionsTtlsAddressesAndCommandsAreAcceptedAsPrinted() throws IOException {
+        cluster = new ClusterWithPorts(directory, 1, "");
+        kv("set k v --ttl 7d12h");
+        kv("expire k " + kv("ttl k").strip() + "ms");
+        assertThat(cluster.client().timeToLive("k").orElseThrow())
+                .isBetween(Duration.ofHours(179), Duration.ofHours(181));
+        kv("set k w --if-revision " + find("(\\d+)", kv("get k --revision")));
+        assertThat(kv("get k --at " + find("\"index\":(\\d+)", kv("set k x -o json"))))
+                .isEqualTo("x\n");
+        kv("set --hex 00ff 0a");
+        assertThat(kv("get --hex " + find("(\\w+)", kv("scan --hex")))).isEqualTo("0a\n");
+
+        ClusterWithPorts.await("the oldest time to be readable", () -> {
+            String status = kv("status");
+            return status.contains("by time")
+                    && run("scan --at " + find("by time to (\\S+)", status)).exitCode() == 0;
+        });
+        kv("scan --at " + find("back to revision (\\d+)", kv("status")));
+        String nearest = run("scan --at 1d").err();
+        assertThat(run("scan --at " + find("later state.*\\((.*)\\)", nearest)).err())
+                .contains(find("later state is (revision \\d+)", nearest));
+        assertThat(kv("history --since 1d")).contains("k = v");
+
+        kv("get k --cluster-id " + find("\"cluster\":\"(.*?)\"", kv("status -o json")));
+        kv("members update 0 --peer " + find("VOTER +(\\S+)", kv("members")));
+        kv(find("run 'kv (.*)'", run("upgrade-format").err()));
+    }
+
+    @Test
+    void theValueFromBeforeTheHistoryIsOfferedWithARevisionThatReadsIt() throws IOException {
+        cluster = new ClusterWithPorts(directory, 1, SHORT_HISTORY);
+        kv("mset limit good unchanged same");
+        ClusterWithPorts.await("the write to leave the history", () -> {
+            cluster.client().set("filler", "x".repeat(300_000));
+            return !kv("history limit").contains("good");
+        });
+        kv("mset limit bad created new");
+
+        String revision = find("limit = bad\n- +- +(\\d+) +earlier +limit = good\n", kv("history --key limit"));
+        assertThat(kv("get limit --at " + revision)).isEqualTo("good\n");
+        assertThat(kv("history --key limit -o json")).contains("\"earlier\",\"key\":\"limit\",\"value\":\"good\"");
+        assertThat(kv("history --key unchanged")).contains("earlier  unchanged = same");
+        assertThat(kv("history --key created") + kv("history --key limit --limit 1"))
+                .doesNotContain("earlier");
+
+        JsonNode last = lastPage("/history?key=limit");
+        for (String query : new String[] {"", "&limit=1", "&before=" + last.get("searchedFrom")}) {
+            JsonNode earlier = lastPage("/history?key=limit" + query).path("earlier");
+            assertThat(earlier.path("value").asText()).isEqualTo("good");
+            assertThat(kv("get limit --at " + earlier.get("revision"))).isEqualTo("good\n");
+        }
+        assertThat(lastPage("/history?key=unchanged").at("/earlier/value").asText())
+                .isEqualTo("same");
+        assertThat(lastPage("/history?key=created").has("earlier")).isFalse();
+        assertThat(lastPage("/history?key=limit&before=2").has("earlier")).isFalse();
+    }
+
+    @Test
+    void removingTheMemberWithTheLongestHistoryWarns() throws IOException {
+        cluster = new ClusterWithPorts(directory, 3, SHORT_HISTORY);
+        cluster.stop(2);
+        cluster.setSettings("profile: lan");
+        cluster.start(2);
+        ClusterWithPorts.await("only node 2 to have the first revisions", () -> {
+            cluster.client().set("filler", "x".repeat(300_000));
+            return kv("status").matches("(?s).*without node 2, only to revision [1-9].*");
+        });
+        assertThat(run("members remove 0").err()).doesNotContain("history");
+        KvRun removal = run("members remove 2 --yes");
+        assertThat(removal.err()).contains("warning: this change shortens the history");
+        assertThat(removal.exitCode()).isZero();
+    }
+
+    private JsonNode lastPage(String target) throws IOException {
+        JsonNode page = http(0, target);
+        return page.has("next") ? lastPage(page.get("next").asText()) : page;
+    }
+
+    private JsonNode http(int node, String target) throws IOException {
+        URI uri = URI.create("http://127.0.0.1:" + cluster.httpPort(node) + target);
+        try (InputStream body = uri.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
+            return new ObjectMapper().readTree(body);
+        }
+    }
+
+    private static String find(String pattern, String output) {
+        Matcher found = Pattern.compile(pattern).matcher(output);
+        assertThat(found.find()).as("%s in %s", pattern, output).isTrue();
+        return found.group(1);
+    }
+
+    private String kv(String line) {
+        KvRun run = run(line);
+        assertThat(run.exitCode()).as("%s printed %s", line, run.err()).isZero();
+        return run.out();
+    }
+
+    private KvRun run(String line) {
+        return KvRun.of(cluster.client(), Words.of(line).toArray(String[]::new));
+    }
+}
