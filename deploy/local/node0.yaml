@@ -159,6 +159,7 @@ profile: lan
 #   preferredRegion: us-east1          # Prefer members in this region, whatever their priority. By default, no region is preferred.
 #   settleMillis: 10000                # How long a better member must have been healthy before leadership moves to it.
 #   byLatency: false                   # With true, prefer the member that gives clients clearly lower latency (see `kv placement`).
+#   byHealth: false                    # With true (profile geo), leave a member with bad links or a slow disk.
 
 # One of error, warn, info, debug and trace.
 # logLevel: info

@@ -11,8 +11,9 @@ import java.util.regex.Pattern;
  * @param preferredRegion members in this region outrank all others, whatever their priority; null if it is not set
  * @param settleMillis how long a better leader must have been healthy before leadership moves to it
  * @param byLatency whether, among members of equal rank, leadership moves to one with clearly lower client latency
+ * @param byHealth whether leadership moves away from a member with cut or bad links, or with a slow disk
  */
-public record SettingsPlacement(String preferredRegion, int settleMillis, boolean byLatency) {
+public record SettingsPlacement(String preferredRegion, int settleMillis, boolean byLatency, boolean byHealth) {
     static final Pattern REGION = ConfigurationText.REGION;
     static final String REGION_ALLOWED = "1..64 letters, digits, dots, dashes, underscores";
     static final int PRIORITY_MAX = ConfigurationText.PRIORITY_MAX;
@@ -21,7 +22,7 @@ public record SettingsPlacement(String preferredRegion, int settleMillis, boolea
     private static final int SETTLE_MILLIS_MAX = 3_600_000;
 
     /** Reads the group; {@code members} is empty if the settings need not list them all. Nobody is known to be well for less than an election timeout. */
-    static SettingsPlacement read(SettingsSection section, List<Member> members, int electionTimeoutMaxMillis) {
+    static SettingsPlacement read(SettingsSection section, List<Member> members, int electionTimeoutMaxMillis, Settings.Profile profile) {
         String region = section.matching("preferredRegion", false, REGION, REGION_ALLOWED);
         List<String> regions = members.stream()
                 .map(Member::region)
@@ -42,7 +43,7 @@ public record SettingsPlacement(String preferredRegion, int settleMillis, boolea
                         Math.max(SETTLE_MILLIS, electionTimeoutMaxMillis),
                         electionTimeoutMaxMillis,
                         SETTLE_MILLIS_MAX),
-                section.bool("byLatency", false));
+                section.bool("byLatency", false), section.bool("byHealth", profile == Settings.Profile.GEO));
     }
 
     /** How much this member is wanted as leader: the more, the larger. */
@@ -58,10 +59,11 @@ public record SettingsPlacement(String preferredRegion, int settleMillis, boolea
                         .count()
                 > 1;
         String wanted = preferredRegion != null ? "in " + preferredRegion : "of the highest priority";
+String leaves = "leaves a member with cut or bad links or a slow disk";
         if (!ranked && !byLatency) {
-            return "leadership is not moved automatically";
+            return byHealth ? "leadership " + leaves : "leadership is not moved automatically";
         }
         return "leadership returns to a member " + (ranked ? wanted : "") + (ranked && byLatency ? ", " : "")
-                + (byLatency ? "near the clients" : "") + " that has been healthy for " + settleMillis + " ms";
+                + (byLatency ? "near the clients" : "") + " that has been healthy for " + settleMillis + " ms" + (byHealth ? ", and " + leaves : "");
     }
 }

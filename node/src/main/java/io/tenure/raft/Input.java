@@ -36,6 +36,12 @@ public sealed interface Input {
     /** Makes a leader step down. It may be elected again. */
     record Resign() implements Input {}
 
+    /** Makes a leader step down and leave the next election to the others. It still votes. */
+    record StepAside() implements Input {}
+
+    /** Asks for a write that changes nothing, so that the caller can time the disk. A busy or full disk gets none. */
+    record TestDisk() implements Input {}
+
     /** A peer says that a committed configuration has removed this node. */
     record Removed() implements Input {}
 

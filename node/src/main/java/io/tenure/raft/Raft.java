@@ -117,6 +117,10 @@ public final class Raft {
             onAdminister(administer.entry());
         } else if (input instanceof Input.Resign) {
             onResign();
+} else if (input instanceof Input.StepAside) {
+onStepAside();
+} else if (input instanceof Input.TestDisk) {
+onTestDisk();
         } else if (input instanceof Input.Removed) {
             onRemoved();
         } else if (input instanceof Input.Tick) {
@@ -332,6 +336,11 @@ public final class Raft {
     /** Returns the members that must respond before this empty ({@link Bootstrap}) or rejoining node may campaign. */
     public List<Integer> awaitedMembers() {
         return rejoining != null ? rejoining.awaited() : voter.bootstrap().awaited();
+    }
+
+    /** Whether this node would campaign if there were no leader, and has the disk space to accept writes. */
+    public boolean couldLead() {
+        return mayCampaign() && !node.diskFull;
     }
 
     /** Whether this node has lost its state and may not vote yet. */
@@ -759,6 +768,19 @@ public final class Raft {
     private void onResign() {
         if (role instanceof Leader leader) {
             resign(leader);
+        }
+    }
+
+    private void onStepAside() {
+        if (role instanceof Leader) {
+            onResign();
+            ((Follower) role).postponeElection(CommitWatchdog.timeoutNanos(node));
+        }
+    }
+
+    private void onTestDisk() {
+        if (node.durability.isIdle() && !node.diskFull) {
+            node.durability.checkDisk(node.now, node.hardState());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tenure.replica;
 
+import io.tenure.replica.placement.HealthMonitor;
 import io.tenure.cluster.CheckMessage;
 import io.tenure.cluster.PeerRepairs;
 import io.tenure.cluster.RepairMessage;
@@ -74,6 +75,7 @@ final class RaftAgent implements Stage {
     private final int self;
     private final Members members;
     private final LeaderPlacement placement;
+    private final HealthMonitor health;
     private final RaftMeter meter;
     private final LeadershipRecorder leadership;
     private final UserLines userLines;
@@ -121,6 +123,7 @@ final class RaftAgent implements Stage {
         this.self = settings.nodeId();
         this.members = members;
         this.placement = members.placement();
+this.health = placement.monitor();
         this.raft = state.raft();
         this.sessions = state.sessions();
         this.clock = clock;
@@ -132,7 +135,7 @@ final class RaftAgent implements Stage {
         meter = new RaftMeter(
                 raft,
                 self,
-                placement.roundTrips(),
+                health.roundTrips(),
                 new CommitTimer(clock, queues.clients().commitTimes()::offer));
         leadership = new LeadershipRecorder(raft, self, clock.nanoTime(), published.leadership::set);
         trackedIndex = raft.log().lastIndex();
@@ -164,7 +167,8 @@ final class RaftAgent implements Stage {
     @Override
     public long wakeAtNanos() {
         long expiryNanos = requests.wakeAtNanos();
-        return expiryNanos < raft.wakeAtNanos() && takesRequests() ? expiryNanos : raft.wakeAtNanos();
+        long timerNanos = Math.min(raft.wakeAtNanos(), health.wakeAtNanos());
+return expiryNanos < timerNanos && takesRequests() ? expiryNanos : timerNanos;
     }
 
     @Override
@@ -186,15 +190,23 @@ final class RaftAgent implements Stage {
             members.requests().members().applySettings(this::step);
         }
         tickIfDue();
-        Input.Transfer transfer = placement.turn(now, raft);
-        if (transfer != null) {
-            step(transfer);
-        }
+placeLeader();
         handOver(raft.finishTurn());
         if (raft.hasResigned()) {
             resigned.complete(null);
         }
         return hasMoreWork() ? 1 : 0;
+    }
+
+    private void placeLeader() {
+        if (health.turn(now, raft)) {
+            step(new Input.TestDisk());
+        }
+        LeaderPlacement.Move move = placement.turn(now, raft);
+        if (move != null) {
+            step(move.input());
+            leadership.onPlacement(move.cause(), move.unreached());
+        }
     }
 
     private void tickIfDue() {
@@ -273,8 +285,8 @@ final class RaftAgent implements Stage {
         } else if (side.message instanceof CheckMessage check) {
             members.requests().check().receive(now, side.from, check.frame());
         } else {
-            placement.receive(now, side.from, side.message);
-            published.roundTripNanos.set(placement.ownRoundTripNanos());
+            health.receive(now, side.from, side.message, raft);
+            published.roundTripNanos.set(health.ownRoundTripNanos());
             members.confirming().predict(raft.configuration(), placement);
         }
     }
@@ -287,7 +299,9 @@ final class RaftAgent implements Stage {
         trackLogChanges();
         if (input instanceof Input.SnapshotWritten written) {
             snapshots.onWritten(written.last(), written.bytes());
-        }
+        } else if (input instanceof Input.Persisted persisted) {
+health.fsyncs().onPersisted(now, persisted.seq());
+}
     }
 
     /** If a snapshot has replaced the log, restores the session table from it before the next request is looked up. */
@@ -479,6 +493,7 @@ final class RaftAgent implements Stage {
                 return true;
             }
             queues.log().persists.add(persist);
+health.fsyncs().onQueued(now, persist);
         }
         return false;
     }
@@ -488,7 +503,7 @@ final class RaftAgent implements Stage {
                 .repairs
                 .drainAnswers(answer -> queues.sender()
                         .send(answer.peer(), answer.reply().with(raft.members().committed())));
-        placement.send(queues.sender());
+        health.send();
         members.requests().check().turn(now, queues.sender());
         for (Output.Send send : output.messages()) {
             boolean sent = queues.sender().send(send.to(), send.message());

@@ -143,7 +143,7 @@ public final class Replica {
                         newAdminRequests(settings, dependencies, raft, lines, upgrade),
                         new MemberPublisher(
                                 settings.self().asVoterWithReadLease(), published, queues.sender(), wakeups.log),
-                        new LeaderPlacement(settings, published.placement),
+                        new LeaderPlacement(settings, published.placement, queues.sender()),
                         new ConfirmingNodes(settings, dependencies.bounds().offersAtAnyDistance(), published)),
                 new RaftAgent.Observers(storage.schedule, published, storage.dump),
                 clock,

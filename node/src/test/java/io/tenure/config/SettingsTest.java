@@ -237,7 +237,7 @@ final class SettingsTest {
     @Test
     void localClusterShowsTheDefaults() throws IOException {
         String text = Files.readString(LOCAL.resolve("node0.yaml"));
-        List<String> placement = List.of("settleMillis", "byLatency"); // a preferred region has no default
+        List<String> placement = List.of("settleMillis", "byLatency", "byHealth"); // a preferred region has no default
         List<String> keys = Stream.of(
                         SettingsKeys.TOP,
                         SettingsKeys.LIMITS,

@@ -418,7 +418,7 @@ final class RaftAgentTest {
                                 new CheckFindings(0, clock::get),
                                 0)),
                 new MemberPublisher(settings.self().asVoter(), published, queues.sender(), () -> {}),
-                new LeaderPlacement(settings, new PlacementState()),
+                new LeaderPlacement(settings, new PlacementState(), queues.sender()),
                 new ConfirmingNodes(settings, false, published));
         RaftAgent.Observers observers = new RaftAgent.Observers(snapshots, published, new Silent());
         return new RaftAgent(settings, state, members, observers, clock::get, queues);

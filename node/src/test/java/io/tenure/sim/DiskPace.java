@@ -16,6 +16,7 @@ final class DiskPace {
     private double slowForceShare;
     private long stalledUntil;
     private double slowdown = 1;
+    private double forceSlowdown = 1;
 
     /** @param slowForceShare share of forces that take ten to a hundred times the median */
     DiskPace(RandomGenerator random, long forceNanosMedian, double slowForceShare) {
@@ -39,9 +40,15 @@ final class DiskPace {
         slowdown = factor;
     }
 
+    /** Makes only the fsyncs take this many times as long. */
+    void slowForces(double factor) {
+        forceSlowdown = factor;
+    }
+
     /** Is as fast as can be from now on, and not stalled after {@code now}. */
     void recover(long now) {
         slowdown = 1;
+forceSlowdown = 1;
         slowForceShare = 0;
         stalledUntil = Math.min(stalledUntil, now);
     }
@@ -53,7 +60,7 @@ final class DiskPace {
 
     /** When a force is done that begins at {@code begin}. */
     long endOfForce(long begin) {
-        double nanos = forceNanosMedian * (0.5 + random.nextDouble());
+        double nanos = forceSlowdown * forceNanosMedian * (0.5 + random.nextDouble());
         if (random.nextDouble() < slowForceShare) {
             nanos *= 10 + random.nextInt(90);
         }

@@ -201,7 +201,7 @@ final class Scenario {
         if (random.nextBoolean()) {
             drawHabits(random);
         }
-        placement = drawPlacement(new SplittableRandom(seed ^ 0x504c_4143));
+        placement = drawPlacement(new SplittableRandom(seed ^ 0x504c_4143)) + ", byHealth: " + new SplittableRandom(seed ^ 0x4845_414c).nextBoolean();
     }
 
     /** Draws a scenario in which nothing prevents early commit or read leases for prefixes. */
@@ -414,6 +414,12 @@ final class Scenario {
     Scenario prefer(int node, int settleMillis) {
         priorities[node] = 1;
         placement = "settleMillis: " + settleMillis;
+        return this;
+    }
+
+    /** Has leadership leave a node with bad links or a slow disk. */
+    Scenario byHealth() {
+        placement += ", byHealth: true";
         return this;
     }
 

@@ -272,6 +272,31 @@ enum Script {
     /** Leadership goes where clients wait least, and stays there. */
     LEADER_IS_FAR_AWAY(PlacementScripts::remoteWorld, PlacementScripts::farAway),
 
+    /** Leadership moves to the voter that reaches everyone, and returns only after the link has. */
+    LEADER_HAS_A_CUT_LINK(HealthScripts::threeVoters, HealthScripts::cutLink),
+    /** A link that works in one direction is cut. */
+    LEADER_CANNOT_SEND_TO_ONE(HealthScripts::threeVoters, world -> HealthScripts.oneWayLink(world, 0, 2)),
+    /** The same holds for the other direction. */
+    LEADER_CANNOT_HEAR_ONE(HealthScripts::threeVoters, world -> HealthScripts.oneWayLink(world, 2, 0)),
+    /** A flapping link moves leadership once. */
+    LEADER_HAS_A_FLAPPING_LINK(HealthScripts::threeVoters, HealthScripts::flappingLink),
+    /** The voter with the widest reach takes over. */
+    ONE_OF_FIVE_REACHES_ALL(() -> HealthScripts.world(5, 0), HealthScripts::severalCutLinks),
+    /** The region of a learner is served too. */
+    LEADER_CANNOT_REACH_THE_LEARNER(() -> HealthScripts.world(3, 1), HealthScripts::learnerIsCutOff),
+    /** A slow disk does not lead. */
+    LEADER_HAS_A_SLOW_DISK(HealthScripts::threeVoters, HealthScripts::slowDisk),
+    /** Leadership stays if no disk is better. */
+    ALL_DISKS_ARE_SLOW(HealthScripts::threeVoters, HealthScripts::allDisksAreSlow),
+    /** A member with lossy links does not lead. */
+    LEADER_LOSES_MESSAGES(HealthScripts::threeVoters, HealthScripts::lossyLeader),
+    /** An unhealthy leader resigns if it cannot hand over. */
+    EVERY_TRANSFER_FAILS(HealthScripts::threeVoters, HealthScripts::everyTransferFails),
+    /** Neither idleness nor a restart of followers moves leadership. */
+    HEALTHY_LEADER_STAYS(HealthScripts::threeVoters, HealthScripts::followersRestart),
+    /** Health counts only once every voter reports it. */
+    OLD_VOTER_TURNS_HEALTH_OFF(() -> HealthScripts.threeVoters().withOldRelease(2), HealthScripts::oldVoter),
+
     /** Keys and values fill the memory of the member that has least. */
     FULL_MEMORY(
             () -> Scenario.calm(3, 100, "keyBytesMax: 64, valueBytesMax: 2048").memory(2, MemoryScripts.ROOM_BYTES),

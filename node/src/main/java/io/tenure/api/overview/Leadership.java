@@ -1,5 +1,6 @@
 package io.tenure.api.overview;
 
+import java.util.stream.Collectors;
 import io.tenure.protocol.proto.TermRecord;
 import io.tenure.protocol.proto.TermRecord.End;
 import java.util.Comparator;
@@ -98,6 +99,10 @@ record Leadership(List<Sighting> sightings) {
                 .orElse(null);
     }
 
+    private String unreached() {
+        return sightings.stream().flatMap(seen -> seen.record().getUnreachedList().stream()).map(id -> "node " + id).collect(Collectors.joining(" and "));
+    }
+
     Reason whyItEnded() {
         End end = sightings.stream()
                 .map(seen -> seen.record().getEnd())
@@ -114,6 +119,9 @@ record Leadership(List<Sighting> sightings) {
                 new Reason(
                         "placement",
                         node + " handed over leadership to a node that is preferred or closer to the clients.");
+case END_CUT_LINK -> new Reason("cut_link", node + " handed over leadership, because it could not reach " + unreached() + ".");
+case END_BAD_LINKS -> new Reason("bad_links", node + " gave up leadership, because its links lost or delayed packets.");
+case END_SLOW_DISK -> new Reason("slow_disk", node + " gave up leadership, because its disk was slow.");
             case END_SHUTDOWN -> shutdown;
             case END_REMOVAL -> new Reason("removal", node + " handed over leadership, because it was being removed.");
             case END_STALLED -> new Reason("stalled", node + " stepped down, because it could not commit writes.");

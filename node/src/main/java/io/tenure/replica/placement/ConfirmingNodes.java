@@ -31,7 +31,7 @@ public final class ConfirmingNodes {
         }
         // Most writes do not concern the holder of a read lease for prefixes.
         Layout layout =
-                new Layout(placement.distances(), members.voters(), self, Layout.holdersOfAllKeys(members), true);
+                new Layout(placement.monitor().distances(), members.voters(), self, Layout.holdersOfAllKeys(members), true);
         published.confirmingNodes.set(Set.copyOf(members.idsOf(
                 member -> member.id() != self && (ignoresDistances || layout.earlyGainNanos(member.id()) > 0))));
     }

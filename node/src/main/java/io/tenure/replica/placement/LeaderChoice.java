@@ -1,5 +1,6 @@
 package io.tenure.replica.placement;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -19,6 +20,9 @@ final class LeaderChoice {
 
     private static final int DOUBLINGS_MAX = 6;
 
+    /** Older failures do not delay a move for reach or health. */
+    private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(10);
+
     /** A member counts as faster only if it would reduce client latency to at most this fraction of the latency with the current leader. */
     private static final double FASTER_SHARE = 0.8;
     /** A member counts as faster only if it would also save at least this much time. */
@@ -35,7 +39,8 @@ final class LeaderChoice {
     private final long settleNanos;
     private final Map<Integer, Integer> ranks;
     private final SortedMap<Integer, Long> betterSinceNanos = new TreeMap<>();
-    private final SortedMap<Integer, Integer> failures = new TreeMap<>();
+    private final SortedMap<Integer, List<Long>> failedAtNanos = new TreeMap<>();
+    private final SortedMap<Integer, Candidate> lastSeen = new TreeMap<>();
     private int leader = NOBODY;
     private long leaderTerm;
     private long leadsSinceNanos;
@@ -64,16 +69,37 @@ final class LeaderChoice {
     /** Rates the leadership that has ended. A short one counts as a failure, unless the next leader has a higher rank. */
     private void onLeadershipOver(int next) {
         if (ledUntilNanos - leadsSinceNanos >= STEADY * settleNanos) {
-            failures.remove(leader);
+            failedAtNanos.remove(leader);
         } else if (ranks.getOrDefault(next, 0) <= ranks.getOrDefault(leader, 0)) {
-            onFailure(leader);
+            onFailure(ledUntilNanos, leader);
         }
     }
 
     /** Doubles how long a member must be the better choice before it may lead, because it did not take over or led only briefly. */
-    void onFailure(int node) {
-        failures.put(node, Math.min(failures.getOrDefault(node, 0) + 1, DOUBLINGS_MAX));
+    void onFailure(long now, int node) {
+        List<Long> times = failedAtNanos.computeIfAbsent(node, id -> new ArrayList<>());
+        times.add(now);
+        if (times.size() > DOUBLINGS_MAX) {
+            times.remove(0);
+        }
+        restartSettleTime(node);
+    }
+
+    void restartSettleTime(int node) {
         betterSinceNanos.remove(node);
+    }
+
+    int recentFailures(long now, int node) {
+        return (int) failedAtNanos.getOrDefault(node, List.of()).stream().filter(nanos -> now - nanos < RECENT_NANOS).count();
+    }
+
+    /** Whether a member has a higher rank than the other, or the same rank and a lower latency in the last choice. */
+    boolean prefers(int node, int other) {
+        return isBefore(lastSeen(node), lastSeen(other));
+    }
+
+    private Candidate lastSeen(int node) {
+        return lastSeen.getOrDefault(node, new Candidate(node, false, Double.NaN));
     }
 
     /** How long this member must be healthy and better than the leader before it gets the leadership. */
@@ -82,13 +108,15 @@ final class LeaderChoice {
     }
 
     private long settleNanos(int node) {
-        return settleNanos << failures.getOrDefault(node, 0);
+        return settleNanos << failedAtNanos.getOrDefault(node, List.of()).size();
     }
 
     /** Returns the member to transfer leadership to now, or {@link #NOBODY}. */
     int choose(long now, Candidate present, List<Candidate> others) {
         Candidate best = null;
+lastSeen.clear();
         for (Candidate each : others) {
+lastSeen.put(each.node, each);
             if (!each.isFit || !isBetter(each, present)) {
                 betterSinceNanos.remove(each.node);
                 continue;

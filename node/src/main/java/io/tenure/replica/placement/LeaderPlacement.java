@@ -1,5 +1,6 @@
 package io.tenure.replica.placement;
 
+import io.tenure.protocol.proto.TermRecord.End;
 import io.tenure.cluster.PeerSender;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsPlacement;
@@ -26,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves leadership automatically. The leader checks its followers once per election timeout, and starts an ordinary
- * transfer when {@link LeaderChoice} picks one. It needs no timer, because every heartbeat causes a turn. Confined to
- * the Raft agent's thread.
+ * Moves leadership automatically. The leader starts an ordinary transfer when {@link HealthChoice} or, failing that,
+ * {@link LeaderChoice} picks a follower. It needs no timer, because every heartbeat causes a turn. Confined to the Raft
+ * agent's thread.
  */
 public final class LeaderPlacement {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeaderPlacement.class);
@@ -36,13 +37,22 @@ public final class LeaderPlacement {
     /** The fewest recent requests that locate the clients well enough to choose a leader by latency. */
     private static final int REQUESTS_MIN = 100;
 
+    private static final long COMPARE_EVERY_NANOS = 100_000_000;
+
+    /**
+     * What the core should do to move leadership, and why.
+     *
+     * @param unreached the members that only the successor reaches
+     */
+    public record Move(Input input, End cause, List<Integer> unreached) {}
+
     private final SettingsPlacement wanted;
     private final Map<Integer, Integer> ranks = new HashMap<>();
     private final boolean byLatency;
     private final boolean earlyCommit;
     private final PlacementState published;
     private final LeaderChoice choice;
-    private final PeerRoundTrips roundTrips;
+    private final HealthMonitor monitor;
     private final LeadershipLog leadership = new LeadershipLog();
     /** The members that could lead, which excludes learners. */
     private List<Member> members = List.of();
@@ -56,13 +66,16 @@ public final class LeaderPlacement {
     /** The target of the transfer in progress, or {@link LeaderChoice#NOBODY}. */
     private int successor = LeaderChoice.NOBODY;
 
-    public LeaderPlacement(Settings settings, PlacementState published) {
+    private HealthChoice healthChoice;
+    private long comparedAtNanos;
+
+    public LeaderPlacement(Settings settings, PlacementState published, PeerSender sender) {
         this.wanted = settings.placement();
         this.byLatency = wanted.byLatency();
         this.earlyCommit = settings.earlyCommit();
         this.published = published;
         this.choice = new LeaderChoice(TimeUnit.MILLISECONDS.toNanos(wanted.settleMillis()), ranks);
-        this.roundTrips = new PeerRoundTrips(settings.nodeId(), ids);
+        this.monitor = new HealthMonitor(settings, sender);
     }
 
     /** Takes the regions and priorities from this configuration. */
@@ -71,36 +84,15 @@ public final class LeaderPlacement {
         ids = configuration.voters();
         ranks.clear();
         members.forEach(member -> ranks.put(member.id(), wanted.rank(member.region(), member.priority())));
-        roundTrips.follow(configuration.ids());
+        monitor.follow(configuration);
     }
 
-    /** The round trips that were measured, by peer. Any thread may call it. */
-    public SortedMap<Integer, LatencyHistogram> roundTrips() {
-        return roundTrips.durations();
+    public HealthMonitor monitor() {
+        return monitor;
     }
 
-    /** The shortest recent round trip to each peer, in a new map. */
-    public SortedMap<Integer, Long> ownRoundTripNanos() {
-        return roundTrips.own();
-    }
-
-    Distances distances() {
-        return roundTrips.distances();
-    }
-
-    /** Handles a ping or its response. */
-    public void receive(long now, int from, PeerMessage message) {
-        roundTrips.receive(now, from, message);
-    }
-
-    /** Sends the pending pings and responses. */
-    public void send(PeerSender sender) {
-        roundTrips.send(sender);
-    }
-
-    /** Call it once in each turn. Returns the transfer that the core should start, or null. */
-    public Input.Transfer turn(long now, Raft raft) {
-        roundTrips.turn(now);
+    /** Call it once in each turn. Returns null if leadership stays. */
+    public Move turn(long now, Raft raft) {
         if (ids.size() > 1) {
             leadership.turn(now, raft);
         }
@@ -122,35 +114,81 @@ public final class LeaderPlacement {
             published.clients().set(List.of());
             evaluatedAtNanos = now;
             evaluatedCommitIndex = Long.MAX_VALUE;
+            comparedAtNanos = now;
+            healthChoice = new HealthChoice(now, raft.leader(), choice);
         }
-        if (raft.holdsRequests() || raft.configuration().isJoint()) {
+        if (raft.configuration().isJoint()) {
+            healthChoice.pause();
             return null;
         }
-        if (successor != LeaderChoice.NOBODY) {
-            choice.onFailure(successor);
-            LOGGER.info(
-                    "node {} did not take over leadership: the next attempt comes once it has been healthy for {} ms",
-                    successor,
-                    choice.settleMillis(successor));
-            successor = LeaderChoice.NOBODY;
-        }
-        if (now - evaluatedAtNanos < raft.timing().electionTimeoutMinNanos()) {
-            return null;
-        }
-        successor = evaluate(now, raft);
-        return successor == LeaderChoice.NOBODY ? null : new Input.Transfer(Input.NO_TICKET, successor, Long.MAX_VALUE);
+        return raft.holdsRequests() ? null : choose(now, raft);
     }
 
-    private int evaluate(long now, Raft raft) {
+    private Move choose(long now, Raft raft) {
+        if (successor != LeaderChoice.NOBODY) {
+            healthChoice.onFailedTransfer(now, successor);
+            LOGGER.info("node {} did not take over leadership", successor);
+            successor = LeaderChoice.NOBODY;
+        }
+        boolean isEvaluationDue = now - evaluatedAtNanos >= raft.timing().electionTimeoutMinNanos();
+        if (wanted.byHealth() && (isEvaluationDue || now - comparedAtNanos >= COMPARE_EVERY_NANOS)) {
+            comparedAtNanos = now;
+            Move move = chooseByHealth(now, raft);
+            if (move != null) {
+                return move;
+            }
+        }
+        successor = isEvaluationDue ? evaluate(now, raft) : LeaderChoice.NOBODY;
+        return successor == LeaderChoice.NOBODY ? null : new Move(transfer(), End.END_PLACEMENT, List.of());
+    }
+
+    private Input transfer() {
+        return new Input.Transfer(Input.NO_TICKET, successor, Long.MAX_VALUE);
+    }
+
+    private Move chooseByHealth(long now, Raft raft) {
+        ClusterHealth health = monitor.update(now, raft);
+        if (!monitor.decidesPlacement() || !health.voters().equals(ids)) {
+            healthChoice.pause();
+            return null;
+        }
+        int chosen = healthChoice.choose(now, health, voter -> fitFollowers(raft).get(voter));
+        if (chosen == LeaderChoice.NOBODY) {
+            return null;
+        }
+        boolean hasSlowDisk = health.hasSlowDisk(raft.leader());
+        End cause = hasSlowDisk ? End.END_SLOW_DISK : End.END_BAD_LINKS;
+        String fault = hasSlowDisk ? "this node's disk is slow" : "this node's links lose or delay packets";
+        if (chosen == HealthChoice.RESIGN) {
+            LOGGER.warn("stepping down as leader: {}, and no leadership transfer has succeeded", fault);
+            return new Move(new Input.StepAside(), cause, List.of());
+        }
+        successor = chosen;
+        if (health.compare(chosen, raft.leader()) == ClusterHealth.Standing.HEALTHIER) {
+            LOGGER.warn("transferring leadership to node {}: {}", chosen, fault);
+            return new Move(transfer(), cause, List.of());
+        }
+        List<Integer> unreached = health.reachedOnlyBy(chosen, raft.leader());
+        LOGGER.warn("transferring leadership to node {}: this node's links to members {} are cut or flapping", chosen, unreached);
+        return new Move(transfer(), End.END_CUT_LINK, unreached);
+    }
+
+    /** Whether each other voter could take over now. */
+    private SortedMap<Integer, Boolean> fitFollowers(Raft raft) {
         SortedMap<Integer, Boolean> fit = new TreeMap<>();
         for (Successor each : raft.successors()) {
             fit.put(each.node(), each.isFit() && each.matchIndex() >= evaluatedCommitIndex);
         }
+        return fit;
+    }
+
+    private int evaluate(long now, Raft raft) {
+        SortedMap<Integer, Boolean> fit = fitFollowers(raft);
         fit.put(raft.leader(), true);
         evaluatedAtNanos = now;
         evaluatedCommitIndex = raft.commitIndex();
 
-        Distances distances = roundTrips.distances();
+        Distances distances = monitor.distances();
         WaitForecast forecast = new WaitForecast(
                 ids,
                 Layout.holdersOfAllKeys(raft.configuration()),

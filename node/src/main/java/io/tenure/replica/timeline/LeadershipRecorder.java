@@ -40,6 +40,7 @@ public final class LeadershipRecorder {
     /** Why the newest leadership has ended or is about to, as far as the inputs have shown. */
     private End cause = End.END_UNKNOWN;
 
+    private List<Integer> unreached = List.of();
     private long heardNanos;
     private long turnNanos;
     private boolean hasChanged;
@@ -70,6 +71,12 @@ public final class LeadershipRecorder {
                     ? End.END_CONNECTION_LOST
                     : input instanceof Input.Tick ? End.END_TIMEOUT : cause;
         }
+    }
+
+    /** Records why placement has just asked the core to give up leadership, and which members this node cannot reach. */
+    public void onPlacement(End why, List<Integer> unreachedMembers) {
+        cause = why;
+        unreached = unreachedMembers;
     }
 
     private void onPeerGone(long now, int peer) {
@@ -144,6 +151,9 @@ public final class LeadershipRecorder {
             }
         }
         last.setEndMillis(millis(endNanos)).setEnd(cause);
+if (cause == End.END_CUT_LINK) {
+last.addAllUnreached(unreached);
+}
         hasChanged = true;
     }
 

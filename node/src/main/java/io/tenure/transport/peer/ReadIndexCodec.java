@@ -5,6 +5,11 @@ import static io.tenure.transport.peer.FieldChecks.index;
 import static io.tenure.transport.peer.FieldChecks.malformed;
 import static io.tenure.transport.peer.FieldChecks.term;
 
+import io.tenure.cluster.HealthReport;
+import io.tenure.cluster.LinkState;
+import io.tenure.protocol.proto.PeerHealth;
+import java.util.Map;
+import java.util.TreeMap;
 import io.tenure.cluster.Ping;
 import io.tenure.cluster.Pong;
 import io.tenure.protocol.Limits;
@@ -34,7 +39,36 @@ final class ReadIndexCodec {
         pong.roundTrips()
                 .forEach(each -> reply.addRoundTrips(
                         RoundTrip.newBuilder().setNodeId(each.peer()).setMicros(each.nanos() / NANOS_PER_MICRO)));
+if (pong.health() != null) {
+reply.setHealth(encode(pong.health()));
+}
         return reply.build();
+    }
+
+    private static PeerHealth encode(HealthReport report) {
+        PeerHealth.Builder health = PeerHealth.newBuilder().setMayLead(report.mayLead());
+        report.links().forEach((peer, state) -> health.addLinks(PeerHealth.Link.newBuilder().setNodeId(peer).setState(PeerHealth.Link.State.valueOf(state.name()))));
+        if (report.fsyncNanos() != HealthReport.UNKNOWN) {
+            health.setFsyncMicros(report.fsyncNanos() / NANOS_PER_MICRO);
+        }
+        return health.build();
+    }
+
+    private static HealthReport decode(PeerHealth health) throws MalformedFrameException {
+        String what = "PeerHealth";
+        if (health.getLinksCount() > Limits.ROUND_TRIPS_MAX) {
+            throw malformed(what, health.getLinksCount() + " links; at most " + Limits.ROUND_TRIPS_MAX);
+        }
+        atLeast(what, "fsync_micros", health.getFsyncMicros(), 0);
+        Map<Integer, LinkState> links = new TreeMap<>();
+        for (PeerHealth.Link link : health.getLinksList()) {
+            // A later version may know more states.
+            if (link.getState() != PeerHealth.Link.State.UNRECOGNIZED) {
+                links.put(link.getNodeId(), LinkState.valueOf(link.getState().name()));
+            }
+        }
+        long nanos = Math.min(health.getFsyncMicros(), Limits.ROUND_TRIP_MICROS_MAX) * NANOS_PER_MICRO;
+        return new HealthReport(links, health.hasFsyncMicros() ? nanos : HealthReport.UNKNOWN, health.getMayLead());
     }
 
     private static Pong pong(ReadIndexReply reply) throws MalformedFrameException {
@@ -48,7 +82,7 @@ final class ReadIndexCodec {
             long micros = Math.min(each.getMicros(), Limits.ROUND_TRIP_MICROS_MAX);
             roundTrips.add(new Pong.RoundTrip(each.getNodeId(), micros * NANOS_PER_MICRO));
         }
-        return new Pong(reply.getNumber(), roundTrips);
+        return new Pong(reply.getNumber(), roundTrips, reply.hasHealth() ? decode(reply.getHealth()) : null);
     }
 
     static ReadIndex encode(Message.ReadIndex question) {

@@ -42,7 +42,7 @@ final class LeaderChoiceTest {
             assertThat(choose(now + 10L * factor - 1, true)).isEqualTo(LeaderChoice.NOBODY);
             now += 10L * factor;
             assertThat(choose(now, true)).isEqualTo(2);
-            choice.onFailure(2);
+            choice.onFailure(now * SECOND, 2);
         }
     }
 

@@ -3,6 +3,9 @@ package io.tenure.transport.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.cluster.HealthReport;
+import io.tenure.cluster.LinkState;
+import java.util.Map;
 import com.google.protobuf.ByteString;
 import io.tenure.cluster.Ping;
 import io.tenure.cluster.Pong;
@@ -115,7 +118,9 @@ class PeerCodecTest {
                 new Message.Synced(0, 1, false),
                 Message.ReadIndexReply.refusal(4, 7),
                 new Ping(Ping.NUMBER_MIN),
-                new Pong(Ping.NUMBER_MIN, List.of(new Pong.RoundTrip(2, 35_000_000))),
+                new Pong(Ping.NUMBER_MIN, List.of(new Pong.RoundTrip(2, 35_000_000)), null),
+new Pong(Ping.NUMBER_MIN, List.of(), new HealthReport(Map.of(), HealthReport.UNKNOWN, false)),
+new Pong(Ping.NUMBER_MIN, List.of(), new HealthReport(Map.of(0, LinkState.GOOD, 2, LinkState.SATURATED, 3, LinkState.BAD, 4, LinkState.FLAPPING, 5, LinkState.CUT), 500_000_000, true)),
                 new Message.AppendEntryReply(4, 12, true, false, 0, 0, new EntryId(3, 2), false));
 
         for (PeerMessage message : messages) {

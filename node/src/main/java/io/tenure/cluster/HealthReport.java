@@ -1,0 +1,18 @@
+package io.tenure.cluster;
+
+import java.util.Map;
+
+/**
+ * What a member has measured of its own links and disk. Immutable.
+ *
+ * @param links by peer; a peer is missing for the first seconds, until it responds or counts as cut
+ * @param fsyncNanos the median of its recent fsyncs, or {@link #UNKNOWN}
+ * @param mayLead whether it would campaign if the leader resigned
+ */
+public record HealthReport(Map<Integer, LinkState> links, long fsyncNanos, boolean mayLead) {
+    public static final long UNKNOWN = -1;
+
+    public boolean hasSaturatedLink() {
+        return links.containsValue(LinkState.SATURATED);
+    }
+}

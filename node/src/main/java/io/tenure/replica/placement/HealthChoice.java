@@ -1,0 +1,116 @@
+package io.tenure.replica.placement;
+
+import io.tenure.replica.placement.ClusterHealth.Standing;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntPredicate;
+
+/**
+ * Decides when a leader gives way to a voter that reaches more members or is healthier. An instance serves one
+ * leadership. This class has no clock and does not depend on Raft.
+ */
+final class HealthChoice {
+    /** The leader should step down, and leave the choice to an election. */
+    static final int RESIGN = -2;
+
+    /** This outlasts the time by which two members may differ in noticing that a third has stopped or started. */
+    private static final long REACH_NANOS = 3_000_000_000L;
+
+    private static final long HEALTH_NANOS = 5_000_000_000L;
+    /** Clients wait during a transfer, and are served for this long between two attempts. */
+    private static final long RETRY_NANOS = 1_000_000_000;
+
+    private static final int FAILURES_TO_RESIGN = 2;
+
+    private final int leader;
+    private final LeaderChoice choice;
+    private final Map<Integer, Long> betterSinceNanos = new HashMap<>();
+    private boolean isHealthy = true;
+    /** The transfers that have failed or found no successor since the leader became unhealthy. */
+    private int failures;
+
+    private long retryAtNanos;
+
+    HealthChoice(long now, int leader, LeaderChoice choice) {
+        this.leader = leader;
+        this.choice = choice;
+        retryAtNanos = now;
+    }
+
+    /**
+     * Returns the successor, {@link LeaderChoice#NOBODY} or {@link #RESIGN}.
+     *
+     * @param isFit whether a voter could take over now
+     */
+    int choose(long now, ClusterHealth health, IntPredicate isFit) {
+        observe(now, health);
+        List<Integer> due = health.voters().stream()
+                .filter(voter -> isDue(now, voter, health.compare(voter, leader)))
+                .toList();
+        if (due.isEmpty()) {
+            return LeaderChoice.NOBODY;
+        } else if (failures >= FAILURES_TO_RESIGN && health.canDoWithout(leader)) {
+            return RESIGN;
+        } else if (now - retryAtNanos < 0) {
+            return LeaderChoice.NOBODY;
+        }
+        int best = LeaderChoice.NOBODY;
+        for (int voter : due) {
+            if (isFit.test(voter) && (best == LeaderChoice.NOBODY || isBefore(voter, best, health))) {
+                best = voter;
+            }
+        }
+        if (best == LeaderChoice.NOBODY && !isHealthy) {
+            countFailure(now);
+        }
+        return best;
+    }
+
+    private void observe(long now, ClusterHealth health) {
+        isHealthy = health.isHealthy(leader);
+        failures = isHealthy ? 0 : failures;
+        betterSinceNanos.keySet().retainAll(health.voters());
+        for (int voter : health.voters()) {
+            Standing standing = health.compare(voter, leader);
+            if (standing.isBetter()) {
+                betterSinceNanos.putIfAbsent(voter, now);
+            } else if (isHealthy || standing != Standing.UNKNOWN) {
+                // The reports that an unhealthy leader misses must not keep it in place.
+                betterSinceNanos.remove(voter);
+            }
+            if (!standing.isNoWorse()) {
+                choice.restartSettleTime(voter);
+            }
+        }
+    }
+
+    private boolean isDue(long now, int voter, Standing standing) {
+        long waitNanos = standing == Standing.HEALTHIER ? HEALTH_NANOS : REACH_NANOS;
+        return standing.isBetter() && now - betterSinceNanos.get(voter) >= waitNanos << choice.recentFailures(now, voter);
+    }
+
+    private boolean isBefore(int voter, int other, ClusterHealth health) {
+        Standing standing = health.compare(voter, other);
+        return standing.isBetter() || (standing == Standing.EQUAL && choice.prefers(voter, other));
+    }
+
+    /** An unhealthy leader is the likely cause itself, so its first failures do not count against the successor. */
+    void onFailedTransfer(long now, int successor) {
+        if (isHealthy || failures >= FAILURES_TO_RESIGN) {
+            choice.onFailure(now, successor);
+            betterSinceNanos.remove(successor);
+        }
+        countFailure(now);
+    }
+
+    private void countFailure(long now) {
+        failures = Math.min(failures + 1, FAILURES_TO_RESIGN);
+        retryAtNanos = now + RETRY_NANOS;
+    }
+
+    /** Forgets for how long voters have been better, because they are not being compared. */
+    void pause() {
+        betterSinceNanos.clear();
+    }
+}

@@ -1,0 +1,129 @@
+package io.tenure.replica.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.cluster.LinkState;
+import io.tenure.cluster.Ping;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The distance is 100 ms. */
+final class LinkProbeTest {
+    private static final long MILLI = 1_000_000;
+
+    private long now;
+    private long carriedBytes;
+    private long bytesPerPing;
+    private long queuedBytes;
+    private boolean isUplinkFull;
+    private final LinkProbe probe = new LinkProbe(0, new LinkLoad(0, () -> carriedBytes, () -> queuedBytes));
+
+    @BeforeEach
+    void measureTheDistance() {
+        assertThat(probe.state(now)).isNull();
+        assertThat(after(1, 100)).isEqualTo(LinkState.GOOD);
+    }
+
+    @Test
+    void threeLatePongsAmongTwentyMakeALinkBadUntilThirtyArePunctual() {
+        after(2, 300);
+        assertThat(after(17, 100)).isEqualTo(LinkState.GOOD);
+        assertThat(after(1, 300)).isEqualTo(LinkState.BAD);
+        assertThat(after(29, 299)).isEqualTo(LinkState.BAD);
+        assertThat(after(1, 100)).isEqualTo(LinkState.GOOD);
+    }
+
+    @Test
+    void olderLatePongsAreForgotten() {
+        after(2, 300);
+        after(18, 100);
+        assertThat(after(1, 300)).isEqualTo(LinkState.GOOD);
+    }
+
+    @Test
+    void aLatePongSpeedsUpThePingsForAWhile() {
+        after(1, 300);
+        assertThat(probe.pingDueNanos() - now).isEqualTo(-750 * MILLI);
+        after(20, 100);
+        assertThat(probe.pingDueNanos()).isEqualTo(now);
+    }
+
+    @Test
+    void pongsThatArriveTogetherCountOnceAndKeepTheDistance() {
+        cutFor(12);
+        assertThat(after(1, 300)).isEqualTo(LinkState.GOOD);
+        assertThat(probe.distanceNanos()).isEqualTo(100 * MILLI);
+    }
+
+    @Test
+    void aSecondCutMakesALinkFlapUntilItIsSteady() {
+        cutFor(4);
+        assertThat(after(25, 100)).isEqualTo(LinkState.GOOD);
+        cutFor(4);
+        assertThat(after(29, 100)).isEqualTo(LinkState.FLAPPING);
+        assertThat(after(1, 100)).isEqualTo(LinkState.GOOD);
+    }
+
+    @Test
+    void aPauseOfThisNodeIsNotTheFaultOfTheLink() {
+        for (int i = 0; i < 3; i++) {
+            Ping ping = probe.ping(now);
+            now += 5000 * MILLI;
+            probe.onPause(now, 4900 * MILLI);
+            probe.onPong(now, ping.number(), false);
+        }
+        assertThat(probe.state(now)).isEqualTo(LinkState.GOOD);
+    }
+
+    @Test
+    void delaysUnderLoadMeanSaturationAndKeepTheDistance() {
+        bytesPerPing = 128 << 10;
+        assertThat(after(20, 100)).isEqualTo(LinkState.GOOD);
+        assertThat(after(120, 600)).isEqualTo(LinkState.SATURATED);
+        assertThat(probe.distanceNanos()).isEqualTo(100 * MILLI);
+        assertThat(after(6, 100)).isEqualTo(LinkState.GOOD);
+        queuedBytes = 1 << 20;
+        assertThat(after(3, 100)).isEqualTo(LinkState.SATURATED);
+    }
+
+    @Test
+    void aFullUplinkExcusesLatePongsButHealsNoLink() {
+        isUplinkFull = true;
+        assertThat(after(10, 600)).isEqualTo(LinkState.GOOD);
+        isUplinkFull = false;
+        after(3, 600);
+        isUplinkFull = true;
+        after(20, 100);
+        after(1, 600);
+        assertThat(after(20, 100)).isEqualTo(LinkState.BAD);
+    }
+
+    @Test
+    void repeatedAndUnknownPongsAreIgnored() {
+        for (long number : new long[] {1, Ping.NUMBER_MIN + 1, Long.MAX_VALUE}) {
+            assertThat(probe.onPong(now, number, false)).isEqualTo(Distances.UNKNOWN);
+        }
+    }
+
+    /** Returns the state after one ping in each of so many seconds. */
+    private LinkState after(int seconds, long roundTripMillis) {
+        for (int i = 0; i < seconds; i++) {
+            carriedBytes += bytesPerPing;
+            probe.onPong(now + roundTripMillis * MILLI, probe.ping(now).number(), isUplinkFull);
+            now += 1000 * MILLI;
+        }
+        return probe.state(now);
+    }
+
+    private void cutFor(int seconds) {
+        List<Ping> waiting = new ArrayList<>();
+        for (int i = 0; i < seconds; i++) {
+            waiting.add(probe.ping(now));
+            now += 1000 * MILLI;
+        }
+        assertThat(probe.state(now)).isEqualTo(LinkState.CUT);
+        waiting.forEach(ping -> probe.onPong(now, ping.number(), false));
+    }
+}

@@ -1,0 +1,160 @@
+package io.tenure.sim;
+
+import io.tenure.cluster.Pong;
+import io.tenure.raft.Message;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Schedules in which leadership must leave a member with bad links or a slow disk, or must stay. They have the timing
+ * of the profile {@code geo}. Node 0 is preferred and leads first, so each move goes against the priorities.
+ */
+final class HealthScripts {
+    private static final long MILLI = 1_000_000;
+    private static final long SECOND = 1_000_000_000;
+    /** With this factor, each fsync takes the longest time of the simulator, which is 500 ms. */
+    private static final int SLOW_DISK = 5000;
+
+    private final World world;
+    private final ScriptedCluster cluster;
+
+    private HealthScripts(World world) {
+        this.world = world;
+        cluster = new ScriptedCluster(world, world.scenario().machines - world.scenario().nodes);
+        cluster.letAnyoneStand();
+        world.nodes().forEach(node -> world.network().moveAway(node.id, 25 * MILLI));
+        stays(5);
+    }
+
+    static Scenario world(int voters, int learners) {
+        return Scenario.calm(voters, learners, 1200, "keyBytesMax: 64, valueBytesMax: 256KiB")
+                .slow(1400, "everyLogBytes: 1GiB")
+                .patient()
+                .dedicated()
+                .prefer(0, 10_000)
+                .byHealth();
+    }
+
+    static Scenario threeVoters() {
+        return world(3, 0);
+    }
+
+    static void cutLink(World world) {
+        HealthScripts script = new HealthScripts(world);
+        world.network().part(0, 2);
+        script.allFollow(1, 8);
+        script.stays(40);
+        world.network().mend(0, 2);
+        script.stays(10);
+        script.allFollow(0, 20);
+    }
+
+    static void oneWayLink(World world, int from, int to) {
+        HealthScripts script = new HealthScripts(world);
+        world.network().cut(from, to);
+        script.allFollow(1, 8);
+        script.stays(30);
+    }
+
+    /** No single cut lasts long enough to move leadership, and each pause would be long enough to bring it back. */
+    static void flappingLink(World world) {
+        HealthScripts script = new HealthScripts(world);
+        for (int i = 0; i < 4; i++) {
+            world.timeline().in(i * 28 * SECOND, () -> world.network().part(0, 2));
+            world.timeline().in((i * 28 + 3) * SECOND, () -> world.network().mend(0, 2));
+        }
+        script.stays(28);
+        script.allFollow(1, 8);
+        script.stays(80);
+    }
+
+    /** Only node 3 reaches all five voters. */
+    static void severalCutLinks(World world) {
+        HealthScripts script = new HealthScripts(world);
+        script.cluster.part(List.of(4), List.of(0, 1));
+        world.network().part(0, 2);
+        script.allFollow(3, 9);
+        script.stays(30);
+    }
+
+    static void learnerIsCutOff(World world) {
+        HealthScripts script = new HealthScripts(world);
+        script.cluster.part(List.of(3), List.of(0, 1));
+        script.allFollow(2, 8);
+    }
+
+    /** The cluster is idle, so only tests of the disk show that it is slow, and that it has recovered. */
+    static void slowDisk(World world) {
+        HealthScripts script = new HealthScripts(world);
+        script.cluster.node(0).disk.pace().slowForces(SLOW_DISK);
+        script.allFollow(1, 15);
+        script.stays(40);
+        script.cluster.node(0).disk.pace().slowForces(1);
+        script.allFollow(0, 35);
+    }
+
+    static void allDisksAreSlow(World world) {
+        HealthScripts script = new HealthScripts(world);
+        world.nodes().forEach(node -> node.disk.pace().slowForces(SLOW_DISK));
+        script.stays(30);
+    }
+
+    static void lossyLeader(World world) {
+        HealthScripts script = new HealthScripts(world);
+        RandomGenerator random = new SplittableRandom(1);
+        world.filter((from, to, message) -> from != 0 || random.nextInt(100) >= 15);
+        script.anotherLeads(40);
+        script.stays(60);
+    }
+
+    static void everyTransferFails(World world) {
+        HealthScripts script = new HealthScripts(world);
+        RandomGenerator random = new SplittableRandom(1);
+        world.filter((from, to, message) -> !(message instanceof Message.TimeoutNow)
+                && (from != 0 || !(message instanceof Pong) || random.nextInt(100) >= 30));
+        script.anotherLeads(30);
+    }
+
+    /** The members notice at different times that a follower has stopped or started. */
+    static void followersRestart(World world) {
+        HealthScripts script = new HealthScripts(world);
+        script.stays(30);
+        for (int node = 1; node <= 2; node++) {
+            world.crash(node, false, 8300 * MILLI);
+            script.stays(20);
+        }
+    }
+
+    static void oldVoter(World world) {
+        HealthScripts script = new HealthScripts(world);
+        world.network().part(0, 2);
+        script.stays(20);
+    }
+
+    /** Requires that this node takes over in time, and that every member then commits a write. */
+    private void allFollow(int leader, int secondsMax) {
+        within(secondsMax, "all follow node " + leader, () -> world.nodes().stream().allMatch(node -> node.raft.leader() == leader));
+        cluster.write(1);
+        cluster.settle();
+    }
+
+    private void anotherLeads(int secondsMax) {
+        within(secondsMax, "another node leads", () -> Nemesis.leaderOf(world) > 0);
+        cluster.write(1);
+    }
+
+    private void within(int seconds, String what, BooleanSupplier condition) {
+        if (!world.runUntil(condition, seconds * SECOND)) {
+            throw new Violation("HealthyMemberLeads", "not within " + seconds + " s: " + what);
+        }
+    }
+
+    private void stays(int seconds) {
+        int leader = Nemesis.leaderOf(world);
+        if (world.runUntil(() -> !Script.leads(world, leader), seconds * SECOND)) {
+            throw new Violation("LeadershipDoesNotFlap", "node " + leader + " did not lead for " + seconds + " s");
+        }
+    }
+}
