@@ -1,5 +1,6 @@
 package io.tenure.cluster;
 
+import io.tenure.protocol.LinkState;
 import java.util.Map;
 
 /**

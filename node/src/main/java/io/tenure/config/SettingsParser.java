@@ -134,7 +134,8 @@ final class SettingsParser {
                 SettingsPlacement.read(
                         top.section("placement", SettingsKeys.PLACEMENT),
                         listsAll ? members : List.of(),
-                        timing.electionTimeoutMaxMillis(), profile),
+                        timing.electionTimeoutMaxMillis(),
+                        profile),
                 SettingsRedis.read(top.section("redis", SettingsKeys.REDIS), ports),
                 SettingsHttp.read(top.section("http", SettingsKeys.HTTP), ports),
                 security,

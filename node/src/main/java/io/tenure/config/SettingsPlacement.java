@@ -22,7 +22,8 @@ public record SettingsPlacement(String preferredRegion, int settleMillis, boolea
     private static final int SETTLE_MILLIS_MAX = 3_600_000;
 
     /** Reads the group; {@code members} is empty if the settings need not list them all. Nobody is known to be well for less than an election timeout. */
-    static SettingsPlacement read(SettingsSection section, List<Member> members, int electionTimeoutMaxMillis, Settings.Profile profile) {
+    static SettingsPlacement read(
+            SettingsSection section, List<Member> members, int electionTimeoutMaxMillis, Settings.Profile profile) {
         String region = section.matching("preferredRegion", false, REGION, REGION_ALLOWED);
         List<String> regions = members.stream()
                 .map(Member::region)
@@ -43,7 +44,8 @@ public record SettingsPlacement(String preferredRegion, int settleMillis, boolea
                         Math.max(SETTLE_MILLIS, electionTimeoutMaxMillis),
                         electionTimeoutMaxMillis,
                         SETTLE_MILLIS_MAX),
-                section.bool("byLatency", false), section.bool("byHealth", profile == Settings.Profile.GEO));
+                section.bool("byLatency", false),
+                section.bool("byHealth", profile == Settings.Profile.GEO));
     }
 
     /** How much this member is wanted as leader: the more, the larger. */
@@ -59,11 +61,12 @@ public record SettingsPlacement(String preferredRegion, int settleMillis, boolea
                         .count()
                 > 1;
         String wanted = preferredRegion != null ? "in " + preferredRegion : "of the highest priority";
-String leaves = "leaves a member with cut or bad links or a slow disk";
+        String leaves = "leaves a member with cut or bad links or a slow disk";
         if (!ranked && !byLatency) {
             return byHealth ? "leadership " + leaves : "leadership is not moved automatically";
         }
         return "leadership returns to a member " + (ranked ? wanted : "") + (ranked && byLatency ? ", " : "")
-                + (byLatency ? "near the clients" : "") + " that has been healthy for " + settleMillis + " ms" + (byHealth ? ", and " + leaves : "");
+                + (byLatency ? "near the clients" : "") + " that has been healthy for " + settleMillis + " ms"
+                + (byHealth ? ", and " + leaves : "");
     }
 }

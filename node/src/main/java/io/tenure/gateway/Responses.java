@@ -32,7 +32,6 @@ import io.tenure.stage.Clock;
 import io.tenure.storage.entry.KeyValue;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
 
 /** Builds the responses to clients in the wire protocol. */
 final class Responses {
@@ -338,9 +337,11 @@ final class Responses {
         }
         if (isMonitor) {
             encoded.addAllPeers(replica.peers().get());
-            Map<String, LongSupplier> metrics = replica.metrics();
-            metrics.forEach((name, value) ->
-                    encoded.addNumbers(NamedNumber.newBuilder().setName(name).setValue(value.getAsLong())));
+            Map<String, Long> numbers =
+                    replica.published().placement.health().get().statusNumbers();
+            replica.metrics().forEach((name, value) -> numbers.put(name, value.getAsLong()));
+            numbers.forEach((name, value) ->
+                    encoded.addNumbers(NamedNumber.newBuilder().setName(name).setValue(value)));
         }
         members.current().members().stream()
                 .filter(member -> !member.clientAddress().isEmpty())

@@ -117,10 +117,10 @@ public final class Raft {
             onAdminister(administer.entry());
         } else if (input instanceof Input.Resign) {
             onResign();
-} else if (input instanceof Input.StepAside) {
-onStepAside();
-} else if (input instanceof Input.TestDisk) {
-onTestDisk();
+        } else if (input instanceof Input.StepAside) {
+            onStepAside();
+        } else if (input instanceof Input.TestDisk) {
+            onTestDisk();
         } else if (input instanceof Input.Removed) {
             onRemoved();
         } else if (input instanceof Input.Tick) {
@@ -772,8 +772,9 @@ onTestDisk();
     }
 
     private void onStepAside() {
-        if (role instanceof Leader) {
-            onResign();
+        Leader unhealthy = leading();
+        if (unhealthy != null) {
+            resign(unhealthy);
             ((Follower) role).postponeElection(CommitWatchdog.timeoutNanos(node));
         }
     }

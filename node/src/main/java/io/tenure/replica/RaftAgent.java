@@ -1,6 +1,5 @@
 package io.tenure.replica;
 
-import io.tenure.replica.placement.HealthMonitor;
 import io.tenure.cluster.CheckMessage;
 import io.tenure.cluster.PeerRepairs;
 import io.tenure.cluster.RepairMessage;
@@ -31,6 +30,7 @@ import io.tenure.raft.lease.Lease;
 import io.tenure.replica.dump.NodeListener;
 import io.tenure.replica.members.MemberPublisher;
 import io.tenure.replica.placement.ConfirmingNodes;
+import io.tenure.replica.placement.HealthMonitor;
 import io.tenure.replica.placement.LeaderPlacement;
 import io.tenure.replica.timeline.LeadershipRecorder;
 import io.tenure.replica.users.UserLines;
@@ -123,7 +123,7 @@ final class RaftAgent implements Stage {
         this.self = settings.nodeId();
         this.members = members;
         this.placement = members.placement();
-this.health = placement.monitor();
+        this.health = placement.monitor();
         this.raft = state.raft();
         this.sessions = state.sessions();
         this.clock = clock;
@@ -168,7 +168,7 @@ this.health = placement.monitor();
     public long wakeAtNanos() {
         long expiryNanos = requests.wakeAtNanos();
         long timerNanos = Math.min(raft.wakeAtNanos(), health.wakeAtNanos());
-return expiryNanos < timerNanos && takesRequests() ? expiryNanos : timerNanos;
+        return expiryNanos < timerNanos && takesRequests() ? expiryNanos : timerNanos;
     }
 
     @Override
@@ -190,7 +190,7 @@ return expiryNanos < timerNanos && takesRequests() ? expiryNanos : timerNanos;
             members.requests().members().applySettings(this::step);
         }
         tickIfDue();
-placeLeader();
+        placeLeader();
         handOver(raft.finishTurn());
         if (raft.hasResigned()) {
             resigned.complete(null);
@@ -300,8 +300,8 @@ placeLeader();
         if (input instanceof Input.SnapshotWritten written) {
             snapshots.onWritten(written.last(), written.bytes());
         } else if (input instanceof Input.Persisted persisted) {
-health.fsyncs().onPersisted(now, persisted.seq());
-}
+            health.fsyncs().onPersisted(now, persisted.seq());
+        }
     }
 
     /** If a snapshot has replaced the log, restores the session table from it before the next request is looked up. */
@@ -493,7 +493,7 @@ health.fsyncs().onPersisted(now, persisted.seq());
                 return true;
             }
             queues.log().persists.add(persist);
-health.fsyncs().onQueued(now, persist);
+            health.fsyncs().onQueued(now, persist);
         }
         return false;
     }

@@ -28,6 +28,18 @@ final class LeadershipTransferTest {
     }
 
     @Test
+    void aLeaderThatStepsAsideEndsItsLeaseAndVotesButDoesNotCampaign() {
+        cluster.isolate(2);
+        leader.turn(new Input.StepAside());
+        assertThat(leader.publishedLease()).isNull();
+        assertThat(leader.raft().wakeAtNanos() - leader.now)
+                .isGreaterThanOrEqualTo(4 * leader.raft().timing().electionTimeoutMaxNanos());
+        cluster.settle();
+        cluster.advanceMillis(100);
+        assertThat(cluster.node(1).isLeader()).isTrue();
+    }
+
+    @Test
     void aFollowerRefusesATransfer() {
         assertThat(transferTo(cluster.node(1), 2)).isEqualTo("NOT_LEADER");
     }

@@ -83,7 +83,7 @@ final class ChangedSettingsTest {
             Map.entry("history.bytesMax", List.of("0", "1 KiB")),
             Map.entry("placement.preferredRegion", List.of("eu", "us")),
             Map.entry("placement.settleMillis", List.of("700", "60000")),
-Map.entry("placement.byHealth", List.of("false", "true")),
+            Map.entry("placement.byHealth", List.of("false", "true")),
             Map.entry("placement.byLatency", List.of("false", "true")),
             Map.entry("members[].region", List.of("eu", "us")),
             Map.entry("members[].priority", List.of("0", "100")),

@@ -6,7 +6,7 @@ import io.tenure.protocol.proto.ReadMode;
 final class ConfirmationScripts {
     private static final long MILLI = 1_000_000;
 
-    /** The nodes measure their round trips every two seconds. */
+    /** The nodes need a few pings to learn all round trips. */
     private static final long MEASURED_MILLIS = 2100;
 
     private final World world;

@@ -48,7 +48,7 @@ final class DiskPace {
     /** Is as fast as can be from now on, and not stalled after {@code now}. */
     void recover(long now) {
         slowdown = 1;
-forceSlowdown = 1;
+        forceSlowdown = 1;
         slowForceShare = 0;
         stalledUntil = Math.min(stalledUntil, now);
     }

@@ -61,7 +61,7 @@ final class HealthScripts {
     /** No single cut lasts long enough to move leadership, and each pause would be long enough to bring it back. */
     static void flappingLink(World world) {
         HealthScripts script = new HealthScripts(world);
-        for (int i = 0; i < 4; i++) {
+        for (long i = 0; i < 4; i++) {
             world.timeline().in(i * 28 * SECOND, () -> world.network().part(0, 2));
             world.timeline().in((i * 28 + 3) * SECOND, () -> world.network().mend(0, 2));
         }
@@ -135,7 +135,10 @@ final class HealthScripts {
 
     /** Requires that this node takes over in time, and that every member then commits a write. */
     private void allFollow(int leader, int secondsMax) {
-        within(secondsMax, "all follow node " + leader, () -> world.nodes().stream().allMatch(node -> node.raft.leader() == leader));
+        within(
+                secondsMax,
+                "all follow node " + leader,
+                () -> world.nodes().stream().allMatch(node -> node.raft.leader() == leader));
         cluster.write(1);
         cluster.settle();
     }

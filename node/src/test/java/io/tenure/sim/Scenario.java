@@ -201,7 +201,8 @@ final class Scenario {
         if (random.nextBoolean()) {
             drawHabits(random);
         }
-        placement = drawPlacement(new SplittableRandom(seed ^ 0x504c_4143)) + ", byHealth: " + new SplittableRandom(seed ^ 0x4845_414c).nextBoolean();
+        placement = drawPlacement(new SplittableRandom(seed ^ 0x504c_4143)) + ", byHealth: "
+                + new SplittableRandom(seed ^ 0x4845_414c).nextBoolean();
     }
 
     /** Draws a scenario in which nothing prevents early commit or read leases for prefixes. */

@@ -19,7 +19,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -47,7 +46,8 @@ public final class ClusterCommands {
             description = {
                 "Check that the cluster can serve a linearizable read.",
                 "The exit code is 0 if a leader confirms the read with a majority within the timeout, and 2 otherwise."
-                        + " It is also 2 if the addresses lead to different clusters. The check writes nothing."
+                        + " It is also 2 if the addresses lead to different clusters. The check writes nothing.",
+                "It warns of cut, bad or saturated links and of slow disks, without changing the exit code."
             },
             footerHeading = Subcommand.EXAMPLES,
             footer = {"  kv health", "  kv health --timeout 60s && ./start-app.sh"})
@@ -66,8 +66,10 @@ public final class ClusterCommands {
                 }
                 throw e;
             } catch (NotDoneException e) {
-                Optional<String> cause = look().flatMap(status ->
-                        Diagnosis.ofSeveralClusters(status).or(() -> Diagnosis.ofMissingLeader(status)));
+                Optional<ClusterStatus> seen = look();
+                seen.map(Diagnosis::ofLinksAndDisks).ifPresent(this::warn);
+                Optional<String> cause = seen.flatMap(
+                        status -> Diagnosis.ofSeveralClusters(status).or(() -> Diagnosis.ofMissingLeader(status)));
                 return unhealthy(cause.orElse(e.getMessage().replaceFirst("^not done: ", "")));
             }
             Optional<ClusterStatus> status = look();
@@ -76,11 +78,14 @@ public final class ClusterCommands {
                 return unhealthy(conflict.get());
             }
             ClusterAnswers.printHealthy(kv.out(), kv.format(), leader);
-            status.stream()
-                    .flatMap(each -> Stream.concat(
-                            CheckStatus.warnings(each).stream(), Diagnosis.ofVotersWithoutVote(each).stream()))
-                    .forEach(line -> kv.err().println("kv: " + line));
+            status.map(CheckStatus::warnings).ifPresent(this::warn);
+            status.map(Diagnosis::ofVotersWithoutVote).ifPresent(this::warn);
+            status.map(Diagnosis::ofLinksAndDisks).ifPresent(this::warn);
             return ExitCode.DONE;
+        }
+
+        private void warn(List<String> lines) {
+            lines.forEach(line -> kv.err().println("kv: " + line));
         }
 
         /** Asks all addresses with a new client, because one that has been served ignores other clusters. */
@@ -129,6 +134,7 @@ public final class ClusterCommands {
                 }
                 HistoryStatus.line(status).ifPresent(kv.out()::println);
                 CheckStatus.lines(status).forEach(kv.out()::println);
+                Diagnosis.ofLinksAndDisks(status).forEach(kv.out()::println);
                 Diagnosis.ofMissingLeader(status).ifPresent(kv.out()::println);
             }
             if (kv.format() == Format.TEXT && lacksMonitorRole(kv, status)) {

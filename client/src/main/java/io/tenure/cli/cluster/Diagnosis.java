@@ -2,7 +2,10 @@ package io.tenure.cli.cluster;
 
 import io.tenure.client.ClusterStatus;
 import io.tenure.protocol.ClusterIdentity;
+import io.tenure.protocol.HealthFindings;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -45,6 +48,20 @@ public final class Diagnosis {
                 .filter(node -> node.report().isPresent())
                 .map(node -> "warning: " + describe(List.of(node)))
                 .toList();
+    }
+
+    /** Returns a warning for each faulty or saturated link, and for each slow disk. */
+    static List<String> ofLinksAndDisks(ClusterStatus status) {
+        Map<Integer, Map<String, Long>> numbers = new HashMap<>();
+        for (ClusterStatus.Node node : status.nodes()) {
+            node.id()
+                    .ifPresent(id -> numbers.put(
+                            id, node.report().map(ClusterStatus.Report::numbers).orElse(Map.of())));
+        }
+        return new HealthFindings(numbers)
+                .among(numbers.keySet()).stream()
+                        .map(found -> "warning: " + found.brief() + ": " + found.detail() + ". " + found.advice())
+                        .toList();
     }
 
     private static String adviceDespiteMajority(ClusterStatus status, List<ClusterStatus.Node> missing) {

@@ -1,12 +1,12 @@
 package io.tenure.api.overview;
 
-import java.util.stream.Collectors;
 import io.tenure.protocol.proto.TermRecord;
 import io.tenure.protocol.proto.TermRecord.End;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** One term with a leader, from the records of all members that saw it. Times are Unix times on this node's clock. */
 record Leadership(List<Sighting> sightings) {
@@ -100,7 +100,10 @@ record Leadership(List<Sighting> sightings) {
     }
 
     private String unreached() {
-        return sightings.stream().flatMap(seen -> seen.record().getUnreachedList().stream()).map(id -> "node " + id).collect(Collectors.joining(" and "));
+        return sightings.stream()
+                .flatMap(seen -> seen.record().getUnreachedList().stream())
+                .map(id -> "node " + id)
+                .collect(Collectors.joining(" and "));
     }
 
     Reason whyItEnded() {
@@ -119,9 +122,12 @@ record Leadership(List<Sighting> sightings) {
                 new Reason(
                         "placement",
                         node + " handed over leadership to a node that is preferred or closer to the clients.");
-case END_CUT_LINK -> new Reason("cut_link", node + " handed over leadership, because it could not reach " + unreached() + ".");
-case END_BAD_LINKS -> new Reason("bad_links", node + " gave up leadership, because its links lost or delayed packets.");
-case END_SLOW_DISK -> new Reason("slow_disk", node + " gave up leadership, because its disk was slow.");
+            case END_CUT_LINK ->
+                new Reason(
+                        "cut_link", node + " handed over leadership, because it could not reach " + unreached() + ".");
+            case END_BAD_LINKS ->
+                new Reason("bad_links", node + " gave up leadership, because its links lost or delayed packets.");
+            case END_SLOW_DISK -> new Reason("slow_disk", node + " gave up leadership, because its disk was slow.");
             case END_SHUTDOWN -> shutdown;
             case END_REMOVAL -> new Reason("removal", node + " handed over leadership, because it was being removed.");
             case END_STALLED -> new Reason("stalled", node + " stepped down, because it could not commit writes.");

@@ -1,12 +1,14 @@
 package io.tenure.api.overview;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.tenure.protocol.HealthFindings;
 import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.MemberHealth;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.raft.Configuration;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -99,6 +101,12 @@ public final class Overview {
 
     public void writeSlowWrites(JsonGenerator json) throws IOException {
         SlowWritesJson.write(json, this);
+    }
+
+    HealthFindings findings() {
+        Map<Integer, Map<String, Long>> numbers = new HashMap<>();
+        statuses.forEach((node, status) -> numbers.put(node, NamedNumbers.of(status)));
+        return new HealthFindings(numbers);
     }
 
     /** The status numbers of the member that has seen the latest consistency check; empty if none has seen one. */

@@ -1,5 +1,6 @@
 package io.tenure.api.overview;
 
+import io.tenure.protocol.HealthFindings;
 import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.TenureVersion;
 import io.tenure.protocol.proto.MemberHealth;
@@ -28,9 +29,12 @@ final class Problems {
         checkLeader();
         cluster.members.members().forEach(this::checkMember);
         checkData();
+        cluster.findings().among(cluster.members.ids()).forEach(this::warn);
         checkVersions();
         // The other nodes may report that they cannot reach a node, so that node's own problem comes before theirs.
+        // A cut link comes even earlier, because it makes a node that runs look unreachable.
         found.sort(Comparator.comparing((Problem problem) -> !problem.isCritical())
+                .thenComparing(problem -> !problem.code().equals("link_cut"))
                 .thenComparing(problem -> !problem.code().equals("unreachable")));
     }
 
@@ -195,6 +199,13 @@ final class Problems {
                     "The members run the versions " + String.join(" and ", versions) + ".",
                     "Finish the upgrade, one node at a time."));
         }
+    }
+
+    private void warn(HealthFindings.Finding finding) {
+        String brief = finding.brief();
+        String message = Character.toUpperCase(brief.charAt(0)) + brief.substring(1) + ": " + finding.detail() + ".";
+        Integer node = finding.nodes().size() == 1 ? finding.nodes().get(0) : null;
+        found.add(new Problem(false, finding.code(), node, brief, message, finding.advice()));
     }
 
     private void warn(String code, int node, String state, String detail, String advice) {

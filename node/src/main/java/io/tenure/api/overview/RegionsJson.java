@@ -1,6 +1,8 @@
 package io.tenure.api.overview;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.tenure.protocol.HealthFindings;
+import io.tenure.protocol.LinkState;
 import io.tenure.protocol.proto.LayoutForecast;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Outlook;
@@ -70,6 +72,7 @@ final class RegionsJson {
     }
 
     private void writeRoundTrips() throws IOException {
+        HealthFindings findings = cluster.findings();
         json.writeArrayFieldStart("roundTrips");
         for (int from : cluster.members.ids()) {
             for (int to : cluster.members.idsOf(member -> member.id() != from)) {
@@ -80,6 +83,10 @@ final class RegionsJson {
                 json.writeNumberField("from", from);
                 json.writeNumberField("to", to);
                 writeMillis("millis", nanos);
+                Fields.text(
+                        json,
+                        "link",
+                        findings.between(from, to).map(LinkState::label).orElse(null));
                 json.writeEndObject();
             }
         }

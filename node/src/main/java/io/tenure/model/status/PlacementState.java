@@ -8,9 +8,13 @@ import java.util.concurrent.atomic.AtomicReference;
  *
  * @param clients from the network thread: where this leader's clients are
  * @param placement from the Raft agent; null while this node is not the leader
+ * @param health from the Raft agent
  */
-public record PlacementState(AtomicReference<List<ClientGroup>> clients, AtomicReference<Placement> placement) {
+public record PlacementState(
+        AtomicReference<List<ClientGroup>> clients,
+        AtomicReference<Placement> placement,
+        AtomicReference<OwnHealth> health) {
     public PlacementState() {
-        this(new AtomicReference<>(List.of()), new AtomicReference<>());
+        this(new AtomicReference<>(List.of()), new AtomicReference<>(), new AtomicReference<>(OwnHealth.UNKNOWN));
     }
 }

@@ -1,7 +1,7 @@
 package io.tenure.replica.placement;
 
 import io.tenure.cluster.HealthReport;
-import io.tenure.cluster.LinkState;
+import io.tenure.protocol.LinkState;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -91,7 +91,8 @@ record ClusterHealth(List<Integer> voters, List<Integer> learners, Map<Integer, 
     /** The members that the rival reaches, and the leader does not. */
     List<Integer> reachedOnlyBy(int rival, int leader) {
         return Stream.concat(voters.stream(), learners.stream())
-                .filter(member -> link(rival, member).isGood() && !link(leader, member).reaches())
+                .filter(member ->
+                        link(rival, member).isGood() && !link(leader, member).reaches())
                 .toList();
     }
 

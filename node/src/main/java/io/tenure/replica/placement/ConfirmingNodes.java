@@ -30,8 +30,8 @@ public final class ConfirmingNodes {
             return;
         }
         // Most writes do not concern the holder of a read lease for prefixes.
-        Layout layout =
-                new Layout(placement.monitor().distances(), members.voters(), self, Layout.holdersOfAllKeys(members), true);
+        Layout layout = new Layout(
+                placement.monitor().distances(), members.voters(), self, Layout.holdersOfAllKeys(members), true);
         published.confirmingNodes.set(Set.copyOf(members.idsOf(
                 member -> member.id() != self && (ignoresDistances || layout.earlyGainNanos(member.id()) > 0))));
     }

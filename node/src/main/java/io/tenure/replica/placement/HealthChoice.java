@@ -87,7 +87,8 @@ final class HealthChoice {
 
     private boolean isDue(long now, int voter, Standing standing) {
         long waitNanos = standing == Standing.HEALTHIER ? HEALTH_NANOS : REACH_NANOS;
-        return standing.isBetter() && now - betterSinceNanos.get(voter) >= waitNanos << choice.recentFailures(now, voter);
+        return standing.isBetter()
+                && now - betterSinceNanos.get(voter) >= waitNanos << choice.recentFailures(now, voter);
     }
 
     private boolean isBefore(int voter, int other, ClusterHealth health) {

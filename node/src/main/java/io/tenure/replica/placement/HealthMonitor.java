@@ -5,23 +5,28 @@ import io.tenure.cluster.PeerSender;
 import io.tenure.cluster.Ping;
 import io.tenure.cluster.Pong;
 import io.tenure.config.Settings;
+import io.tenure.model.status.OwnHealth;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Raft;
 import io.tenure.stage.LatencyHistogram;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 
 /** Measures this node's links and disk, and exchanges the results with its peers. Confined to the Raft agent's thread. */
 public final class HealthMonitor {
     private final int self;
     private final boolean byHealth;
     private final PeerPings pings;
+    private final Consumer<OwnHealth> publish;
     private final FsyncTimes fsyncs = new FsyncTimes();
     private ClusterHealth health = new ClusterHealth(List.of(), List.of(), Map.of());
 
-    HealthMonitor(Settings settings, PeerSender sender) {
+    HealthMonitor(Settings settings, PeerSender sender, Consumer<OwnHealth> publish) {
+        this.publish = publish;
         self = settings.nodeId();
         byHealth = settings.placement().byHealth();
         pings = new PeerPings(self, sender);
@@ -72,6 +77,7 @@ public final class HealthMonitor {
     public boolean turn(long now, Raft raft) {
         if (pings.turn(now)) {
             update(now, raft);
+            publish.accept(ownHealth(now));
             boolean isWanted = fsyncs.medianNanos() > FsyncTimes.SLOW_NANOS || (byHealth && health.hasSlowFsyncs());
             if (isWanted && fsyncs.isOutdated(now)) {
                 return true;
@@ -92,6 +98,15 @@ public final class HealthMonitor {
     /** An old voter reports nothing, and as leader it would hand leadership back to a preferred but unhealthy node. */
     boolean decidesPlacement() {
         return byHealth && health.voters().stream().noneMatch(pings::isOld);
+    }
+
+    private OwnHealth ownHealth(long now) {
+        List<OwnHealth.Link> links = new ArrayList<>();
+        pings.links(now).forEach((peer, state) -> {
+            LinkLoad load = pings.loadOf(peer);
+            links.add(new OwnHealth.Link(peer, state, load.bytesPerSecond(), load.queuedBytes()));
+        });
+        return new OwnHealth(links, fsyncs.medianNanos(), health.hasSlowDisk(self));
     }
 
     private HealthReport ownReport(long now, Raft raft) {

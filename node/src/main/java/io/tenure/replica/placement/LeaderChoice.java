@@ -90,7 +90,9 @@ final class LeaderChoice {
     }
 
     int recentFailures(long now, int node) {
-        return (int) failedAtNanos.getOrDefault(node, List.of()).stream().filter(nanos -> now - nanos < RECENT_NANOS).count();
+        return (int) failedAtNanos.getOrDefault(node, List.of()).stream()
+                .filter(nanos -> now - nanos < RECENT_NANOS)
+                .count();
     }
 
     /** Whether a member has a higher rank than the other, or the same rank and a lower latency in the last choice. */
@@ -114,9 +116,9 @@ final class LeaderChoice {
     /** Returns the member to transfer leadership to now, or {@link #NOBODY}. */
     int choose(long now, Candidate present, List<Candidate> others) {
         Candidate best = null;
-lastSeen.clear();
+        lastSeen.clear();
         for (Candidate each : others) {
-lastSeen.put(each.node, each);
+            lastSeen.put(each.node, each);
             if (!each.isFit || !isBetter(each, present)) {
                 betterSinceNanos.remove(each.node);
                 continue;

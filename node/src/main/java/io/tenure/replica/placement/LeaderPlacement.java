@@ -1,21 +1,19 @@
 package io.tenure.replica.placement;
 
-import io.tenure.protocol.proto.TermRecord.End;
 import io.tenure.cluster.PeerSender;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsPlacement;
 import io.tenure.model.status.Placement;
 import io.tenure.model.status.Placement.Outlook;
 import io.tenure.model.status.PlacementState;
+import io.tenure.protocol.proto.TermRecord.End;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Input;
 import io.tenure.raft.Member;
-import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
 import io.tenure.raft.Successor;
 import io.tenure.replica.placement.LeaderChoice.Candidate;
-import io.tenure.stage.LatencyHistogram;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -75,7 +73,7 @@ public final class LeaderPlacement {
         this.earlyCommit = settings.earlyCommit();
         this.published = published;
         this.choice = new LeaderChoice(TimeUnit.MILLISECONDS.toNanos(wanted.settleMillis()), ranks);
-        this.monitor = new HealthMonitor(settings, sender);
+        this.monitor = new HealthMonitor(settings, sender, published.health()::set);
     }
 
     /** Takes the regions and priorities from this configuration. */
@@ -152,7 +150,8 @@ public final class LeaderPlacement {
             healthChoice.pause();
             return null;
         }
-        int chosen = healthChoice.choose(now, health, voter -> fitFollowers(raft).get(voter));
+        int chosen =
+                healthChoice.choose(now, health, voter -> fitFollowers(raft).get(voter));
         if (chosen == LeaderChoice.NOBODY) {
             return null;
         }
@@ -169,7 +168,10 @@ public final class LeaderPlacement {
             return new Move(transfer(), cause, List.of());
         }
         List<Integer> unreached = health.reachedOnlyBy(chosen, raft.leader());
-        LOGGER.warn("transferring leadership to node {}: this node's links to members {} are cut or flapping", chosen, unreached);
+        LOGGER.warn(
+                "transferring leadership to node {}: this node's links to members {} are cut or flapping",
+                chosen,
+                unreached);
         return new Move(transfer(), End.END_CUT_LINK, unreached);
     }
 

@@ -1,7 +1,7 @@
 package io.tenure.replica.placement;
 
-import io.tenure.cluster.LinkState;
 import io.tenure.cluster.Ping;
+import io.tenure.protocol.LinkState;
 import java.util.ArrayDeque;
 import java.util.Collections;
 

@@ -1,10 +1,10 @@
 package io.tenure.replica.placement;
 
 import io.tenure.cluster.HealthReport;
-import io.tenure.cluster.LinkState;
 import io.tenure.cluster.PeerSender;
 import io.tenure.cluster.Ping;
 import io.tenure.cluster.Pong;
+import io.tenure.protocol.LinkState;
 import io.tenure.raft.PeerMessage;
 import io.tenure.stage.LatencyHistogram;
 import io.tenure.stage.Stage;

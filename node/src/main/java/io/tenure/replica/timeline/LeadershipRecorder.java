@@ -151,9 +151,9 @@ public final class LeadershipRecorder {
             }
         }
         last.setEndMillis(millis(endNanos)).setEnd(cause);
-if (cause == End.END_CUT_LINK) {
-last.addAllUnreached(unreached);
-}
+        if (cause == End.END_CUT_LINK) {
+            last.addAllUnreached(unreached);
+        }
         hasChanged = true;
     }
 

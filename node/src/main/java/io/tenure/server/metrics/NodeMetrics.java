@@ -98,6 +98,7 @@ public final class NodeMetrics {
             addHistory(text, replica.history());
             List<Integer> voters = replica.published().members.get().current().voters();
             addPeers(text, replica.raftMeter(), voters);
+            HealthMetrics.addTo(text, replica.published().placement.health().get());
             addClients(text, replica.gateway().meter());
             text.counter(
                     "tenure_refused_requests",
@@ -302,7 +303,7 @@ public final class NodeMetrics {
                     to);
             text.histogram(
                     "tenure_network_peer_round_trip_time_seconds",
-                    "The round-trip time of a ping that is sent to each peer every 2 seconds.",
+                    "The round-trip time of a ping that is sent to each peer every second.",
                     durations,
                     "To",
                     to);

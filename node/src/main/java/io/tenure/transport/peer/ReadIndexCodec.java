@@ -6,14 +6,12 @@ import static io.tenure.transport.peer.FieldChecks.malformed;
 import static io.tenure.transport.peer.FieldChecks.term;
 
 import io.tenure.cluster.HealthReport;
-import io.tenure.cluster.LinkState;
-import io.tenure.protocol.proto.PeerHealth;
-import java.util.Map;
-import java.util.TreeMap;
 import io.tenure.cluster.Ping;
 import io.tenure.cluster.Pong;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.LinkState;
 import io.tenure.protocol.proto.AppendEntry;
+import io.tenure.protocol.proto.PeerHealth;
 import io.tenure.protocol.proto.ReadIndex;
 import io.tenure.protocol.proto.ReadIndexReply;
 import io.tenure.protocol.proto.RoundTrip;
@@ -21,6 +19,8 @@ import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** The part of {@link PeerCodec} for follower reads, and for pings, which use the same frames. */
 final class ReadIndexCodec {
@@ -39,15 +39,18 @@ final class ReadIndexCodec {
         pong.roundTrips()
                 .forEach(each -> reply.addRoundTrips(
                         RoundTrip.newBuilder().setNodeId(each.peer()).setMicros(each.nanos() / NANOS_PER_MICRO)));
-if (pong.health() != null) {
-reply.setHealth(encode(pong.health()));
-}
+        if (pong.health() != null) {
+            reply.setHealth(encode(pong.health()));
+        }
         return reply.build();
     }
 
     private static PeerHealth encode(HealthReport report) {
         PeerHealth.Builder health = PeerHealth.newBuilder().setMayLead(report.mayLead());
-        report.links().forEach((peer, state) -> health.addLinks(PeerHealth.Link.newBuilder().setNodeId(peer).setState(PeerHealth.Link.State.valueOf(state.name()))));
+        report.links()
+                .forEach((peer, state) -> health.addLinks(PeerHealth.Link.newBuilder()
+                        .setNodeId(peer)
+                        .setState(PeerHealth.Link.State.valueOf(state.name()))));
         if (report.fsyncNanos() != HealthReport.UNKNOWN) {
             health.setFsyncMicros(report.fsyncNanos() / NANOS_PER_MICRO);
         }

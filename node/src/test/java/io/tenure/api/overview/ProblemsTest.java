@@ -37,6 +37,20 @@ final class ProblemsTest {
         assertThat(problemsWith("checkDifferent").summary()).endsWith("but its members have different data.");
     }
 
+    @Test
+    void theSummaryNamesACutLinkAndNotTheNodeBehindIt() {
+        NamedNumber.Builder link = NamedNumber.newBuilder().setName("linkTo2");
+        NodeStatus.Builder status =
+                NodeStatus.newBuilder().addNumbers(NamedNumber.newBuilder().setName("diskSlow"));
+        Map<Integer, NodeStatus> statuses = Map.of(
+                0, status.clone().setRole("LEADER").addNumbers(link.setValue(4)).build(),
+                1, status.addNumbers(link.setValue(0)).build());
+        Overview cluster =
+                new Overview("shop", 0, 0, Configuration.ofVoters(List.of(0, 1, 2)), statuses, Map.of(), List.of());
+
+        assertThat(new Problems(cluster).summary()).contains("but the link between nodes 0 and 2 is cut");
+    }
+
     private static Problems problemsWith(String number) {
         NodeStatus status = NodeStatus.newBuilder()
                 .setRole("LEADER")

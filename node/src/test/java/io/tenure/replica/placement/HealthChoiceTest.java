@@ -4,7 +4,7 @@ import static io.tenure.replica.placement.LeaderChoice.NOBODY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.cluster.HealthReport;
-import io.tenure.cluster.LinkState;
+import io.tenure.protocol.LinkState;
 import io.tenure.replica.placement.ClusterHealth.Standing;
 import java.util.HashMap;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.tenure.replica.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.cluster.LinkState;
 import io.tenure.cluster.Ping;
+import io.tenure.protocol.LinkState;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -3,14 +3,13 @@ package io.tenure.transport.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.cluster.HealthReport;
-import io.tenure.cluster.LinkState;
-import java.util.Map;
 import com.google.protobuf.ByteString;
+import io.tenure.cluster.HealthReport;
 import io.tenure.cluster.Ping;
 import io.tenure.cluster.Pong;
 import io.tenure.cluster.RepairMessage;
 import io.tenure.model.ByteStrings;
+import io.tenure.protocol.LinkState;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.raft.DiskRoom;
 import io.tenure.raft.Entry;
@@ -24,6 +23,7 @@ import io.tenure.storage.entry.TaggedLines;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -119,8 +119,24 @@ class PeerCodecTest {
                 Message.ReadIndexReply.refusal(4, 7),
                 new Ping(Ping.NUMBER_MIN),
                 new Pong(Ping.NUMBER_MIN, List.of(new Pong.RoundTrip(2, 35_000_000)), null),
-new Pong(Ping.NUMBER_MIN, List.of(), new HealthReport(Map.of(), HealthReport.UNKNOWN, false)),
-new Pong(Ping.NUMBER_MIN, List.of(), new HealthReport(Map.of(0, LinkState.GOOD, 2, LinkState.SATURATED, 3, LinkState.BAD, 4, LinkState.FLAPPING, 5, LinkState.CUT), 500_000_000, true)),
+                new Pong(Ping.NUMBER_MIN, List.of(), new HealthReport(Map.of(), HealthReport.UNKNOWN, false)),
+                new Pong(
+                        Ping.NUMBER_MIN,
+                        List.of(),
+                        new HealthReport(
+                                Map.of(
+                                        0,
+                                        LinkState.GOOD,
+                                        2,
+                                        LinkState.SATURATED,
+                                        3,
+                                        LinkState.BAD,
+                                        4,
+                                        LinkState.FLAPPING,
+                                        5,
+                                        LinkState.CUT),
+                                500_000_000,
+                                true)),
                 new Message.AppendEntryReply(4, 12, true, false, 0, 0, new EntryId(3, 2), false));
 
         for (PeerMessage message : messages) {

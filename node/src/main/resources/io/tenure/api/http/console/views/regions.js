@@ -1,5 +1,5 @@
 import { get } from "../api.js";
-import { UNKNOWN, duration } from "../format.js";
+import { UNKNOWN, capitalized, duration } from "../format.js";
 import { html, useState } from "../libraries.js";
 import { Badge, Choice, Empty, Heading, NodeName, Outage, Panel, Table } from "../parts/basics.js";
 import { Loaded } from "../parts/loaded.js";
@@ -43,13 +43,17 @@ function RoundTrips({ regions: { members, roundTrips } }) {
   /** @param {number} from @param {number} to */
   function cell(from, to) {
     if (from === to) return html`<td></td>`;
-    const millis = roundTrips.find((trip) => trip.from === from && trip.to === to)?.millis;
+    const { millis, link } = roundTrips.find((trip) => trip.from === from && trip.to === to) ?? {};
+    if (link && link !== "good") {
+      const distance = link !== "cut" && millis != null && html`<small>${duration(millis)}</small>`;
+      return html`<td><${Badge} tone="warn">${capitalized(link)}<//>${distance}</td>`;
+    }
     return millis == null
       ? html`<td class="muted">No response</td>`
       : html`<td class="heat" style=${{ "--heat": `${6 + (millis / longestMillis) * 34}%` }}>${duration(millis)}</td>`;
   }
   return html`
-    <${Panel} title="Round trips" about="The shortest recent ping from each row to each column.">
+    <${Panel} title="Round trips" about="The shortest recent ping from each row to each column, and any fault of that link.">
       <div class="matrix">
         <${Table} label="Round trips">
           <thead>

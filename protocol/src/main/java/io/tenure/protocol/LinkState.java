@@ -1,16 +1,34 @@
-package io.tenure.cluster;
+package io.tenure.protocol;
+
+import java.util.Locale;
 
 /** The condition of the link between two members, from best to worst. */
 public enum LinkState {
-    GOOD,
+    GOOD(0),
     /** It carries so much that messages wait in queues. That is no fault, and another leader would not change it. */
-    SATURATED,
+    SATURATED(1),
     /** Pings are often late although it carries little, which usually means packet loss. */
-    BAD,
+    BAD(2),
     /** It works now, but was cut repeatedly a short time ago. */
-    FLAPPING,
+    FLAPPING(3),
     /** Pings get no response. The peer may also be down. */
-    CUT;
+    CUT(4);
+
+    private final int number;
+
+    LinkState(int number) {
+        this.number = number;
+    }
+
+    /** Its value among the numbers of a status. */
+    public long number() {
+        return number;
+    }
+
+    /** Its name in messages, JSON and metrics. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
 
     /** Whether a leader could serve the peer over this link, however slowly. */
     public boolean reaches() {

@@ -1,0 +1,126 @@
+package io.tenure.protocol;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Finds faulty links and slow disks in the status numbers of the members, so that {@code kv} and the console say the
+ * same. Any thread may use it.
+ */
+public final class HealthFindings {
+    public static final String DISK_SLOW = "diskSlow";
+    public static final String FSYNC_MICROS = "fsyncMicros";
+
+    /**
+     * One faulty link or disk.
+     *
+     * @param nodes the two ends of the link, or the owner of the disk
+     * @param brief a clause that names the fault
+     * @param detail a clause that says what was measured
+     * @param advice a sentence
+     */
+    public record Finding(String code, List<Integer> nodes, String brief, String detail, String advice) {}
+
+    private final Map<Integer, Map<String, Long>> numbers;
+
+    /** {@code numbers} has the status numbers of each member that has responded. */
+    public HealthFindings(Map<Integer, Map<String, Long>> numbers) {
+        this.numbers = numbers;
+    }
+
+    /** The name of the status number that has the {@link LinkState#number} of the link to this peer. */
+    public static String stateName(int peer) {
+        return "linkTo" + peer;
+    }
+
+    public static String rateName(int peer) {
+        return stateName(peer) + "BytesPerSecond";
+    }
+
+    public List<Finding> among(Collection<Integer> members) {
+        TreeSet<Integer> ids = new TreeSet<>(members);
+        List<Finding> found = new ArrayList<>();
+        for (int one : ids) {
+            for (int other : ids.tailSet(one, false)) {
+                between(one, other).map(state -> describe(one, other, state)).ifPresent(found::add);
+            }
+            if (number(one, DISK_SLOW) > 0) {
+                found.add(new Finding(
+                        "disk_slow",
+                        List.of(one),
+                        "the disk of node " + one + " is slow",
+                        "an fsync takes about " + number(one, FSYNC_MICROS) / 1000 + " ms",
+                        "Check the disk, its IOPS limit, and other programs that use it."));
+            }
+        }
+        return found;
+    }
+
+    /**
+     * The state of a link, or empty if it is unknown or one end seems to be down. If both ends report, a fault needs
+     * both, because one that only a single end sees is usually a pause or a restart of the other.
+     */
+    public Optional<LinkState> between(int one, int other) {
+        List<LinkState> ends = Stream.concat(seenBy(one, other).stream(), seenBy(other, one).stream())
+                .sorted()
+                .toList();
+        if (ends.isEmpty() || !isRunning(one, other) || !isRunning(other, one)) {
+            return Optional.empty();
+        }
+        return Optional.of(ends.contains(LinkState.SATURATED) ? LinkState.SATURATED : ends.get(0));
+    }
+
+    /** Whether a member has run for long enough to report on this link or, if it reports nothing, answers pings. */
+    private boolean isRunning(int member, int peer) {
+        return number(member, DISK_SLOW) >= 0
+                ? seenBy(member, peer).isPresent()
+                : numbers.keySet().stream()
+                        .flatMap(each -> seenBy(each, member).stream())
+                        .anyMatch(state -> state != LinkState.CUT);
+    }
+
+    /** Returns null for a good link. */
+    private Finding describe(int one, int other, LinkState state) {
+        String code = "link_" + state.label();
+        List<Integer> ends = List.of(one, other);
+        String brief = "the link between nodes " + one + " and " + other + " is " + state.label();
+        String checkRoutes = "Check the routes and firewalls between their peer ports, in both directions.";
+        double megabits = Math.max(number(one, rateName(other)), number(other, rateName(one))) * 8 / 1e6;
+        return switch (state) {
+            case GOOD -> null;
+            case SATURATED ->
+                new Finding(
+                        code,
+                        ends,
+                        brief,
+                        String.format(Locale.ROOT, "it carries %.1f Mbit/s, and messages wait in queues", megabits),
+                        "Slow down bulk writers, or add bandwidth. If the link should carry more, check for packet loss.");
+            case BAD ->
+                new Finding(
+                        code,
+                        ends,
+                        brief,
+                        "pings are often over 200 ms late",
+                        "Check for packet loss, and for other traffic that fills the link.");
+            case FLAPPING -> new Finding(code, ends, brief, "it works now, but was cut repeatedly", checkRoutes);
+            case CUT -> new Finding(code, ends, brief, "both nodes run, but their pings get no response", checkRoutes);
+        };
+    }
+
+    private Optional<LinkState> seenBy(int member, int peer) {
+        long number = number(member, stateName(peer));
+        return Stream.of(LinkState.values())
+                .filter(state -> state.number() == number)
+                .findAny();
+    }
+
+    private long number(int member, String name) {
+        return numbers.getOrDefault(member, Map.of()).getOrDefault(name, -1L);
+    }
+}

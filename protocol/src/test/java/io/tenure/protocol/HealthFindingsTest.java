@@ -1,0 +1,58 @@
+package io.tenure.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class HealthFindingsTest {
+    private final Map<Integer, Map<String, Long>> numbers = new HashMap<>();
+
+    @Test
+    void aLinkIsCutOnlyIfItsFarEndRuns() {
+        report(0, "linkTo2", 4);
+        report(1, "linkTo2", 4);
+        assertThat(findings()).isEmpty();
+        report(1, "linkTo2", 0);
+        assertThat(findings()).singleElement().asString().startsWith("the link between nodes 0 and 2 is cut");
+    }
+
+    @Test
+    void aNodeThatHasJustStartedOrPausedIsNotAFaultyLink() {
+        report(0, "linkTo2", 4);
+        report(2, "linkTo1", 0);
+        assertThat(findings()).isEmpty();
+        report(0, "linkTo2", 2);
+        report(2, "linkTo0", 0);
+        assertThat(findings()).isEmpty();
+        report(2, "linkTo0", 2);
+        assertThat(findings()).singleElement().asString().startsWith("the link between nodes 0 and 2 is bad");
+    }
+
+    @Test
+    void saturationAndSlowDisksComeWithTheirFigures() {
+        report(0, "linkTo1", 1);
+        report(0, "linkTo1BytesPerSecond", 2_500_000);
+        report(1, "linkTo0", 0);
+        report(1, "diskSlow", 1);
+        report(1, "fsyncMicros", 500_000);
+        assertThat(findings())
+                .containsExactly(
+                        "the link between nodes 0 and 1 is saturated: it carries 20.0 Mbit/s, and messages wait in queues",
+                        "the disk of node 1 is slow: an fsync takes about 500 ms");
+    }
+
+    private void report(int node, String name, long value) {
+        numbers.computeIfAbsent(node, id -> new HashMap<>(Map.of("diskSlow", 0L)))
+                .put(name, value);
+    }
+
+    private List<String> findings() {
+        return new HealthFindings(numbers)
+                .among(List.of(0, 1, 2)).stream()
+                        .map(found -> found.brief() + ": " + found.detail())
+                        .toList();
+    }
+}
