@@ -79,6 +79,18 @@ describe("an open cluster", () => {
     });
   });
 
+  test("the round trips name a faulty link", async () => {
+    await withPage(browser, cluster.url(0), async (page) => {
+      const json = await page.evaluate(async () => (await fetch("/cluster/regions")).json());
+      json.roundTrips[0].link = "cut";
+      json.roundTrips[1].link = "saturated";
+      await page.route("**/cluster/regions", (route) => route.fulfill({ json }));
+      await openView(page, "Regions");
+      await sees(page.getByRole("table", { name: "Round trips" }), "Cut");
+      await sees(page.getByRole("table", { name: "Round trips" }), "Saturated");
+    });
+  });
+
   test("an edit keeps the TTL, and a conflict shows the other value and changes nothing", async () => {
     await cluster.set("edit/a", "first", { ttlMillis: 3_600_000 });
     await atKeys({ prefix: "edit/", key: "edit/a" }, async (page) => {

@@ -179,6 +179,16 @@ class KvTest {
     }
 
     @Test
+    void healthAndStatusWarnOfACutLink() {
+        cluster.numbers = Map.of(1, Map.of("diskSlow", 0L, "linkTo2", 4L), 2, Map.of("diskSlow", 0L, "linkTo1", 4L));
+        String warning = "warning: the link between nodes 1 and 2 is cut";
+        assertThat(kv("health")).isZero();
+        assertThat(err.toString()).containsOnlyOnce(warning);
+        assertThat(kv("status")).isZero();
+        assertThat(out.toString()).containsOnlyOnce(warning);
+    }
+
+    @Test
     void requireFailsOnAnAbsentKeyButNotOnAnEmptyValue() {
         assertThat(kv("set", "empty", "")).isZero();
         assertThat(kv("get", "--require", "empty")).isZero();

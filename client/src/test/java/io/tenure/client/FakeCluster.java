@@ -72,6 +72,9 @@ public final class FakeCluster implements AutoCloseable {
     /** Term of every answer. */
     public volatile long term = 7;
 
+    /** Further status numbers, by node. */
+    public volatile Map<Integer, Map<String, Long>> numbers = Map.of();
+
     /** What the script says comes first. */
     public volatile Script script = (node, request) -> null;
 
@@ -265,6 +268,9 @@ public final class FakeCluster implements AutoCloseable {
         if (node != 0) { // Node 0 is of version 0.1.0, which reports no version.
             status.addNumbers(NamedNumber.newBuilder().setName("version").setValue(1_002_003));
         }
+        numbers.getOrDefault(node, Map.of())
+                .forEach((name, value) ->
+                        status.addNumbers(NamedNumber.newBuilder().setName(name).setValue(value)));
         if (wantsSlowWrites && slowWrites.containsKey(node)) {
             status.addSlowWrites(slowWrites.get(node));
         }

@@ -337,8 +337,8 @@ final class Responses {
         }
         if (isMonitor) {
             encoded.addAllPeers(replica.peers().get());
-            Map<String, Long> numbers =
-                    replica.published().placement.health().get().statusNumbers();
+            Map<String, Long> numbers = PlacementCodec.numbersOf(
+                    replica.published().placement.health().get());
             replica.metrics().forEach((name, value) -> numbers.put(name, value.getAsLong()));
             numbers.forEach((name, value) ->
                     encoded.addNumbers(NamedNumber.newBuilder().setName(name).setValue(value)));

@@ -127,6 +127,18 @@ final class HealthScripts {
         }
     }
 
+    /** The leader's links are full, and the queue in its router adds 300 ms to every round trip. */
+    static void saturatedLinks(World world) {
+        HealthScripts script = new HealthScripts(world);
+        world.network().queue(0, 1).limit(150_000);
+        world.network().queue(0, 2).limit(150_000);
+        for (int second = 0; second < 15; second++) {
+            world.clients().get(0).write(0, 140_000);
+            script.stays(1);
+            world.network().moveAway(0, 175 * MILLI);
+        }
+    }
+
     static void oldVoter(World world) {
         HealthScripts script = new HealthScripts(world);
         world.network().part(0, 2);

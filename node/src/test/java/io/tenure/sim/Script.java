@@ -294,8 +294,10 @@ enum Script {
     EVERY_TRANSFER_FAILS(HealthScripts::threeVoters, HealthScripts::everyTransferFails),
     /** Neither idleness nor a restart of followers moves leadership. */
     HEALTHY_LEADER_STAYS(HealthScripts::threeVoters, HealthScripts::followersRestart),
+    /** Pongs that are late because of load do not move leadership. */
+    SATURATED_LEADER_STAYS(HealthScripts::threeVoters, HealthScripts::saturatedLinks),
     /** Health counts only once every voter reports it. */
-    OLD_VOTER_TURNS_HEALTH_OFF(() -> HealthScripts.threeVoters().withOldRelease(2), HealthScripts::oldVoter),
+    OLD_VOTER_TURNS_HEALTH_OFF(() -> HealthScripts.threeVoters().withoutOffers(2), HealthScripts::oldVoter),
 
     /** Keys and values fill the memory of the member that has least. */
     FULL_MEMORY(

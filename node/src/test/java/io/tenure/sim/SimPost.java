@@ -72,7 +72,7 @@ final class SimPost {
 
     /** The message as its receiver will get it. */
     PeerMessage onTheWire(int from, int to, PeerMessage message) {
-        if (message instanceof Pong pong && from == world.scenario().oldRelease) {
+        if (message instanceof Pong pong && !world.scenario().knowsOffers(from)) {
             return new Pong(pong.number(), pong.roundTrips(), null);
         }
         if (message instanceof Message.ReadIndex request && !world.scenario().knowsOffers(from)) {

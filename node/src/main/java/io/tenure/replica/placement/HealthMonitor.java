@@ -104,7 +104,7 @@ public final class HealthMonitor {
         List<OwnHealth.Link> links = new ArrayList<>();
         pings.links(now).forEach((peer, state) -> {
             LinkLoad load = pings.loadOf(peer);
-            links.add(new OwnHealth.Link(peer, state, load.bytesPerSecond(), load.queuedBytes()));
+            links.add(new OwnHealth.Link(peer, state.number(), load.bytesPerSecond(), load.queuedBytes()));
         });
         return new OwnHealth(links, fsyncs.medianNanos(), health.hasSlowDisk(self));
     }

@@ -18,7 +18,7 @@ final class HealthMetrics {
                 text.gauge(
                         "tenure_network_peer_link_state",
                         "1 for the present state of the link to a peer, and 0 for the other states.",
-                        state == link.state() ? 1 : 0,
+                        state.number() == link.state() ? 1 : 0,
                         "To",
                         to,
                         "state",
