@@ -1,6 +1,7 @@
 package io.tenure.sim;
 
 import io.tenure.raft.Input;
+import io.tenure.raft.RaftLog;
 import java.util.function.BooleanSupplier;
 
 /** Scripts that check progress on links with little bandwidth. Node 0 is the first leader. */
@@ -61,15 +62,32 @@ final class NarrowLinkScripts {
         world.network().widenAll();
     }
 
-    /** A follower that lacks a large value gets it once, whether as an entry or in a snapshot. */
+    /** A follower that lacks a large entry gets it once. */
     static void catchUp(World world) {
         ScriptedCluster cluster = start(world);
         cluster.kill(2);
-        world.clients().get(0).write(0, VALUE_BYTES);
-        for (int i = 0; i < 8; i++) {
-            world.clients().get(0).write(1, 1_500);
-            cluster.pass(50);
+        cluster.write(VALUE_BYTES);
+        restartBehindNarrowLink(cluster);
+    }
+
+    /** A follower that needs a snapshot gets each chunk once. */
+    static void snapshot(World world) {
+        ScriptedCluster cluster = start(world);
+        cluster.kill(2);
+        cluster.write(VALUE_BYTES);
+        RaftLog log = cluster.node(0).raft.log();
+        long large = log.lastIndex();
+        for (int i = 0; i < 100 && log.base().index() < large; i++) {
+            world.clients().get(0).write(1, 10_000);
+            cluster.pass(20);
         }
+        cluster.await(
+                "the leader has compacted the large entry", () -> log.base().index() >= large);
+        restartBehindNarrowLink(cluster);
+    }
+
+    private static void restartBehindNarrowLink(ScriptedCluster cluster) {
+        World world = cluster.world;
         SendQueue link = world.network().queue(0, 2);
         long before = link.sentBytes();
         link.limit(BYTES_PER_SECOND);

@@ -654,7 +654,7 @@ enum Script {
     /** Probes do not repeat a large entry. */
     CATCH_UP_ON_A_NARROW_LINK(() -> NarrowLinkScripts.scenario(3), NarrowLinkScripts::catchUp),
     /** A slow snapshot chunk is not sent again. */
-    SNAPSHOT_ON_A_NARROW_LINK(NarrowLinkScripts::withSnapshots, NarrowLinkScripts::catchUp),
+    SNAPSHOT_ON_A_NARROW_LINK(NarrowLinkScripts::withSnapshots, NarrowLinkScripts::snapshot),
     /** A slow holder is suspended. */
     SLOW_HOLDER_IS_SUSPENDED(
             () -> Scenario.calm(3, 300, Scenario.SMALL).patient(), ReadLeaseScripts::slowHolderIsSuspended),
