@@ -27,25 +27,33 @@ public final class PastView {
     private final HistoryRequests requests;
     private final long revision;
 
+    /** Null if the view was chosen by its revision. */
+    private final Instant time;
+
     /** Nodes differ slightly about it, so the first page with keys decides for all pages. */
     private final AtomicLong clusterTimeMillis;
 
-    private PastView(HistoryRequests requests, long revision, AtomicLong clusterTimeMillis) {
+    private PastView(HistoryRequests requests, long revision, Instant time, AtomicLong clusterTimeMillis) {
         this.requests = requests;
         this.revision = revision;
+        this.time = time;
         this.clusterTimeMillis = clusterTimeMillis;
     }
 
     static PastView at(TenureClient client, long revision) {
         return new PastView(
-                new HistoryRequests(client), HistoryRequests.checkedRevision(revision), new AtomicLong(UNKNOWN));
+                new HistoryRequests(client), HistoryRequests.checkedRevision(revision), null, new AtomicLong(UNKNOWN));
     }
 
     static PastView at(TenureClient client, Instant time) {
         HistoryRequests requests = new HistoryRequests(client);
         PastMoment moment = requests.send(HistoryRequest.newBuilder().setTimeMillis(When.epochMillis(time)))
                 .getMoment();
-        return new PastView(requests, moment.getRevision(), new AtomicLong(moment.getClusterTimeMillis()));
+        return new PastView(
+                requests,
+                moment.getRevision(),
+                Instant.ofEpochMilli(moment.getTimeMillis()),
+                new AtomicLong(moment.getClusterTimeMillis()));
     }
 
     /** Returns the revision of this state, which is the log index of its last change. */
@@ -53,10 +61,15 @@ public final class PastView {
         return revision;
     }
 
+    /** For a view of a time, returns when the node had this state, which can be up to 2 seconds before that time. */
+    public Optional<Instant> time() {
+        return Optional.ofNullable(time);
+    }
+
     /** Returns a copy that reports, on the reading thread, which percentage of its files the node has read for the next page. */
     public PastView withProgress(IntConsumer listener) {
         Objects.requireNonNull(listener, "listener is null");
-        return new PastView(new HistoryRequests(requests.client(), listener), revision, clusterTimeMillis);
+        return new PastView(new HistoryRequests(requests.client(), listener), revision, time, clusterTimeMillis);
     }
 
     /**

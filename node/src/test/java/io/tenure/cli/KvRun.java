@@ -2,6 +2,7 @@ package io.tenure.cli;
 
 import io.tenure.client.TenureClient;
 import io.tenure.command.CommandOutput;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -9,9 +10,31 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** The result of running {@code kv} in this process. */
 public record KvRun(int exitCode, String out, String err) {
+    /** Runs it with this standard input, and calls {@code beforeOutput} whenever it writes to standard output. */
+    static KvRun of(String addresses, String input, Runnable beforeOutput, List<String> words) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                beforeOutput.run();
+                super.write(bytes, offset, length);
+            }
+        };
+        StringWriter err = new StringWriter();
+        int exitCode = Kv.run(
+                Map.of("TENURE_CLUSTER", addresses),
+                new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
+                new CommandOutput(out),
+                new PrintWriter(err, true),
+                Stream.concat(words.contains("--timeout") ? Stream.empty() : Stream.of("--timeout=60s"), words.stream())
+                        .toArray(String[]::new));
+        return new KvRun(exitCode, out.toString(StandardCharsets.UTF_8), err.toString());
+    }
+
     /** Runs it against the cluster of {@code client}, with that client's timeout. */
     public static KvRun of(TenureClient client, String... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();

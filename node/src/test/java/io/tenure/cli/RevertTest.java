@@ -9,24 +9,20 @@ import io.tenure.client.KeyRange;
 import io.tenure.client.Step;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Transaction;
-import io.tenure.command.CommandOutput;
 import io.tenure.manual.Repository;
 import io.tenure.server.ClusterWithPorts;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -113,7 +109,7 @@ final class RevertTest {
                 .index();
         kv(0, "mset changed 2 corrected 2 leased 2 repaired 2 created 2");
         kv(0, "delete deleted recreated");
-        String revert = "revert --to " + to + " --until " + now();
+        String revert = "revert --per-key --to " + to + " --until " + now();
         kv(0, "mset corrected 3 recreated 3 repaired 1");
         kv(0, "expire leased 1h");
 
@@ -183,14 +179,35 @@ final class RevertTest {
     @Test
     void aRevertThatStopsHalfwayPrintsTheCommandThatFinishesIt() throws IOException {
         start(1, "");
-        fill("a/", 4000);
+        fill("a/", 8000);
         atFirstOutput = cluster::stopAll;
         String finish = printedCommand(
                 kv(3, "revert a/ --to 0 --yes --each --timeout 3s").err());
         cluster.startAll();
-        assertThat(client.count(KeyRange.all())).isBetween(1L, 3999L);
+        assertThat(client.count(KeyRange.all())).isBetween(1L, 7999L);
         kv(0, finish);
         assertThat(client.count(KeyRange.all())).isZero();
+    }
+
+    @Test
+    void anUndoWritesNothingIfTheLogHasLostItsSessions() throws IOException {
+        start(1, "");
+        client.setAll(Map.of("a/k", "v", "b", "v"));
+        Map<Path, byte[]> synced = new HashMap<>();
+        for (String name : List.of("metadata.txt", "metadata.copy.txt", "logs.idx")) {
+            Path file = cluster.directory(0).resolve(name);
+            synced.put(file, Files.readAllBytes(file));
+        }
+        String undo = printedCommand(kv(0, "delete-prefix a/").err());
+        cluster.stopAll();
+        for (Map.Entry<Path, byte[]> file : synced.entrySet()) {
+            Files.write(file.getKey(), file.getValue()); // A power failure can keep only the text of the log.
+        }
+        cluster.startAll();
+        assertThat(kv(1, undo).err()).contains("lost in a power failure", "without --session", "nothing was reverted");
+        assertThat(client.get("a/k")).isEmpty();
+        kv(0, undo.replaceFirst(" --session \\d+", ""));
+        assertThat(client.get("a/k")).contains("v");
     }
 
     @Test
@@ -203,7 +220,7 @@ final class RevertTest {
         client.set("a/later", "stays");
         String preview = kv(0, undo).out();
         assertThat(client.get("a/later")).contains("stays");
-        assertThat(preview).contains("create    a/deleted", "delete    a/later");
+        assertThat(preview).contains("create    a/deleted").doesNotContain("a/later");
     }
 
     @Test
@@ -243,12 +260,15 @@ final class RevertTest {
         assertThat(listed.out())
                 .hasLineCount(7)
                 .contains("43 keys from a/10 to a/52", "deleted  a/0", "100 keys", "é... (101 bytes)");
-        assertThat(listed.err()).endsWith("revert a/ --to " + before + " --until " + last + "\n");
+        assertThat(listed.err()).endsWith("revert a/ --to " + before + " --until " + last + " --only-deleted\n");
         assertThat(kv(0, "history a/ --limit 2").out()).hasLineCount(3).contains("43 keys");
         assertThat(kv(0, "history a/ -o json --limit 1000").out()).hasLineCount(147);
         long newest = client.delete("a/other").index();
         assertThat(kv(0, "history a/ --deleted").err())
-                .containsSubsequence("--until " + newest + "\n", "earlier bulk deletion", "--until " + last + "\n");
+                .containsSubsequence(
+                        "--until " + newest + " --only-deleted\n",
+                        "earlier bulk deletion",
+                        "--until " + last + " --only-deleted\n");
 
         assertThat(kv(0, "get a/10 --at " + before).out()).isEqualTo("v10\n");
         kv(4, "get a/0 --require --at " + before);
@@ -290,24 +310,13 @@ final class RevertTest {
     }
 
     private KvRun run(int exitCode, List<String> words) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream() {
-            @Override
-            public synchronized void write(byte[] bytes, int offset, int length) {
-                Runnable action = atFirstOutput;
-                atFirstOutput = () -> {};
-                action.run();
-                super.write(bytes, offset, length);
-            }
+        Runnable once = () -> {
+            Runnable action = atFirstOutput;
+            atFirstOutput = () -> {};
+            action.run();
         };
-        StringWriter err = new StringWriter();
-        int code = Kv.run(
-                Map.of("TENURE_CLUSTER", cluster.addresses()),
-                new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
-                new CommandOutput(out),
-                new PrintWriter(err, true),
-                Stream.concat(words.contains("--timeout") ? Stream.empty() : Stream.of("--timeout=60s"), words.stream())
-                        .toArray(String[]::new));
-        assertThat(code).as("%s printed %s", words, err).isEqualTo(exitCode);
-        return new KvRun(code, out.toString(StandardCharsets.UTF_8), err.toString());
+        KvRun run = KvRun.of(cluster.addresses(), input, once, words);
+        assertThat(run.exitCode()).as("%s printed %s", words, run.err()).isEqualTo(exitCode);
+        return run;
     }
 }

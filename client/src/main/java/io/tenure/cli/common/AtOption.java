@@ -25,7 +25,8 @@ public final class AtOption {
     public PastView resolve(TenureClient client, KeyRange range, PrintWriter err, Progress progress) {
         PastView view = WhenConverter.resolve(client, when, range);
         if (!(when instanceof When.Revision)) {
-            err.println("kv: reading revision " + view.revision());
+            err.println("kv: reading revision " + view.revision()
+                    + view.time().map(time -> ", the state at " + time).orElse(""));
         }
         return view.withProgress(progress::showReplay);
     }

@@ -49,7 +49,8 @@ public abstract class Invocation {
             paramLabel = "TIME",
             defaultValue = "5s",
             converter = TimeConverter.class,
-            description = "Time limit for each request, including retries, such as 500ms or 1m (default: 5s).")
+            description = "Time limit for each request, including retries, such as 500ms or 1m (default: 5s, but 30s"
+                    + " for revert, export and import outside the shell).")
     private Duration timeout;
 
     @Option(
@@ -145,10 +146,7 @@ public abstract class Invocation {
      * timeout, it waits longer, but only after the cluster has responded once: a wrong address is still reported quickly.
      */
     public TenureClient clientForLongCommand() {
-        ParseResult parsed = parser.getParseResult();
-        if (isInShell()
-                || parsed.hasMatchedOption("--timeout")
-                || parsed.subcommand().hasMatchedOption("--timeout")) {
+        if (isInShell() || isGiven("--timeout")) {
             return client();
         }
         if (client().credentials().ca().isEmpty()) {
@@ -157,6 +155,12 @@ public abstract class Invocation {
             client().getAll(List.of()); // A user may lack the right to read any particular key.
         }
         return connection.client(cluster, pinnedCluster(), LONG_COMMAND_TIMEOUT, credentials());
+    }
+
+    /** Whether the current command line has this option. */
+    public boolean isGiven(String option) {
+        ParseResult parsed = parser.getParseResult();
+        return parsed.hasMatchedOption(option) || parsed.subcommand().hasMatchedOption(option);
     }
 
     /** Makes the current global options the defaults of all later commands. */

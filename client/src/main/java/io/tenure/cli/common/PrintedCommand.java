@@ -42,6 +42,13 @@ public final class PrintedCommand {
         return "kv " + quoted(kv.connection.options()) + "revert " + quoted(selection) + options;
     }
 
+    /** Returns the option that selects these sessions, after a space, or nothing if there are none. */
+    public static String sessions(List<Long> ids) {
+        return ids.isEmpty()
+                ? ""
+                : ids.stream().map(String::valueOf).collect(Collectors.joining(",", " --session ", ""));
+    }
+
     private static String quoted(List<String> words) {
         return words.stream()
                 .map(word -> word.matches("[\\w/.:,@+-]+") ? word + " " : "'" + word.replace("'", "'\\''") + "' ")

@@ -7,6 +7,7 @@ import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.TenureClient;
+import io.tenure.client.WriteTrace;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
@@ -15,13 +16,14 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /** Prints the {@code kv revert} that undoes a command of many writes, also if that is interrupted. */
-public final class UndoHint {
+public final class UndoHint implements AutoCloseable {
     /** The command has ended by then, and should not wait long for a cluster that has failed. */
     private static final Duration CHECK_MAX = Duration.ofSeconds(3);
 
     private final Invocation kv;
     private final TenureClient client;
-    private final boolean recreatesTtls;
+    private final boolean isDeletion;
+    private final WriteTrace trace;
 
     /** The revision before the first write, or -1 if the writes cannot be undone. */
     private long before = -1;
@@ -29,10 +31,12 @@ public final class UndoHint {
     /** What all written keys start with; null before the first write. */
     private ByteString prefix;
 
-    public UndoHint(Invocation kv, TenureClient client, boolean recreatesTtls) {
+    /** The command undoes all that the client writes until {@link #close}. */
+    public UndoHint(Invocation kv, TenureClient client, boolean isDeletion) {
         this.kv = kv;
         this.client = client;
-        this.recreatesTtls = recreatesTtls;
+        this.isDeletion = isDeletion;
+        trace = client.traceWrites();
     }
 
     /**
@@ -80,7 +84,7 @@ public final class UndoHint {
 
     /** Prints the command, unless the nodes or the user's rights rule it out. */
     public void print() {
-        if (before < 0) {
+        if (!isUndoable()) {
             return;
         }
         OptionalLong until = OptionalLong.empty();
@@ -100,18 +104,27 @@ public final class UndoHint {
 
     /** Returns what to append to the notice of an interrupt. Any thread may call it. */
     public synchronized String afterInterrupt() {
-        return before < 0 ? "" : System.lineSeparator() + text(OptionalLong.empty());
+        return !isUndoable() ? "" : System.lineSeparator() + text(OptionalLong.empty());
     }
 
-    /** Without an end, the command also undoes all that is written until someone runs it. It then only previews. */
+    /** Without a session, nothing was written, and the command would undo the writes of all clients. */
+    private boolean isUndoable() {
+        return before >= 0 && !trace.sessions().isEmpty();
+    }
+
+    @Override
+    public void close() {
+        trace.close();
+    }
+
+    /** Without an end, the user does not know what was written, so the command only previews. */
     private String text(OptionalLong until) {
         String options = "--to " + before + (until.isPresent() ? " --until " + until.getAsLong() : "")
-                + (recreatesTtls ? " --with-ttl" : "") + (until.isPresent() ? " --yes" : "");
-        return "kv: to " + (until.isPresent() ? "undo" : "preview undoing") + " what any client has changed "
-                + (prefix.isEmpty() ? "" : "under this prefix ")
-                + (until.isPresent() ? "while this command ran" : "since this command began")
-                + (recreatesTtls ? "" : ", except keys with a TTL")
-                + (until.isPresent() ? " (omit --yes for a preview):" : ":")
+                + PrintedCommand.sessions(trace.sessions()) + (isDeletion ? " --only-deleted" : " --per-key")
+                + " --with-ttl" + (until.isPresent() ? " --yes" : "");
+        return (until.isPresent()
+                        ? "kv: to undo the changes of this command (omit --yes for a preview):"
+                        : "kv: to preview undoing the changes of this command:")
                 + System.lineSeparator() + "  "
                 + PrintedCommand.revert(kv, PrintedCommand.selection(Map.of("", prefix.toByteArray())), options);
     }

@@ -128,7 +128,7 @@ public final class HistoryCommand extends Subcommand {
 
     private void printUndo(ChangeGroup deletion) throws IOException {
         long last = deletion.newest.revision();
-        String options = "--to " + (deletion.oldest.revision() - 1) + " --until " + last;
+        String options = "--to " + (deletion.oldest.revision() - 1) + " --until " + last + " --only-deleted";
         String name = deletion.isBulk() && suspects.size() > 1 ? "earlier bulk deletion" : "deletion";
         kv.err().println("kv: to preview undoing the " + name + " at revision " + last + ", run:");
         kv.err().println("  " + PrintedCommand.revert(kv, keys.words(spelling), options));

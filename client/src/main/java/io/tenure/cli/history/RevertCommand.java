@@ -15,10 +15,15 @@ import io.tenure.client.KeyRange;
 import io.tenure.client.PastView;
 import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
+import io.tenure.client.WriteTrace;
 import io.tenure.command.FileNames;
 import io.tenure.protocol.When;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,14 +33,16 @@ import picocli.CommandLine.Option;
         name = "revert",
         description = {
             "Undo the changes to a prefix or range since an earlier state.",
-            "Without --yes, it only prints a preview. Keys that have changed after --until are conflicts: they are left"
-                    + " alone, and the exit code is 6. Keys with a TTL, such as locks, are skipped. A revert is not atomic,"
-                    + " but it is safe to repeat with the same revisions. It saves the keys to temporary files in TMPDIR."
+            "Without --yes, it only prints a preview. It undoes the writes of all clients, unless --only-deleted or"
+                    + " --session selects some. Keys that another write has changed are conflicts: they are left alone"
+                    + " with the rest of their transactions, and the exit code is 6. Keys with a TTL, such as locks,"
+                    + " are skipped. A revert is not atomic, but it is safe to repeat with the same revisions. It"
+                    + " saves the keys to temporary files in TMPDIR, and prints the command that undoes it."
         },
         footerHeading = Subcommand.EXAMPLES,
         footer = {
             "  kv revert app/ --to 10m",
-            "  kv revert app/ --to 1203 --until 1290 --yes",
+            "  kv revert app/ --to 1203 --until 1290 --only-deleted --yes",
             "  kv revert --key app/limit --to 2026-03-01T14:30:00Z"
         })
 public final class RevertCommand extends Subcommand {
@@ -60,10 +67,8 @@ public final class RevertCommand extends Subcommand {
             description = "Undo only the changes up to this state (default: now).")
     private When until = new When.Now();
 
-    @Option(
-            names = "--with-ttl",
-            description = "Also re-create absent keys that had a TTL, with the time that they had left.")
-    private boolean recreatesTtls;
+    @Mixin
+    private RevertScope scope;
 
     @Option(names = "--each", description = "List every key. With -o json, each is one line before the summary.")
     private boolean listsEach;
@@ -73,53 +78,102 @@ public final class RevertCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException {
+        if (kv.isGiven("--session") && !scope.hasSessions()) {
+            throw usageError("--session needs at least one ID");
+        }
         KeyRange range = keys.range(spelling);
         TenureClient client = kv.clientForLongCommand();
-        PastView earlier = WhenConverter.resolve(client, to, range);
-        PastView later = WhenConverter.resolve(client, until, range);
+        PastView earlier = resolve("--to", to, client, range);
+        PastView later = resolve("--until", until, client, range);
         if (earlier.revision() > later.revision()) {
             throw new IOException("--to is revision " + earlier.revision() + ", but it must not be after "
                     + (until instanceof When.Now ? "the current revision, " : "--until, which is revision ")
                     + later.revision());
         }
-        String command = PrintedCommand.revert(
-                kv,
-                keys.words(spelling),
-                "--to " + earlier.revision() + " --until " + later.revision() + (recreatesTtls ? " --with-ttl" : "")
-                        + " --yes");
+        if (range.equals(KeyRange.all())) {
+            kv.err()
+                    .println("kv: this revert covers the whole store"
+                            + (scope.hasSessions() ? ", but only the writes of the named sessions" : ""));
+        }
+        try (WriteTrace trace = client.traceUndo()) {
+            return revert(client, earlier, later, trace);
+        }
+    }
+
+    /** A node samples its revision only once a second, so the state can be older than the time that was asked for. */
+    private PastView resolve(String option, When when, TenureClient client, KeyRange range) {
+        PastView state = WhenConverter.resolve(client, when, range);
+        if (when instanceof When.Time asked) {
+            Instant chosen = state.time().orElseThrow();
+            long earlyMillis = Duration.between(chosen, asked.instant()).toMillis();
+            kv.err()
+                    .println("kv: " + option + " means revision " + state.revision() + ", the state at " + chosen
+                            + (earlyMillis > 0 ? ", which is " + earlyMillis + " ms before the given time" : ""));
+        }
+        return state;
+    }
+
+    private int revert(TenureClient client, PastView earlier, PastView later, WriteTrace trace) throws IOException {
+        KeyRange range = keys.range(spelling);
+        String command =
+                command("--to " + earlier.revision() + " --until " + later.revision() + scope.words() + " --yes");
         Progress progress = Progress.onStandardError(kv.err());
         RevertReport report = new RevertReport(kv, spelling, !isConfirmed, listsEach, progress);
         RevertWriter writer = new RevertWriter(client, report, !isConfirmed);
-        String advice = "; to finish it, run:" + System.lineSeparator() + "  " + command;
+        String undoStart = command("--to " + client.currentRevision(range));
+        UnaryOperator<String> undo = end -> undoStart + end + PrintedCommand.sessions(trace.sessions())
+                + (writer.hasSentGroup() ? "" : " --per-key") + (scope.includesTtls ? " --with-ttl" : "") + " --yes";
+        Supplier<String> advice = () -> (trace.sessions().isEmpty()
+                        ? "; "
+                        : "; to undo it, run:" + indented(undo.apply("")) + System.lineSeparator() + "kv: ")
+                + "to finish it, run:" + indented(command);
         InterruptNotice notice = new InterruptNotice(
-                kv.err(), isConfirmed ? "the revert is incomplete" + advice : "nothing was written");
+                kv.err(), () -> isConfirmed ? "the revert is incomplete" + advice.get() : "nothing was written");
         try (notice;
                 progress;
-                RevertPlan plan = new RevertPlan(temporaryDirectory(), range, recreatesTtls, report)) {
-            plan.compare(earlier, later, progress);
-            plan.findRevisions(client, later.revision(), !isConfirmed);
-            writer.run(plan, progress);
+                RevertWrites writes = new RevertWrites(temporaryDirectory());
+                RevertPlan plan = new RevertPlan(client, temporaryDirectory(), range, scope, report, progress)) {
+            plan.build(earlier, later, !isConfirmed, writes);
+            writer.run(writes, plan::isHeldBack, progress);
         } catch (TenureException | IOException e) {
             int code = printFailure(e);
+            if (!writer.mayHaveWritten()) {
+                kv.err().println("kv: nothing was reverted");
+                return code;
+            }
             kv.err()
-                    .println(
-                            writer.mayHaveWritten()
-                                    ? "kv: the revert is incomplete, after at least "
-                                            + RevertReport.keys(report.writes()) + advice
-                                    : "kv: nothing was reverted");
-            return writer.mayHaveWritten() ? ExitCode.UNKNOWN : code;
+                    .println("kv: the revert is incomplete, after at least " + RevertReport.keys(report.writes())
+                            + advice.get());
+            return ExitCode.UNKNOWN;
         }
         kv.recordWrite(writer.mayHaveWritten());
+        String undoCommand = writer.mayHaveWritten() ? undo.apply(" --until " + client.sessionIndex()) : null;
+        printResult(report, earlier.revision(), later.revision(), command, undoCommand);
+        return isConfirmed && report.hasConflicts() ? ExitCode.DIFFERENT : ExitCode.DONE;
+    }
+
+    private void printResult(RevertReport report, long earlier, long later, String command, String undo) {
+        report.warnOfExpiringKeys();
         if (kv.format() == Format.JSON) {
-            report.printJson(earlier.revision(), later.revision(), command);
-        } else {
-            report.printText(earlier.revision(), later.revision(), recreatesTtls);
-            if (!isConfirmed && report.writes() > 0) {
-                kv.out().println("nothing was written; to apply this, run:");
-                kv.out().println("  " + command);
-            }
+            report.printJson(earlier, later, command, undo);
+            return;
         }
-        return isConfirmed && report.count(RevertReport.Action.CONFLICT) > 0 ? ExitCode.DIFFERENT : ExitCode.DONE;
+        report.printText(earlier, later, scope.includesTtls);
+        if (!isConfirmed && report.writes() > 0) {
+            kv.out().println("nothing was written; to apply this, run:" + indented(command));
+        }
+        if (undo != null) {
+            kv.out().flush();
+            kv.err().println("kv: to undo this revert (omit --yes for a preview):" + indented(undo));
+        }
+    }
+
+    private String command(String options) throws IOException {
+        return PrintedCommand.revert(kv, keys.words(spelling), options);
+    }
+
+    private static String indented(String command) {
+        return System.lineSeparator() + "  " + command;
     }
 
     private Path temporaryDirectory() {
@@ -137,6 +191,11 @@ public final class RevertCommand extends Subcommand {
         }
         // The outcome of one request would contradict that of the whole command.
         kv.printError(failure.getMessage().replaceFirst("^(not done|outcome unknown): ", ""));
+        if (scope.hasSessions() && failure.getMessage().contains("session")) {
+            kv.err()
+                    .println(
+                            "kv: without --session and --yes, this command previews undoing the changes of all clients");
+        }
         if (failure instanceof InvalidRequestException) {
             return failure instanceof DeniedException ? ExitCode.DENIED : ExitCode.REFUSED;
         }

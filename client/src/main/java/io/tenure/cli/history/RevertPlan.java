@@ -1,7 +1,9 @@
 package io.tenure.cli.history;
 
-import com.google.protobuf.ByteString;
+import io.tenure.cli.history.ChangedKeys.Other;
+import io.tenure.cli.history.RevertReport.Action;
 import io.tenure.cli.terminal.Progress;
+import io.tenure.client.HistoryUnavailableException;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.PastPage;
@@ -15,48 +17,81 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.Iterator;
-import java.util.Set;
 
 /**
- * The writes that turn one past state back into an earlier one, in key order. It is complete and on disk before the first write, because
- * the revert's own writes can push both states out of the history.
+ * Finds the writes that undo the selected changes between two past states. They are all on disk before the first one is
+ * sent, because the revert's own writes can push both states out of the history.
  */
 final class RevertPlan implements AutoCloseable {
     private static final long TTL_MILLIS_MAX = Duration.ofDays(36_525).toMillis();
 
-    /** No key has this revision, so a write that expects it is never applied. */
-    private static final long CHANGED_SINCE = Long.MAX_VALUE;
-
+    private final TenureClient client;
     private final Path directory;
     private final KeyRange range;
-    private final boolean recreatesTtls;
+    private final RevertScope scope;
     private final RevertReport report;
-    private final SavedKeys writes;
+    private final Progress progress;
+    private final ChangedKeys changed;
+
+    /** The selected keys in both states. */
+    private final SavedKeys differences;
+
+    private byte[] lastKey;
 
     /** One of the keys that had no revision, because the later state precedes the format upgrade; null if there is none. */
     private byte[] keyWithoutRevision;
 
-    private long upgradeRevision = Versioned.NO_REVISION;
-    private final Set<ByteString> changedBeforeUpgrade = new HashSet<>();
-
-    RevertPlan(Path directory, KeyRange range, boolean recreatesTtls, RevertReport report) throws IOException {
+    RevertPlan(
+            TenureClient client,
+            Path directory,
+            KeyRange range,
+            RevertScope scope,
+            RevertReport report,
+            Progress progress)
+            throws IOException {
+        this.client = client;
         this.directory = directory;
         this.range = range;
-        this.recreatesTtls = recreatesTtls;
+        this.scope = scope;
         this.report = report;
-        writes = new SavedKeys(directory);
+        this.progress = progress;
+        changed = new ChangedKeys(client.history(range), scope, progress);
+        differences = new SavedKeys(directory);
+    }
+
+    /** Adds the writes, and reports the keys that need none or must not get one. */
+    void build(PastView to, PastView until, boolean isPreview, RevertWrites writes) throws IOException {
+        try {
+            changed.readBetween(to.revision(), until.revision());
+        } catch (HistoryUnavailableException e) {
+            to.scan(Scan.of(range).withLimit(1)); // Its error names the nearest readable states.
+            throw e;
+        }
+        if (changed.isEmpty()) {
+            return;
+        }
+        PastView later = scope.hasSessions() ? client.at(changed.last()) : until;
+        compare(scope.hasSessions() ? client.at(changed.beforeFirst()) : to, later);
+        if (lastKey == null) {
+            return;
+        }
+        if (keyWithoutRevision != null && !isPreview) {
+            client.execute(Transaction.of()); // It triggers the format upgrade, which gives all keys one revision.
+        }
+        long now = client.currentRevision(range);
+        changed.readSince(later.revision(), now);
+        addWrites(now, writes);
     }
 
     /** Reads the states one after the other, so that a node caches only one of them at a time. */
-    void compare(PastView to, PastView until, Progress progress) throws IOException {
+    private void compare(PastView to, PastView until) throws IOException {
         try (SavedKeys wanted = new SavedKeys(directory)) {
-            for (Iterator<SavedKey> keys = keysOf(to, progress); keys.hasNext(); ) {
+            for (Iterator<SavedKey> keys = keysOf(to); keys.hasNext(); ) {
                 wanted.add(keys.next());
                 progress.show("saved", wanted.remaining(), Progress.TOTAL_UNKNOWN);
             }
-            Iterator<SavedKey> later = keysOf(until, progress);
+            Iterator<SavedKey> later = keysOf(until);
             SavedKey before = wanted.next();
             SavedKey after = nextOf(later);
             for (long compared = 1; before != null || after != null; compared++) {
@@ -75,7 +110,7 @@ final class RevertPlan implements AutoCloseable {
         return keys.hasNext() ? keys.next() : null;
     }
 
-    private Iterator<SavedKey> keysOf(PastView state, Progress progress) {
+    private Iterator<SavedKey> keysOf(PastView state) {
         return state.withProgress(progress::showReplay)
                 .pages(Scan.of(range).withLimit(Limits.KEYS_A_REQUEST_MAX))
                 .flatMap(page -> page.entries().stream().map(entry -> saved(page, entry)))
@@ -85,61 +120,83 @@ final class RevertPlan implements AutoCloseable {
     private static SavedKey saved(PastPage page, KeyEntry entry) {
         long ttlMillis = page.timeToLive(entry).map(Duration::toMillis).orElse(SavedKey.NO_TTL);
         return new SavedKey(
-                entry.keyBytes(), entry.valueBytes(), entry.revision(), Math.min(ttlMillis, TTL_MILLIS_MAX));
+                entry.keyBytes(),
+                entry.valueBytes(),
+                entry.revision(),
+                entry.expiryMillis(),
+                Math.min(ttlMillis, TTL_MILLIS_MAX));
     }
 
     private void plan(SavedKey before, SavedKey after) throws IOException {
-        if (Arrays.equals(before.value(), after.value()) && before.hasTtl() == after.hasTtl()) {
+        RevertWrite write = new RevertWrite(before, after);
+        // If an import wrote a value that the key already had, only another write shows that this was undone.
+        boolean isNeeded = !write.changesNothing() || (scope.hasSessions() && before.isPermanent());
+        if (!isNeeded
+                || (scope.isDeletedOnly && before.value() == null)
+                || changed.numberOf(write.key()) == KeyNumbers.NONE) {
             return;
         }
-        // A key with a TTL may be a lock, and changing it could let a second holder start.
-        boolean isRecreated = recreatesTtls && after.value() == null && before.ttlMillis() > 0;
-        if ((before.hasTtl() || after.hasTtl()) && !isRecreated) {
-            report.add(RevertReport.Action.SKIP, before);
+        if (!scope.allows(before, after)) {
+            report.add(Action.SKIP, write);
             return;
         }
         if (after.revision() == Versioned.NO_REVISION) {
             keyWithoutRevision = after.key();
         }
-        writes.add(before.expecting(after.revision()));
+        lastKey = write.key();
+        write.saveTo(differences);
     }
 
-    /**
-     * Prepares the conditions for keys that had no revision. The format upgrade gives them all the same one, so only the history shows which of
-     * them were changed before it. Unless this is a preview, it triggers that upgrade.
-     */
-    void findRevisions(TenureClient client, long until, boolean isPreview) {
-        if (keyWithoutRevision == null) {
-            return;
+    private void addWrites(long now, RevertWrites writes) throws IOException {
+        long upgradeRevision = keyWithoutRevision == null
+                ? 0
+                : client.at(now)
+                        .scan(Scan.of(KeyRange.key(keyWithoutRevision)).keysOnly())
+                        .upgradeRevision();
+        CurrentKeys current = new CurrentKeys(client, lastKey);
+        long checked = 0;
+        while (differences.remaining() > 0) {
+            RevertWrite write = RevertWrite.readFrom(differences);
+            int key = changed.numberOf(write.key());
+            if (changed.otherChangeOf(key) != Other.NOTHING) {
+                write = afterOtherChange(write, key, current.get(write.key()), now);
+            } else if (write.expected().revision() == Versioned.NO_REVISION) {
+                write = new RevertWrite(write.wanted(), write.expected().withVersion(upgradeRevision, 0));
+            }
+            if (write != null && changed.groups.contains(key)) {
+                writes.addToGroup(changed.groups.groupOf(key), write);
+            } else if (write != null) {
+                writes.addSingle(write);
+            }
+            progress.show("checked", ++checked, Progress.TOTAL_UNKNOWN);
         }
-        if (!isPreview) {
-            client.execute(Transaction.of());
-        }
-        long now = client.currentRevision(range);
-        long upgrade = client.at(now)
-                .scan(Scan.of(KeyRange.key(keyWithoutRevision)).keysOnly())
-                .upgradeRevision();
-        upgradeRevision = upgrade == 0 ? Versioned.NO_REVISION : upgrade;
-        client.history(range).after(until).until(upgrade == 0 ? now : upgrade).withValueBytesMax(0).stream()
-                .forEach(change -> changedBeforeUpgrade.add(ByteString.copyFrom(change.keyBytes())));
     }
 
-    long remaining() {
-        return writes.remaining();
+    /** Returns the write with new conditions, or null if the key is left alone. */
+    private RevertWrite afterOtherChange(RevertWrite write, int key, KeyEntry current, long now) {
+        Other other = changed.otherChangeOf(key);
+        boolean isReverted = write.wanted().matches(current);
+        boolean isPutBack = other == Other.UNDO
+                && write.expected().matches(current)
+                && (current == null || current.revision() <= now);
+        if (!isReverted && (isPutBack || (other == Other.EXPIRY && current == null))) {
+            return write.expecting(current);
+        }
+        // An account that has spent a transfer has its old balance again, but that has not undone the transfer.
+        if (!isReverted || other == Other.WRITE) {
+            changed.groups.block(key);
+        }
+        report.add(isReverted ? Action.NONE : Action.CONFLICT, write);
+        return null;
     }
 
-    /** Returns the next write, or null after the last one. */
-    SavedKey next() throws IOException {
-        SavedKey write = writes.next();
-        if (write == null || write.revision() != Versioned.NO_REVISION) {
-            return write;
-        }
-        return write.expecting(
-                changedBeforeUpgrade.contains(ByteString.copyFrom(write.key())) ? CHANGED_SINCE : upgradeRevision);
+    /** Whether another key of the same transaction is left alone. It is known once the plan is built. */
+    boolean isHeldBack(RevertWrite write) {
+        return changed.groups.isBlocked(changed.numberOf(write.key()));
     }
 
     @Override
     public void close() throws IOException {
-        writes.close();
+        differences.close();
     }
 }

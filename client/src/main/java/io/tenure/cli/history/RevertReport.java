@@ -23,7 +23,9 @@ final class RevertReport {
         DELETE("deleted"),
         NONE("alreadyReverted"),
         SKIP("skippedTtl"),
-        CONFLICT("conflicts");
+        CONFLICT("conflicts"),
+        HOLD("heldBack"),
+        REWRITE("rewritten");
 
         private final String countField;
 
@@ -31,8 +33,11 @@ final class RevertReport {
             this.countField = countField;
         }
 
-        static Action of(SavedKey write) {
-            return write.value() == null ? DELETE : write.revision() == 0 ? CREATE : RESTORE;
+        static Action of(RevertWrite write) {
+            if (write.changesNothing()) {
+                return REWRITE;
+            }
+            return write.wanted().value() == null ? DELETE : write.expected().value() == null ? CREATE : RESTORE;
         }
 
         String label() {
@@ -52,6 +57,9 @@ final class RevertReport {
 
     private long unlisted;
 
+    /** The skipped keys that had no TTL in the wanted state. */
+    private long expiring;
+
     RevertReport(Invocation kv, Spelling spelling, boolean isPreview, boolean listsEach, Progress progress) {
         this.kv = kv;
         this.spelling = spelling;
@@ -60,10 +68,13 @@ final class RevertReport {
         this.progress = progress;
     }
 
-    void add(Action action, SavedKey wanted) {
+    void add(Action action, RevertWrite write) {
         long count = counts.merge(action, 1L, Long::sum);
-        boolean isLeftAlone = action == Action.SKIP || action == Action.CONFLICT;
-        if (action == Action.NONE || !(listsEach || isPreview || isLeftAlone)) {
+        boolean isLeftAlone = action == Action.SKIP || action == Action.CONFLICT || action == Action.HOLD;
+        if (action == Action.SKIP && write.wanted().isPermanent()) {
+            expiring++;
+        }
+        if (action == Action.NONE || action == Action.REWRITE || !(listsEach || isPreview || isLeftAlone)) {
             return;
         }
         if (count > LISTED_MAX && !listsEach) {
@@ -71,20 +82,38 @@ final class RevertReport {
             return;
         }
         progress.erase();
-        byte[] key = wanted.key();
+        byte[] key = write.key();
         Answers.Fields fields = json -> {
             json.writeStringField("action", action.label());
             KeyAnswers.writeTextOrBase64(json, spelling, "key", key);
         };
         if (kv.format() == Format.TEXT) {
-            String value = isLeftAlone || wanted.value() == null
-                    ? ""
-                    : " = " + spelling.preview(wanted.value(), wanted.value().length);
+            String value = isLeftAlone || action == Action.DELETE ? "" : " = " + describe(write);
             kv.out().println(String.format("%-9s %s%s", action.label(), spelling.field(key), value));
         } else if (listsEach) {
             Answers.printJson(kv.out(), fields);
         } else {
             examples.add(fields);
+        }
+    }
+
+    private String describe(RevertWrite write) {
+        String ttl =
+                write.wanted().hasTtl() ? " (with a TTL)" : write.expected().hasTtl() ? " (TTL removed)" : "";
+        return ValuePreviews.ofReplacement(
+                        spelling, write.wanted().value(), write.expected().value())
+                + ttl;
+    }
+
+    boolean hasConflicts() {
+        return count(Action.CONFLICT) + count(Action.HOLD) > 0;
+    }
+
+    void warnOfExpiringKeys() {
+        if (expiring > 0) {
+            kv.err()
+                    .println("kv: warning: " + keys(expiring)
+                            + " got a TTL and will expire; --with-ttl undoes that too");
         }
     }
 
@@ -96,7 +125,8 @@ final class RevertReport {
         return count(Action.CREATE) + count(Action.RESTORE) + count(Action.DELETE);
     }
 
-    void printJson(long to, long until, String command) {
+    /** {@code undo} is null if nothing was written. */
+    void printJson(long to, long until, String command, String undo) {
         Answers.printJson(kv.out(), json -> {
             json.writeNumberField("to", to);
             json.writeNumberField("until", until);
@@ -112,10 +142,11 @@ final class RevertReport {
             }
             json.writeEndArray();
             json.writeStringField("command", command);
+            json.writeStringField("undo", undo);
         });
     }
 
-    void printText(long to, long until, boolean recreatesTtls) {
+    void printText(long to, long until, boolean includesTtls) {
         printUnlessZero(unlisted, "and ", " more, which --each lists");
         kv.out()
                 .println(String.format(
@@ -132,8 +163,13 @@ final class RevertReport {
         printUnlessZero(
                 count(Action.SKIP),
                 "skipped: ",
-                " with a TTL" + (recreatesTtls ? "" : "; --with-ttl re-creates deleted ones"));
-        printUnlessZero(count(Action.CONFLICT), "conflicts: ", " changed after revision " + until + ", and left alone");
+                " with a TTL" + (includesTtls ? "" : "; --with-ttl re-creates deleted ones"));
+        printUnlessZero(count(Action.REWRITE), "unchanged: ", " already had the same value, which is written again");
+        printUnlessZero(count(Action.CONFLICT), "conflicts: ", " also changed by another write, and left alone");
+        printUnlessZero(
+                count(Action.HOLD),
+                "held back: ",
+                " whose transaction or batch cannot be undone as a whole; --per-key reverts such keys anyway");
     }
 
     private void printUnlessZero(long count, String before, String after) {

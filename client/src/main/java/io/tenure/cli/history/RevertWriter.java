@@ -5,10 +5,7 @@ import io.tenure.cli.terminal.Progress;
 import io.tenure.client.DeniedException;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyEntry;
-import io.tenure.client.KeyRange;
 import io.tenure.client.OutcomeUnknownException;
-import io.tenure.client.Page;
-import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
 import io.tenure.client.Transaction;
@@ -17,16 +14,14 @@ import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.BiPredicate;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
-/** Applies a plan in pipelined transactions, or compares it with the current keys for a preview. Each key is in one batch. One thread uses it. */
+/** Sends the writes of a revert in pipelined transactions, or only reports them. One thread uses it. */
 final class RevertWriter {
     /** With two conditions each, every version accepts so many steps. */
     private static final int BATCH_KEYS_MAX = Limits.KEYS_A_REQUEST_MAX / 2;
@@ -34,13 +29,22 @@ final class RevertWriter {
     private static final int BATCH_BYTES_MAX = 128 << 10;
     private static final int IN_FLIGHT_MAX = 4;
 
-    private record Batch(List<SavedKey> writes, CompletableFuture<WriteResult> result) {}
+    /** An atomic batch is applied only if all its conditions succeed. In any other, each group is a single key. */
+    private record Batch(List<List<RevertWrite>> groups, boolean isAtomic, CompletableFuture<WriteResult> result) {
+        List<RevertWrite> writes() {
+            return groups.stream().flatMap(List::stream).toList();
+        }
+    }
 
     private final TenureClient client;
     private final RevertReport report;
     private final boolean isPreview;
     private final Deque<Batch> inFlight = new ArrayDeque<>();
+    private final List<List<RevertWrite>> unsent = new ArrayList<>();
+    private int unsentKeys;
+    private int unsentBytes;
     private volatile boolean mayHaveWritten;
+    private volatile boolean hasSentGroup;
 
     RevertWriter(TenureClient client, RevertReport report, boolean isPreview) {
         this.client = client;
@@ -53,21 +57,30 @@ final class RevertWriter {
         return mayHaveWritten;
     }
 
+    /** Whether any keys of its batches belong together, so that undoing them one by one could split a transaction. */
+    boolean hasSentGroup() {
+        return hasSentGroup;
+    }
+
     /** Also after a failure, no request is in flight when this returns. */
-    void run(RevertPlan plan, Progress progress) throws IOException {
-        long total = plan.remaining();
+    void run(RevertWrites writes, Predicate<RevertWrite> isHeldBack, Progress progress) throws IOException {
+        Runnable show = () -> progress.show(isPreview ? "listed" : "reverted", report.writes(), writes.count());
         try {
-            for (SavedKey next = plan.next(); next != null; ) {
-                List<SavedKey> writes = new ArrayList<>();
-                int bytes = 0;
-                do {
-                    writes.add(next);
-                    bytes += next.bytes();
-                    next = plan.next();
-                } while (next != null && writes.size() < BATCH_KEYS_MAX && bytes + next.bytes() <= BATCH_BYTES_MAX);
-                submit(writes);
-                progress.show(isPreview ? "checked" : "reverted", total - plan.remaining(), total);
-            }
+            writes.forEachSingle(write -> {
+                add(List.of(write), false);
+                show.run();
+            });
+            sendUnsent(false);
+            writes.forEachGroup(group -> {
+                if (isHeldBack.test(group.get(0))) {
+                    group.forEach(write -> report.add(Action.HOLD, write));
+                } else {
+                    hasSentGroup |= group.size() > 1;
+                    add(group, true);
+                }
+                show.run();
+            });
+            sendUnsent(true);
             while (!inFlight.isEmpty()) {
                 finish(inFlight.remove(), true);
             }
@@ -77,21 +90,43 @@ final class RevertWriter {
         }
     }
 
-    private void submit(List<SavedKey> writes) {
+    private void add(List<RevertWrite> group, boolean isAtomic) {
         if (isPreview) {
-            reportByCurrentState(writes, (write, current) -> write.mayReplace(current));
+            group.forEach(write -> report.add(Action.of(write), write));
+            return;
+        }
+        int bytes = group.stream().mapToInt(RevertWrite::bytes).sum();
+        if (unsentKeys + group.size() > BATCH_KEYS_MAX || unsentBytes + bytes > BATCH_BYTES_MAX) {
+            sendUnsent(isAtomic);
+        }
+        unsent.add(group);
+        unsentKeys += group.size();
+        unsentBytes += bytes;
+    }
+
+    private void sendUnsent(boolean isAtomic) {
+        if (unsent.isEmpty()) {
             return;
         }
         if (inFlight.size() == IN_FLIGHT_MAX) {
             finish(inFlight.remove(), true);
         }
-        inFlight.add(send(writes));
+        inFlight.add(send(List.copyOf(unsent), isAtomic));
+        unsent.clear();
+        unsentKeys = 0;
+        unsentBytes = 0;
     }
 
-    private Batch send(List<SavedKey> writes) {
-        Transaction transaction =
-                Transaction.of(writes.stream().map(SavedKey::step).toList());
-        return new Batch(writes, client.executeAsync(transaction).whenComplete((result, failure) -> {
+    private Batch send(List<List<RevertWrite>> groups, boolean isAtomic) {
+        List<RevertWrite> writes = groups.stream().flatMap(List::stream).toList();
+        Transaction transaction = isAtomic
+                ? Transaction.when(writes.stream()
+                                .flatMap(write -> write.conditions().stream())
+                                .toList())
+                        .then(writes.stream().map(RevertWrite::step).toList())
+                : Transaction.of(
+                        writes.stream().map(RevertWrite::conditionalStep).toList());
+        return new Batch(groups, isAtomic, client.executeAsync(transaction).whenComplete((result, failure) -> {
             if (result == null ? failure instanceof OutcomeUnknownException : result.changed()) {
                 mayHaveWritten = true;
             }
@@ -99,68 +134,80 @@ final class RevertWriter {
     }
 
     private void finish(Batch batch, boolean mayRepeat) {
-        List<SavedKey> writes = batch.writes();
         try {
-            reportResult(writes, batch.result().join());
+            reportResult(batch, batch.result().join());
         } catch (CompletionException e) {
             if (!(e.getCause() instanceof TenureException failure)) {
                 throw e;
             }
             if (failure instanceof InvalidRequestException
                     && !(failure instanceof DeniedException)
-                    && writes.size() > 1) {
+                    && batch.writes().size() > 1) {
                 // The cluster may have a lower limit for the size of a request.
-                finish(send(writes.subList(0, writes.size() / 2)), true);
-                finish(send(writes.subList(writes.size() / 2, writes.size())), true);
+                sendHalves(batch);
             } else if (mayRepeat
                     && failure instanceof OutcomeUnknownException unknown
                     && unknown.isRequestIdForgotten()) {
-                finish(send(writes), false); // The conditions make it safe to repeat under a new request ID.
+                // The conditions make it safe to repeat under a new request ID.
+                finish(send(batch.groups(), batch.isAtomic()), false);
             } else {
                 throw failure;
             }
         }
     }
 
-    private void reportResult(List<SavedKey> writes, WriteResult result) {
-        if (result.steps().isEmpty()) {
-            // The first response was lost, and the cluster does not store the results of the steps.
-            reportByCurrentState(
-                    writes,
-                    (write, current) -> result.changed()
-                            && (current == null ? write.value() == null : current.revision() == result.revision()));
-            return;
-        }
-        List<SavedKey> skipped = new ArrayList<>();
-        for (int i = 0; i < writes.size(); i++) {
-            if (result.steps().get(i).skipped()) {
-                skipped.add(writes.get(i));
-            } else {
-                report.add(Action.of(writes.get(i)), writes.get(i));
-            }
-        }
-        reportByCurrentState(skipped, (write, current) -> false);
+    /** Divides a group only if it is the whole batch. */
+    private void sendHalves(Batch batch) {
+        List<List<RevertWrite>> groups = batch.groups().size() > 1 ? batch.groups() : halves(batch.writes());
+        halves(groups).forEach(half -> finish(send(half, batch.isAtomic()), true));
     }
 
-    /** Uses scans, because they report TTLs, limit their size, and do not trigger the format upgrade. */
-    private void reportByCurrentState(List<SavedKey> writes, BiPredicate<SavedKey, KeyEntry> isApplied) {
-        NavigableMap<byte[], KeyEntry> found = new TreeMap<>(Arrays::compareUnsigned);
-        boolean hasMore = true;
-        for (SavedKey write : writes) {
-            if (hasMore && found.ceilingKey(write.key()) == null) {
-                byte[] last = writes.get(writes.size() - 1).key();
-                KeyRange rest = KeyRange.between(write.key(), Arrays.copyOf(last, last.length + 1));
-                Page page = client.scan(Scan.of(rest).withLimit(writes.size()));
-                found.clear();
-                page.entries().forEach(entry -> found.put(entry.keyBytes(), entry));
-                hasMore = page.next().isPresent();
-            }
-            KeyEntry current = found.get(write.key());
-            if (isApplied.test(write, current)) {
-                report.add(Action.of(write), write);
+    private static <T> List<List<T>> halves(List<T> all) {
+        return List.of(all.subList(0, all.size() / 2), all.subList(all.size() / 2, all.size()));
+    }
+
+    private void reportResult(Batch batch, WriteResult result) {
+        List<RevertWrite> writes = batch.writes();
+        if (batch.isAtomic()) {
+            if (result.held()) {
+                writes.forEach(write -> report.add(Action.of(write), write));
+            } else if (batch.groups().size() > 1) {
+                sendHalves(batch);
             } else {
-                report.add(write.matches(current) ? Action.NONE : Action.CONFLICT, write);
+                reportByCurrentState(
+                        writes,
+                        (write, current) -> write.mayReplace(current) ? Action.HOLD : unwritten(write, current));
             }
+        } else if (result.steps().isEmpty()) {
+            // The first response was lost, and the cluster does not store the results of the steps.
+            reportByCurrentState(writes, (write, current) -> {
+                boolean isApplied =
+                        current == null ? write.wanted().value() == null : current.revision() == result.revision();
+                return result.changed() && isApplied ? Action.of(write) : unwritten(write, current);
+            });
+        } else {
+            List<RevertWrite> skipped = new ArrayList<>();
+            for (int i = 0; i < writes.size(); i++) {
+                if (result.steps().get(i).skipped()) {
+                    skipped.add(writes.get(i));
+                } else {
+                    report.add(Action.of(writes.get(i)), writes.get(i));
+                }
+            }
+            reportByCurrentState(skipped, RevertWriter::unwritten);
+        }
+    }
+
+    private static Action unwritten(RevertWrite write, KeyEntry current) {
+        return write.wanted().matches(current) ? Action.NONE : Action.CONFLICT;
+    }
+
+    /** The writes must be in key order. */
+    private void reportByCurrentState(List<RevertWrite> writes, BiFunction<RevertWrite, KeyEntry, Action> outcome) {
+        if (!writes.isEmpty()) {
+            CurrentKeys current =
+                    new CurrentKeys(client, writes.get(writes.size() - 1).key());
+            writes.forEach(write -> report.add(outcome.apply(write, current.get(write.key())), write));
         }
     }
 }

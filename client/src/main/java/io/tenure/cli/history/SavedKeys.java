@@ -14,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 /** A private temporary file of keys, which is written once and then read once. On Unix it has no name, so even a killed process leaves nothing. */
 final class SavedKeys implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
+    private static final int SEEK_BUFFER_BYTES = 512;
 
     private final FileChannel file;
     private final DataOutputStream out;
@@ -22,6 +23,7 @@ final class SavedKeys implements AutoCloseable {
     private DataInputStream in;
 
     private long remaining;
+    private long bytes;
 
     SavedKeys(Path directory) throws IOException {
         file = FileChannel.open(
@@ -36,8 +38,13 @@ final class SavedKeys implements AutoCloseable {
         write(saved.key());
         write(saved.value());
         out.writeLong(saved.revision());
+        out.writeLong(saved.expiryMillis());
         out.writeLong(saved.ttlMillis());
         remaining++;
+        bytes += 2L * Integer.BYTES
+                + 3 * Long.BYTES
+                + saved.key().length
+                + (saved.value() == null ? 0 : saved.value().length);
     }
 
     private void write(byte[] bytes) throws IOException {
@@ -51,17 +58,31 @@ final class SavedKeys implements AutoCloseable {
         return remaining;
     }
 
+    /** The offset of the key that is added next. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** Makes {@link #next} continue at this offset. Each key may still be read only once. */
+    void seek(long offset) throws IOException {
+        readFrom(offset, SEEK_BUFFER_BYTES);
+    }
+
+    private void readFrom(long offset, int bufferBytes) throws IOException {
+        out.flush();
+        in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(offset)), bufferBytes));
+    }
+
     /** Returns the next key in the order in which they were added, or null after the last one. */
     SavedKey next() throws IOException {
         if (in == null) {
-            out.flush();
-            in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0)), BUFFER_BYTES));
+            readFrom(0, BUFFER_BYTES);
         }
         if (remaining == 0) {
             return null;
         }
         remaining--;
-        return new SavedKey(read(), read(), in.readLong(), in.readLong());
+        return new SavedKey(read(), read(), in.readLong(), in.readLong(), in.readLong());
     }
 
     private byte[] read() throws IOException {

@@ -56,8 +56,8 @@ final class ValuePreviews {
             difference = Arrays.mismatch(value, newerValue);
             return difference < 0
                     ? beginning + " (as at revision " + newer.revision() + ")"
-                    : excerpt(value, difference) + " (" + length + " bytes; revision " + newer.revision() + " has "
-                            + excerpt(newerValue, difference) + ")";
+                    : excerpt(spelling, value, difference) + " (" + length + " bytes; revision " + newer.revision()
+                            + " has " + excerpt(spelling, newerValue, difference) + ")";
         } catch (HistoryUnavailableException e) {
             return beginning + " (the rest has just left the history)";
         }
@@ -77,7 +77,16 @@ final class ValuePreviews {
                         .valueBytes();
     }
 
-    private String excerpt(byte[] value, int position) {
+    /** Shortens a value that a revert writes. {@code replaced} is null if the key is absent. */
+    static String ofReplacement(Spelling spelling, byte[] value, byte[] replaced) {
+        int difference = replaced == null ? -1 : Arrays.mismatch(value, replaced);
+        return value.length <= Spelling.PREVIEW_BYTES || difference < Spelling.PREVIEW_BYTES - CONTEXT_BYTES
+                ? spelling.preview(value, value.length)
+                : excerpt(spelling, value, difference) + " (" + value.length + " bytes; it replaces "
+                        + excerpt(spelling, replaced, difference) + ")";
+    }
+
+    private static String excerpt(Spelling spelling, byte[] value, int position) {
         int from = startOfCharacter(value, position - CONTEXT_BYTES);
         int to = startOfCharacter(value, Math.min(value.length, position + CONTEXT_BYTES));
         return "..." + spelling.field(Arrays.copyOfRange(value, from, to)) + (to < value.length ? "..." : "");

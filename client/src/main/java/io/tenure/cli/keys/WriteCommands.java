@@ -160,7 +160,12 @@ public final class WriteCommands {
                 kv.err().println("kv: nothing was deleted, because this is a dry run");
                 return ExitCode.DONE;
             }
-            UndoHint undo = new UndoHint(kv, kv.client(), true);
+            try (UndoHint undo = new UndoHint(kv, kv.client(), true)) {
+                return delete(keys, undo);
+            }
+        }
+
+        private int delete(KeyRange keys, UndoHint undo) throws IOException {
             undo.include(ByteString.copyFrom(spelling.bytes(prefix)));
             InterruptNotice notice = new InterruptNotice(
                     kv.err(), () -> "only some of the keys may have been deleted" + undo.afterInterrupt());

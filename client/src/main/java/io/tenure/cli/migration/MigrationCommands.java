@@ -192,6 +192,10 @@ public final class MigrationCommands {
                     undo.print();
                 }
                 return code;
+            } finally {
+                if (undo != null) {
+                    undo.close();
+                }
             }
         }
 

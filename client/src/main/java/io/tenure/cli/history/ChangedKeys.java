@@ -1,0 +1,156 @@
+package io.tenure.cli.history;
+
+import io.tenure.cli.terminal.Progress;
+import io.tenure.client.InvalidRequestException;
+import io.tenure.client.KeyChange;
+import io.tenure.client.KeyHistory;
+import io.tenure.client.NotDoneException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** What two states do not show a revert: who changed a key, together with which others, and what happened since. */
+final class ChangedKeys {
+    /** What has happened to a key apart from the changes that are to be undone. */
+    enum Other {
+        NOTHING,
+        /** Its TTL has ended since. */
+        EXPIRY,
+        /** Its newest change is from a revert. */
+        UNDO,
+        WRITE
+    }
+
+    final TransactionGroups groups = new TransactionGroups();
+    private final RevertScope scope;
+    private final KeyHistory history;
+    private final Progress progress;
+    private final KeyNumbers numbers = new KeyNumbers();
+    private final BitSet selected = new BitSet();
+    private final BitSet written = new BitSet();
+    private final BitSet undone = new BitSet();
+    private final BitSet expired = new BitSet();
+
+    /** The changes of the log entry that is being read. */
+    private final List<KeyChange> entry = new ArrayList<>();
+
+    /** The revisions around the selected changes. Both are 0 if there is none. */
+    private long beforeFirst;
+
+    private long last;
+
+    ChangedKeys(KeyHistory history, RevertScope scope, Progress progress) {
+        this.history = history.withValueBytesMax(0);
+        this.scope = scope;
+        this.progress = progress;
+    }
+
+    /** Finds the changes to undo. With sessions, it disregards what precedes or follows all of their writes. */
+    void readBetween(long to, long until) {
+        KeyHistory between = history.after(to).until(until);
+        BitSet olderWrites = new BitSet();
+        read(scope.hasSessions() ? between.withOrigins(scope.sessions) : between, change -> {
+            if (!entry.isEmpty() && entry.get(0).revision() != change.revision()) {
+                endEntry(olderWrites);
+            }
+            entry.add(change);
+        });
+        endEntry(olderWrites);
+        if (!scope.hasSessions()) {
+            written.or(olderWrites);
+        }
+    }
+
+    /** {@code olderWrites} has the keys that others wrote before the oldest selected change so far. */
+    private void endEntry(BitSet olderWrites) {
+        boolean isSelected = entry.stream().anyMatch(scope::selects);
+        if (isSelected) {
+            beforeFirst = entry.get(0).revision() - 1;
+            last = Math.max(last, beforeFirst + 1);
+            written.or(olderWrites);
+            olderWrites.clear();
+        } else if (scope.hasSessions() && last == 0) {
+            entry.clear();
+        }
+        List<Integer> keys = new ArrayList<>();
+        for (KeyChange change : entry) {
+            int key = numbers.findOrAdd(change.keyBytes());
+            keys.add(key);
+            if (scope.selects(change)) {
+                selected.set(key);
+            } else if (change.kind() != KeyChange.Kind.EXPIRED || selected.get(key)) {
+                olderWrites.set(key);
+            }
+        }
+        if (isSelected && !scope.isPerKey && keys.size() > 1 && !entry.stream().allMatch(ChangedKeys::isRemoval)) {
+            groups.join(keys);
+            if (!entry.stream().allMatch(scope::selects)) {
+                groups.block(keys.get(0)); // Re-creating only the source of a RENAME would duplicate it.
+            }
+        }
+        entry.clear();
+    }
+
+    private static boolean isRemoval(KeyChange change) {
+        return change.kind() == KeyChange.Kind.DELETED || change.kind() == KeyChange.Kind.EXPIRED;
+    }
+
+    void readSince(long until, long now) {
+        KeyHistory since = history.after(until).until(now);
+        try {
+            read(since.withOrigins(List.of()), this::addLater);
+        } catch (InvalidRequestException | NotDoneException onlyOldNodesMayHaveThem) {
+            // An undo then counts as any other write, which only causes more conflicts. Other failures recur.
+            read(since, this::addLater);
+        }
+    }
+
+    private void addLater(KeyChange change) {
+        int key = numbers.find(change.keyBytes());
+        if (key == KeyNumbers.NONE || undone.get(key)) {
+            return;
+        }
+        if (change.kind() == KeyChange.Kind.EXPIRED) {
+            expired.set(key);
+        } else if (change.isUndo() && !expired.get(key)) {
+            undone.set(key);
+        } else {
+            written.set(key);
+        }
+    }
+
+    private void read(KeyHistory query, Consumer<KeyChange> newestFirst) {
+        Iterator<KeyChange> changes = query.stream().iterator();
+        for (long seen = 1; changes.hasNext(); seen++) {
+            newestFirst.accept(changes.next());
+            progress.show("searched the changes of", seen, Progress.TOTAL_UNKNOWN);
+        }
+    }
+
+    boolean isEmpty() {
+        return selected.isEmpty();
+    }
+
+    long beforeFirst() {
+        return beforeFirst;
+    }
+
+    long last() {
+        return last;
+    }
+
+    /** Returns the number of a key that has a change to undo, or else {@link KeyNumbers#NONE}. */
+    int numberOf(byte[] key) {
+        int number = numbers.find(key);
+        return number != KeyNumbers.NONE && selected.get(number) ? number : KeyNumbers.NONE;
+    }
+
+    Other otherChangeOf(int key) {
+        if (written.get(key)) {
+            return Other.WRITE;
+        }
+        return undone.get(key) ? Other.UNDO : expired.get(key) ? Other.EXPIRY : Other.NOTHING;
+    }
+}

@@ -1,0 +1,86 @@
+package io.tenure.cli.history;
+
+import io.tenure.cli.keys.Spelling;
+import io.tenure.client.Condition;
+import io.tenure.client.KeyEntry;
+import io.tenure.client.Step;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+
+/** The write that gives a key its wanted state, if it is still in the expected one. */
+record RevertWrite(SavedKey wanted, SavedKey expected) {
+    /** Returns null at the end of the file. */
+    static RevertWrite readFrom(SavedKeys file) throws IOException {
+        SavedKey wanted = file.next();
+        return wanted == null ? null : new RevertWrite(wanted, file.next());
+    }
+
+    void saveTo(SavedKeys file) throws IOException {
+        file.add(wanted);
+        file.add(expected);
+    }
+
+    byte[] key() {
+        return wanted.key();
+    }
+
+    boolean changesNothing() {
+        return Arrays.equals(wanted.value(), expected.value()) && wanted.expiryMillis() == expected.expiryMillis();
+    }
+
+    /** {@code current} is null if the key is absent. */
+    RevertWrite expecting(KeyEntry current) {
+        return new RevertWrite(
+                wanted,
+                current == null
+                        ? SavedKey.absent(key())
+                        : expected.withVersion(current.revision(), current.expiryMillis()));
+    }
+
+    /** Whether the {@link #conditions} succeed. */
+    boolean mayReplace(KeyEntry current) {
+        return current == null
+                ? expected.value() == null
+                : current.revision() == expected.revision() && current.expiryMillis() == expected.expiryMillis();
+    }
+
+    List<Condition> conditions() {
+        // A key that gets a TTL keeps its revision, so that needs its own condition.
+        return expected.value() == null
+                ? List.of(Condition.absent(key()))
+                : List.of(
+                        Condition.hasRevision(key(), expected.revision()),
+                        Condition.hasExpiry(key(), expected.expiryMillis()));
+    }
+
+    Step step() {
+        Step write = wanted.value() == null ? Step.delete(key()) : Step.set(key(), wanted.value());
+        return wanted.hasTtl() ? write.expiringIn(Duration.ofMillis(wanted.ttlMillis())) : write;
+    }
+
+    Step conditionalStep() {
+        Step step = step();
+        for (Condition condition : conditions()) {
+            step = step.onlyIf(condition);
+        }
+        return step;
+    }
+
+    /** Returns a copy whose expected value ends soon after it differs, which is all that a report shows of it. */
+    RevertWrite shortened() {
+        int kept = wanted.value() == null ? 0 : wanted.value().length + Spelling.PREVIEW_BYTES;
+        if (expected.value() == null || expected.value().length <= kept) {
+            return this;
+        }
+        byte[] start = Arrays.copyOf(expected.value(), kept);
+        return new RevertWrite(
+                wanted, new SavedKey(key(), start, expected.revision(), expected.expiryMillis(), expected.ttlMillis()));
+    }
+
+    /** The size of the step and its conditions, roughly. */
+    int bytes() {
+        return 3 * key().length + (wanted.value() == null ? 0 : wanted.value().length);
+    }
+}

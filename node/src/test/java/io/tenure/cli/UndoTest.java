@@ -1,0 +1,380 @@
+package io.tenure.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
+
+import io.tenure.cli.shell.Words;
+import io.tenure.client.KeyEntry;
+import io.tenure.client.KeyRange;
+import io.tenure.client.Scan;
+import io.tenure.client.TenureClient;
+import io.tenure.client.WriteTrace;
+import io.tenure.server.ClusterWithPorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** An undo removes one mistake, and leaves the writes of others intact. */
+@Timeout(120)
+@Tag("full")
+final class UndoTest {
+    private static final String DATABASE = "app/db2/";
+    private static final int KEYS = 2400;
+
+    private static ClusterWithPorts cluster;
+    private static TenureClient client;
+    private String input = "";
+
+    /** Runs when the next command first prints. A revert prints the conflicts that it knows before it writes. */
+    private Runnable atFirstOutput = () -> {};
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        cluster = new ClusterWithPorts(directory, 1, "");
+        client = cluster.client();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @BeforeEach
+    void deleteAllKeys() {
+        client.deleteAll(KeyRange.all());
+    }
+
+    static IntStream seeds() {
+        return IntStream.range(0, Integer.getInteger("undo.seeds", 4));
+    }
+
+    /** The seed decides the mistake and the other client's writes, and the scheduler interleaves them. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void thePrintedUndoRemovesAMistakeAndKeepsOtherWrites(int seed) throws IOException {
+        long empty = now();
+        Map<String, String> original = new HashMap<>();
+        IntStream.range(0, KEYS).forEach(i -> original.put(DATABASE + i, "old" + i));
+        client.setAll(original);
+        Random random = new Random(seed);
+        input = random.ints(KEYS, 0, 2 * KEYS)
+                .mapToObj(i -> line(DATABASE + i, i % 3 == 0 ? "old" + i : "bad"))
+                .collect(Collectors.joining());
+        String revert = "revert --per-key --yes --to " + empty + " --until " + now();
+        Map<String, String> theirs = new HashMap<>();
+        AtomicBoolean isOver = new AtomicBoolean();
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(
+                () -> {
+                    while (!isOver.get()) {
+                        // A deletion during FLUSHDB cannot be told from FLUSHDB itself.
+                        writeAtRandom(random, theirs, seed % 4 != 0);
+                    }
+                },
+                task -> new Thread(task).start());
+        String undo;
+        try {
+            undo = printed(
+                    switch (seed % 4) {
+                        case 0 -> flushAndList();
+                        case 1 -> kv(0, "delete-prefix " + DATABASE);
+                        case 2 -> kv(0, "import -");
+                        default -> run(Words.of(revert));
+                    });
+        } finally {
+            isOver.set(true);
+            writer.join();
+        }
+        IntStream.range(0, 30).forEach(i -> writeAtRandom(random, theirs, true));
+
+        Map<String, String> damaged = state();
+        KvRun undone = run(
+                Words.of(undo.endsWith("--yes") ? undo : lastCommand(kv(0, undo).out())));
+        assertThat(undone.exitCode()).as(undone.err()).isIn(0, 6);
+        Map<String, String> repaired = state();
+        assertThat(repaired).isNotEqualTo(damaged);
+        for (int i = 0; i < 2 * KEYS; i++) {
+            String key = DATABASE + i;
+            String found = repaired.get(key);
+            // Their write may have been lost to the mistake itself, and the key is then a conflict.
+            boolean isRight = theirs.containsKey(key)
+                    ? Objects.equals(found, theirs.get(key)) || Objects.equals(found, damaged.get(key))
+                    : Objects.equals(found, original.get(key));
+            assertThat(isRight).as("%s is %s after %s", key, found, undo).isTrue();
+        }
+        kv(0, printed(undone));
+        assertThat(state()).isEqualTo(damaged);
+    }
+
+    private static void writeAtRandom(Random random, Map<String, String> written, boolean mayDelete) {
+        String key = DATABASE + random.nextInt(KEYS) * 2;
+        String value = "theirs" + random.nextInt();
+        int kind = random.nextInt(mayDelete ? 3 : 2);
+        if (kind == 0) {
+            client.set(key, value);
+            written.put(key, value);
+        } else if (kind == 1) {
+            Map<String, String> pair = new HashMap<>(Map.of(key, value));
+            pair.put(DATABASE + random.nextInt(KEYS) * 2, value);
+            client.setAll(pair);
+            written.putAll(pair);
+        } else if (client.delete(key).changed()) {
+            written.put(key, null);
+        }
+    }
+
+    private KvRun flushAndList() throws IOException {
+        try (Socket redis = new Socket(InetAddress.getLoopbackAddress(), cluster.redisPort(0))) {
+            redis.getOutputStream().write("SELECT 2\r\nFLUSHDB\r\n".getBytes(StandardCharsets.UTF_8));
+            assertThat(redis.getInputStream().readNBytes(10)).asString().isEqualTo("+OK\r\n+OK\r\n");
+        }
+        return kv(0, "history --deleted --limit 1");
+    }
+
+    @Test
+    void onlyDeletedKeysComeBackAndNeverWithAnOutdatedValue() {
+        long to = mset("gone 1 updated 1 both 1 source 1");
+        mset("updated 2 both 2 order 2");
+        kv(0, "delete gone both");
+        kv(0, "txn delete source set target 1");
+        KvRun revert = kv(6, "revert --only-deleted --yes --to " + to);
+        assertThat(revert.out()).contains("conflict  both", "hold      source");
+        assertThat(revert.err()).contains("covers the whole store");
+        assertState("gone=1 order=2 target=1 updated=2");
+    }
+
+    @Test
+    void sessionsSelectTheirOwnWritesAndSharedKeysAreConflicts() {
+        long to = mset("early 0 shared 0 own 0");
+        mset("early theirs");
+        long session;
+        try (WriteTrace trace = client.traceWrites()) {
+            client.set("early", "bad");
+            mset("shared theirs other theirs");
+            client.set("shared", "bad");
+            client.set("own", "bad");
+            session = trace.sessions().get(0);
+        }
+        client.set("untraced", "1");
+        String revert = "revert --yes --to " + to + " --session ";
+        for (String invalid : List.of("''", ",", "0", "x", "9999999999999999999")) {
+            assertThat(kv(1, revert + invalid).err()).contains("--session");
+        }
+        assertThat(kv(0, revert + 7).out()).contains("reverted 0 keys");
+        assertThat(kv(6, revert + "7," + session).out()).contains("conflict  shared");
+        assertState("early=theirs other=theirs own=0 shared=bad untraced=1");
+    }
+
+    @Test
+    void bulkCommandsAreUndoneNewestFirstAlsoIfTheyRepeatValues() {
+        mset("api/same 0 api/back 0 web/x 0");
+        String ttl = "{\"key\":\"web/ttl\",\"value\":\"1\",\"ttlMillis\":3600000}\n";
+        input = line("api/same", "1") + line("api/back", "1") + line("web/new", "1") + ttl;
+        String first = printed(kv(0, "import -"));
+        input = line("api/same", "1") + line("api/back", "0") + line("web/new", "2") + ttl;
+        String second = printed(kv(0, "import -"));
+        String wipe = printed(kv(0, "delete-prefix api/"));
+        String reload = printed(kv(0, "import -"));
+        assertThat(kv(6, first).out()).contains("reverted 0 keys");
+        List.of(reload, wipe, second, first).forEach(undo -> kv(0, undo));
+        assertState("api/back=0 api/same=0 web/x=0");
+    }
+
+    @Test
+    void aLaterWriteOfTheSameValueIsKept() {
+        input = line("a", "1") + line("b", "1");
+        String undo = printed(kv(0, "import -"));
+        client.set("a", "1");
+        kv(6, undo);
+        assertState("a=1");
+    }
+
+    @Test
+    void aRepeatedRevertKeepsALaterDeletion() {
+        mset("a 1 b 1");
+        String undo = printed(kv(0, "delete-prefix --all ''"));
+        kv(0, undo);
+        client.delete("a");
+        assertThat(kv(6, undo).out()).contains("conflict  a", "already reverted: 1 key");
+        assertState("b=1");
+    }
+
+    @Test
+    void aConflictHoldsBackItsWholeTransaction() {
+        long to = mset("a 100 b 0 c 0 p 100 q 0 x 100 y 0");
+        mset("a 0 b 100");
+        mset("b 50 c 50");
+        mset("p 0 q 100");
+        String revert = "revert --yes --to " + to + " --until " + mset("x 0 y 100");
+        mset("c 51");
+        mset("q 0 shop 100");
+        KvRun reverted = kv(6, revert);
+        assertThat(reverted.out()).contains("conflict  c", "hold      a", "held back: 3 keys", "--per-key");
+        assertThat(printed(reverted)).doesNotContain("--per-key");
+        assertState("a=0 b=50 c=51 p=0 q=0 shop=100 x=100 y=0");
+        kv(6, revert + " --per-key");
+        assertState("a=100 b=0 c=51 p=100 q=0 shop=100 x=100 y=0");
+    }
+
+    @Test
+    void writesDuringTheRevertAreConflictsToo() {
+        long to = mset("a 100 b 0 x 100 y 0 gone 0");
+        List.of("a 0 b 100", "x 0 y 100", "known 1", "raced 1", "leased 1").forEach(this::mset);
+        long until = client.delete("gone").index();
+        mset("known 2");
+        atFirstOutput = () -> {
+            client.setAll(Map.of("b", "101", "raced", "2", "gone", "2"));
+            client.expire("leased", Duration.ofHours(1));
+        };
+        assertThat(kv(6, "revert --yes --to " + to + " --until " + until).out())
+                .contains("conflicts: 5 keys", "hold      a");
+        assertState("a=0 b=101 gone=2 known=2 leased=1 raced=2 x=100 y=0");
+    }
+
+    @Test
+    void valuesThatDoNotFitOneRequestAreRestoredInParts() {
+        String large = "x".repeat(700_000);
+        client.set("a", large);
+        long to = client.set("b", large).index();
+        mset("a 1 b 1");
+        kv(0, "revert --yes --to " + to);
+        assertThat(state().values()).map(String::length).containsExactly(700_000, 700_000);
+    }
+
+    @Test
+    void withTtlRestoresKeysThatGotOrLostATtl() {
+        Duration hour = Duration.ofHours(1);
+        client.setExpiring("persisted", "1", hour);
+        long to = mset("expiring 1 replaced 1 expired 1 renewed 1");
+        client.expire("expiring", hour);
+        client.expire("renewed", hour);
+        client.setExpiring("replaced", "2", hour);
+        kv(0, "expire persisted never");
+        String revert = "revert --yes --to " + to + " --until "
+                + client.expire("expired", Duration.ofMillis(50)).index();
+        client.expire("renewed", hour.plus(hour));
+        ClusterWithPorts.await("the expiry", () -> client.get("expired").isEmpty());
+        assertThat(kv(0, revert).err()).contains("4 keys got a TTL", "--with-ttl");
+        assertThat(kv(6, revert + " --with-ttl").out()).contains("conflict  renewed");
+        assertState("expired=1 expiring=1 persisted=1 renewed=1 replaced=1");
+        assertThat(state().keySet())
+                .filteredOn(key -> client.timeToLive(key).isPresent())
+                .containsOnly("persisted", "renewed");
+    }
+
+    @Test
+    void aPreviewNamesItsMomentAndShowsWhereLongValuesDiffer() {
+        String padding = "é".repeat(200);
+        long to = client.set("k", padding + "limit=10" + padding).index();
+        ClusterWithPorts.await(
+                "a time with the value",
+                () -> run(List.of("get", "k", "--at=1ms")).out().contains("limit=10"));
+        Instant asked = Instant.now();
+        client.set("k", padding + "limit=99" + padding);
+        KvRun preview = kv(0, "revert --key k --to " + asked);
+        assertThat(preview.out()).containsSubsequence("élimit=10é", "it replaces", "élimit=99é");
+        assertThat(preview.err())
+                .contains("--to means revision " + to + ", the state at "
+                        + client.at(asked).time().orElseThrow())
+                .doesNotContain("whole store");
+        assertThat(kv(0, "revert --help").out()).contains("30s");
+    }
+
+    @Test
+    void aUnixShellPassesEveryPrintedCommandOnUnchanged() throws IOException {
+        for (String key : List.of("it's \"$HOME\" `x` \\ * ~ é!#;", "--yes", "@file", "a\nb", "help", "=", " ", "")) {
+            client.set(key, "v");
+            String hex = HexFormat.of().formatHex(key.getBytes(StandardCharsets.UTF_8));
+            KvRun restored =
+                    paste(kv(0, "delete-prefix --all --hex '" + hex + "'").err());
+            assertThat(state()).containsExactly(entry(key, "v"));
+            paste(restored.err());
+            assertThat(state()).isEmpty();
+            KvRun preview = paste(kv(0, "history --deleted --limit 1 --hex --key '" + hex + "'")
+                    .err());
+            paste(preview.out());
+            assertThat(state()).containsExactly(entry(key, "v"));
+            client.delete(key);
+        }
+    }
+
+    private KvRun paste(String output) throws IOException {
+        Process shell = new ProcessBuilder("/bin/sh").start();
+        try (var script = shell.getOutputStream()) {
+            script.write(("printf '%s\\n' " + lastCommand(output)).getBytes(StandardCharsets.UTF_8));
+        }
+        KvRun run = run(shell.inputReader(StandardCharsets.UTF_8).lines().toList());
+        assertThat(run.exitCode()).as("%s gave %s", output, run).isZero();
+        return run;
+    }
+
+    private static String line(String key, String value) {
+        return "{\"key\":\"" + key + "\",\"value\":\"" + value + "\"}\n";
+    }
+
+    private long mset(String pairs) {
+        kv(0, "mset " + pairs);
+        return now();
+    }
+
+    private static long now() {
+        return client.currentRevision(KeyRange.all());
+    }
+
+    private static Map<String, String> state() {
+        return client.scanAll(Scan.of(KeyRange.all())).collect(Collectors.toMap(KeyEntry::key, KeyEntry::value));
+    }
+
+    private static void assertState(String pairs) {
+        assertThat(state().entrySet()).map(Object::toString).containsExactlyInAnyOrder(pairs.split(" ", -1));
+    }
+
+    private static String printed(KvRun run) {
+        return lastCommand(run.err());
+    }
+
+    private static String lastCommand(String output) {
+        assertThat(output).contains("\n  kv ");
+        return output.substring(output.lastIndexOf("\n  kv ") + 6).strip();
+    }
+
+    private KvRun kv(int exitCode, String line) {
+        KvRun run = run(Words.of(line));
+        assertThat(run.exitCode()).as("%s gave %s", line, run).isEqualTo(exitCode);
+        return run;
+    }
+
+    private KvRun run(List<String> words) {
+        return KvRun.of(
+                cluster.addresses(),
+                input,
+                () -> {
+                    Runnable action = atFirstOutput;
+                    atFirstOutput = () -> {};
+                    action.run();
+                },
+                words);
+    }
+}
