@@ -476,7 +476,7 @@
           <version>${maven-javadoc-plugin.version}</version>
           <configuration>
             <doclint>all,-missing</doclint>
-            <failOnWarnings>true</failOnWarnings>
+            <failOnWarnings>${lint.fail}</failOnWarnings>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
             <!-- Links to other sites would make the build depend on them. -->
@@ -789,6 +789,7 @@
     <profile>
       <id>lint</id>
       <activation>
+        <jdk>(,26)</jdk>
         <property>
           <name>skipTests</name>
           <value>!true</value>
@@ -869,6 +870,20 @@
       </activation>
       <properties>
         <test.jdk.flags>--sun-misc-unsafe-memory-access=allow</test.jdk.flags>
+      </properties>
+    </profile>
+    <!--
+      Error Prone and the formatter use the internals of javac, which JDK 27 has changed, and each JDK adds warnings.
+      Therefore the linters run only on the JDKs that they were tried with. The profile lint has the same limit.
+    -->
+    <profile>
+      <id>jdk-without-linters</id>
+      <activation>
+        <jdk>[26,)</jdk>
+      </activation>
+      <properties>
+        <lint.fail>false</lint.fail>
+        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
   </profiles>

@@ -1,0 +1,31 @@
+# Runs the two commands of the README. The complete checks are in .ci/run.
+name: README
+on:
+  push:
+    branches: [main]
+  pull_request:
+permissions:
+  contents: read
+jobs:
+  run-and-test:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest]
+        java: [17, 25]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - name: Start and use a cluster
+        run: |
+          deploy/local/up.sh --detach
+          java -jar client/target/kv.jar set name1 Sam
+          test "$(java -jar client/target/kv.jar get name1)" = Sam
+          deploy/local/down.sh
+      - run: mvn -B verify
