@@ -25,7 +25,8 @@ clusterId: ""
 settings: {}
 
 # After each installation and upgrade, a Job gives every member a read lease for these key prefixes, such as [config/].
-# It needs settings.dataFormat: 4. An empty list leaves the read leases as they are. See docs/regions.md.
+# It needs settings.dataFormat: 4, and upgrades an existing cluster to that format, which version 0.2.0 cannot read.
+# An empty list leaves the read leases as they are. See docs/regions.md.
 readLeasePrefixes: []
 
 # Further JVM options for the nodes.

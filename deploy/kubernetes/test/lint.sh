@@ -95,17 +95,29 @@ promtool test rules "$work/backup-alerts.yaml" > "$work/checked" 2>&1 || fail "t
 # shellcheck source=deploy/kubernetes/test/jobs.sh
 . "$chart/test/jobs.sh"
 
-# Runs the check before an upgrade as it is rendered, with its files in $work. No cluster is installed, so it checks only the settings.
+# Runs the check before an upgrade as it is rendered, with its files in $work. Without OLD_REPLICAS, it checks only the settings.
 check_upgrade() { # VALUES
   local settings
   settings="$(render --set "$1" --show-only templates/upgrade-check-job.yaml | sed -n 's/.*NEW_SETTINGS, value: "\(.*\)"}$/\1/p')"
-  PATH="$chart/../bin:$PATH" NAME=db DOMAIN=pods PEER_PORT=7100 CLIENT_PORT=7200 NEW_SETTINGS="$(printf '%b' "${settings//\/tmp/$work}")" \
+  PATH="$work/bin:$chart/../bin:$PATH" NAME=db DOMAIN=pods PEER_PORT=7100 CLIENT_PORT=7200 NEW_SETTINGS="$(printf '%b' "${settings//\/tmp/$work}")" \
     bash <(sed "s|/tmp/|$work/|" "$chart/scripts/check-upgrade.sh") > "$work/checked" 2>&1
 }
 
 check_upgrade settings.profile=geo || fail "the check before an upgrade refuses valid settings: $(cat "$work/checked")"
 if check_upgrade settings.profle=geo; then fail "the check before an upgrade accepts an unknown setting"; fi
 grep -qF profle "$work/checked" || fail "the check before an upgrade does not name the unknown setting: $(cat "$work/checked")"
+
+check_format() { # FORMAT: of a cluster without a leader
+  mkdir -p "$work/bin"
+  printf '#!/bin/sh\necho %q\nexit 2\n' "{\"format\":1},{\"format\":$1}" > "$work/bin/kv"
+  chmod +x "$work/bin/kv"
+  OLD_REPLICAS=3 NEW_REPLICAS=3 OLD_FIXED_VALUES=a NEW_FIXED_VALUES=a check_upgrade replicas=3
+}
+
+check_format 4 || fail "the check before a rollback refuses a readable format: $(cat "$work/checked")"
+if check_format 99 || ! grep -qF "format 99, which tenure" "$work/checked"; then
+  fail "the check before a rollback does not compare formats: $(cat "$work/checked")"
+fi
 
 render --set tls.mode=none,settings.limits.valueBytesMax=2000000 --show-only templates/settings.yaml \
   | sed -n '/node.yaml: |/,$ s/^    //p' | sed "s|/var/lib/tenure|$work/data|" > "$work/node.yaml"
