@@ -17,6 +17,7 @@
 #     [--delete | --keep]               deletes them without asking; or doesn't ask
 #     [--name NAME] [--project ID] [--regions LIST] [--zones LIST] [--machine-type TYPE] [--state DIR] [--user NAME]
 #     [--disk-type TYPE] [--disk-size GB] [--base-port P] [--wait SECONDS] [--jvm OPTIONS]
+#     [--network NAME] [--subnets LIST] [--image-project ID] [--image-family NAME | --image NAME]
 #                                       as of deploy/gcp/cluster.sh; name tenure-geo, directory tenure-geo-gcp
 #     [--dry-run]                       prints the commands that make, deploy and delete, and runs none
 #   on hosts and machines
@@ -184,7 +185,8 @@ while [ $# -gt 0 ]; do
     "--gcp --state") state="$2" ;;
     "--gcp --name") name="$2" ;;
     "--gcp --project" | "--gcp --regions" | "--gcp --zones" | "--gcp --machine-type" | "--gcp --user" | "--gcp --wait" \
-      | "--gcp --disk-type" | "--gcp --disk-size")
+      | "--gcp --disk-type" | "--gcp --disk-size" | "--gcp --network" | "--gcp --subnets" | "--gcp --image" \
+      | "--gcp --image-family" | "--gcp --image-project")
       gcp_options+=("$1" "$2")
       ;;
     *)
@@ -208,6 +210,8 @@ fi
 if [ "$early_commit" = yes ]; then
   layout+=(--early-commit)
   deploy_options+=(--early-commit)
+elif [ "$mode" = --gcp ]; then
+  deploy_options+=(--no-early-commit)
 fi
 case "$faults:${#layout[@]}:$read_leases" in
   none:*) faults="" ;;

@@ -9,6 +9,12 @@ me="deploy/gcp/cluster.sh"
 . "$here/options.sh"
 # shellcheck source=deploy/gcp/members.sh
 . "$here/members.sh"
+# shellcheck source=deploy/gcp/resources.sh
+. "$here/resources.sh"
+# shellcheck source=deploy/gcp/adopt.sh
+. "$here/adopt.sh"
+# shellcheck source=deploy/gcp/layout.sh
+. "$here/layout.sh"
 
 usage() {
   cat << 'END'
@@ -21,6 +27,7 @@ usage: deploy/gcp/cluster.sh COMMAND [options]
   stop     stops the nodes; the machines and disks remain, and are still billed
   delete   deletes everything that make created, including all data; asks for confirmation, and is safe to repeat
   kv       runs kv on one of the machines, as root, with the arguments after --, as in: kv -- user list
+           kv -- backup FILE saves a backup on this machine.
   renew-certs
            issues new certificates for the nodes, root and monitor, and installs those of the nodes without a restart
 These commands change the members of a running cluster, and are safe to repeat. A new node needs an ID above all earlier ones.
@@ -30,6 +37,8 @@ These commands change the members of a running cluster, and are safe to repeat. 
 
   --secure             for make or deploy: use TLS and authentication on all ports. The cluster then stays secured, even without
                        this option. A cluster that is running without TLS needs three such deployments.
+  --restore FILE       for the first deploy: start the cluster from this backup
+  --adopt              for make and delete: take over the cluster with this --name, whose state directory is lost
   --name NAME          the prefix of all resource names; each cluster in a project needs its own (default: tenure)
   --project ID         the project (default: the one that gcloud is configured with)
   --regions SET|LIST   gcp3 (us-east1, europe-west1, asia-northeast1; default), gcp3us (us-east1, us-central1, us-west1),
@@ -38,6 +47,12 @@ These commands change the members of a running cluster, and are safe to repeat. 
   --machine-type TYPE  default: n2d-standard-2; not E2 or the fourth generation (N4, C4, ...); for Arm, T2A
   --disk-type TYPE     the type of the data disks (default: pd-ssd)
   --disk-size GB       the size of the data disks (default: 20)
+  --network NAME       use this existing network of the project and its subnets, and add only two firewall rules to it
+  --subnets LIST       the subnets to use, if that network has several in a region
+  --image-project ID   the project of the machines' image (default: debian-cloud)
+  --image-family NAME  its family (default: debian-12); the image needs systemd, and Java 17 or apt-get
+  --image NAME         a single image instead of a family
+  --cluster-id ID      the nodes' clusterId (default: the name, with a suffix after a restore)
   --state DIR          the directory for the inventory, the ssh configuration and key, and the certificates (default: ./tenure-gcp)
   --user NAME          the ssh user to create on the machines (default: tenure-admin)
   --base-port P        node N uses port P+200+N for clients and P+100+N for peers (default: 7000)
@@ -45,10 +60,12 @@ These commands change the members of a running cluster, and are safe to repeat. 
   --redis              for make and deploy: open port P+260+N for Redis clients and P+270+N for Redis Cluster clients
   --http               for make and deploy: open port P+280+N for the HTTP API, metrics and health checks
                        They stay open until you deploy with --no-redis or --no-http. Without --secure, they have no passwords.
-  --early-commit       let followers confirm writes to nearby clients; see docs/regions.md
-  --data-format 4      give a new cluster format 4, which is faster for binary values; version 0.2.0 cannot read it
+  --early-commit, --no-early-commit
+                       let followers confirm writes to nearby clients (default: on for a new cluster across regions)
+  --data-format 4|auto format 4 is faster for binary values, but version 0.2.0 cannot read it (default: 4 for a new cluster)
+                       Later deployments remember both choices.
   --read-lease-prefix PREFIX
-                       give every node a read lease for the keys with this prefix; needs --data-format 4, and may be repeated
+                       give every node a read lease for the keys with this prefix; needs format 4, and may be repeated
   --settings FILE      additional settings for every node, such as leader placement; see deploy/local/node0.yaml
   --jvm OPTIONS        JVM options that replace those of deploy/jvm.options
   --wait SECONDS       how long to wait for the machines to become ready (default: 600), and for a healthy cluster at
@@ -78,6 +95,10 @@ case "$command" in
   *) if was_given --redis || was_given --http; then fail "only make and deploy open and close the Redis and HTTP ports"; fi ;;
 esac
 case "$command" in upgrade | renew-certs) ;; *) ! was_given --without || fail "--without is only for upgrade and renew-certs" ;; esac
+only_for "make delete" --adopt
+case "$command" in make | upgrade) only_for "deploy add-node replace-node" --read-lease-prefix ;; esac
+if [ "$command" = upgrade ]; then only_for "make deploy" --early-commit --data-format; fi
+! was_given --restore || check_backup_file "$restore"
 [[ "$command" != *-node ]] || take_new_zones
 state="${state:-tenure-gcp}"
 check_path --state "$state"
@@ -87,96 +108,113 @@ case "$here$PWD$state" in *[,%=\"]*) fail "the paths of this script and of the -
 if [ -f "$state/cluster" ]; then
   recall "$state/cluster"
   check_options
+  adopt=no # this is the repeat of an interrupted command
+else
+  begin_state
 fi
+if [[ -z "$mark" && "$unmarked" = yes && -f "$state/id.pub" ]]; then # all copies of the directory get the same mark
+  printf -v mark %012x "$(cksum < "$state/id.pub" | cut -d ' ' -f 1)"
+fi
+[ -n "$mark" ] || mark="$(od -An -N6 -tx1 /dev/urandom | tr -d ' \n')"
+[[ "$network" = "$recalled_network" || "$dry_run" = yes ]] || only_for "make delete" --network
+[[ -z "$subnet_names" || -n "$network" || "$adopt" = yes ]] || fail "--subnets needs --network"
 certs="$state/certs"
 if [[ "$command" = *-node && "$dry_run" = no && ! -d "$certs" ]] && was_given --secure; then # before any machine is created
   fail "$command cannot secure a cluster, and there are no certificates in $certs. Run deploy --secure first."
 fi
 
-# ---------------------------------------------------------------------------------------------- gcloud
-
-gc() { # COMMAND...: runs gcloud in this project, without prompts
-  run gcloud "$@" "--project=$project" --quiet
-}
-
-find_project() {
-  [ -z "$project" ] || return 0
-  if [ "$dry_run" = yes ]; then
-    quoted gcloud config get-value project
-    project=PROJECT
-    return 0
-  fi
-  project="$(gcloud config get-value project 2> /dev/null)"
-  case "$project" in '' | '(unset)') fail "no project is selected; use --project ID, or run gcloud config set project ID" ;; esac
-}
-
-# Lists this cluster's resources, one per line. Network resources have no labels and are matched by their network; the others by
-# their label. The script filters the list itself, because a misread gcloud filter could list, and so delete, other people's resources.
-list() { # KIND FIELD...: prints the comma-separated fields of resources whose second field is this cluster's name
-  local fields lines=""
-  fields="$(IFS=, && printf '%s' "${*:2}")"
-  local kind
-  read -r -a kind <<< "$1"
-  if [ "$dry_run" = yes ]; then
-    gc compute "${kind[@]}" list "--format=csv[no-heading]($fields)" >&3
-    return 0
-  fi
-  lines="$(gc compute "${kind[@]}" list "--format=csv[no-heading]($fields)")" || fail "gcloud could not list $1"
-  printf '%s\n' "$lines" | awk -F, -v of="$name" 'NF && $2 == of'
-}
-exec 3>&1
-
-find_all() {
-  networks="$(list networks name name)"
-  subnets="$(list "networks subnets" name 'network.basename()' 'region.basename()')"
-  firewalls="$(list firewall-rules name 'network.basename()')"
-  routers="$(list routers name 'network.basename()' 'region.basename()' 'nats[0].name')"
-  disks="$(list disks name labels.tenure 'zone.basename()')"
-  find_instances
-}
-
-find_instances() {
-  instances="$(list instances name labels.tenure 'zone.basename()' status 'networkInterfaces[0].networkIP')"
-}
-
-has() { # LINES NAME
-  case "
-$1" in *"
-$2,"*) return 0 ;; esac
-  return 1
-}
-
-field() { # LINES NAME NUMBER
-  printf '%s\n' "$1" | awk -F, -v name="$2" -v number="$3" '$1 == name { print $number }'
-}
-
 # ---------------------------------------------------------------------------------------------- make
 
 make() {
+  local i
   check_machine_type
   find_project
-  check_zones "${zone_list[@]}"
-  if [ "$dry_run" = no ]; then
-    mkdir -p "$state"
-    chmod 700 "$state"
-    remember "$state/cluster"
+  if [ "$adopt" = yes ]; then
+    adopt_resources
+    adopt_options
   fi
-  new_key=no
-  if [ ! -f "$state/id" ]; then
-    new_key=yes
+  check_zones "${zone_list[@]}"
+  find_all "${zone_list[@]}"
+  refuse_other_cluster
+  check_network "${zone_list[@]}"
+  delete_abandoned
+  deleting=no
+  remember
+  make_key
+  trap tell_what_is_billed EXIT
+  [ -n "$network" ] || has "$all_networks" "$name" \
+    || gc compute networks create "$name" --subnet-mode=custom "--description=tenure_id=$mark"
+  make_regions "${zone_list[@]}"
+  open_ports
+  # The range of Identity-Aware Proxy, which asks for a Google account before it lets ssh through.
+  has "$firewalls" "$name-ssh" || make_firewall "$name-ssh" --rules=tcp:22 --source-ranges=35.235.240.0/20
+  for ((i = 0; i < ${#zone_list[@]}; i++)); do make_machine "${id_list[i]}" "${zone_list[i]}"; done
+  write_inventory
+  trap - EXIT
+}
+
+# The file id.unsent remains until every machine has the new key.
+make_key() {
+  if [ ! -f "$state/id" ] || [ ! -s "$state/id.pub" ]; then
+    [ "$dry_run" = yes ] || { touch "$state/id.unsent" && rm -f "$state/id"; }
     run ssh-keygen -q -t ed25519 -N '' -C "$name" -f "$state/id"
   fi
   if [ "$dry_run" = no ]; then printf '%s:%s\n' "$user" "$(cat "$state/id.pub")" > "$state/ssh-keys"; fi
-  find_all
-  local i
-  has "$networks" "$name" || gc compute networks create "$name" --subnet-mode=custom
-  make_regions
-  open_ports
-  # The range of Identity-Aware Proxy, which asks for a Google account before it lets ssh through.
-  has "$firewalls" "$name-ssh" || gc compute firewall-rules create "$name-ssh" "--network=$name" --direction=INGRESS \
-    --action=ALLOW --rules=tcp:22 --source-ranges=35.235.240.0/20 "--target-tags=$name"
-  for ((i = 0; i < ${#zone_list[@]}; i++)); do make_machine "${id_list[i]}" "${zone_list[i]}"; done
-  write_inventory
+}
+
+show() { # KIND...: the names of lists
+  local kind
+  for kind in "$@"; do awk -F, -v kind="$kind" 'NF { printf "  %-10s %s\n", kind, $1 }' <<< "${!kind}"; done
+}
+
+tell_what_is_billed() {
+  say "$me: $command is incomplete. To continue, run it again."
+  [ -z "$instances$disks$routers" ] || say "At least these resources exist, and are billed:"
+  show instances disks routers
+  if [ "$command" = make ]; then
+    [ "$deployed" = yes ] || say "To give up, run: $(quoted "$me" delete --state "$state")"
+  else
+    say "To give up, run: $me remove-node $adding --state $(quoted "$state")"
+  fi
+} >&2
+
+check_network() { # ZONE...
+  local zone rule
+  [ "$dry_run" = no ] || return 0
+  if [[ "$network" != "$recalled_network" && "$adopt" = no && -n "$networks$firewalls" ]]; then
+    fail "the cluster is in the network ${recalled_network:-$name}; to use another one, delete the cluster first"
+  fi
+  if [ -n "$network" ]; then
+    has "$all_networks" "$network" || fail "project $project has no network $network"
+    for zone in "$@"; do subnet_in "${zone%-*}" > /dev/null; done
+  elif has "$all_networks" "$name" && [ -z "$networks$subnets$firewalls" ]; then
+    fail "project $project has a network $name that this script did not create, so nothing was changed." \
+      "Choose another --name, or use that network with --network $name."
+  fi
+  for rule in "$name-cluster" "$name-ssh"; do
+    ! has "$all_firewalls" "$rule" || has "$firewalls" "$rule" \
+      || fail "project $project has a firewall rule $rule that this script did not create; choose another --name"
+  done
+}
+
+subnet_in() { # REGION
+  local found="$name-$1" named
+  if [[ -n "$network" && "$dry_run" = yes ]]; then
+    found=SUBNET
+  elif [ -n "$network" ]; then
+    found="$(awk -F, -v at="$network,$1" '$2 "," $3 == at { print $1 }' <<< "$all_subnets" | paste -sd ' ' -)"
+    [ -n "$found" ] || fail "the network $network has no subnet in $1"
+    named="$found"
+    [ -z "$subnet_names" ] || named="$(ids_except "$found" "$(ids_except "$found" "${subnet_names//,/ }")")"
+    [ "$(count_of "$named")" -eq 1 ] || fail "--subnets must name one of the subnets of $network in $1: $found"
+    found="$named"
+  fi
+  say "$found"
+}
+
+make_firewall() { # NAME OPTION...
+  gc compute firewall-rules create "$1" "--network=${network:-$name}" --direction=INGRESS --action=ALLOW "${@:2}" \
+    "--target-tags=$name" "--description=tenure_id=$mark"
 }
 
 # A custom network refuses all incoming traffic that no rule allows. This rule admits only machines that have the cluster's tag.
@@ -189,8 +227,8 @@ open_ports() {
   if has "$firewalls" "$name-cluster"; then
     gc compute firewall-rules update "$name-cluster" "--allow=$rules"
   else
-    gc compute firewall-rules create "$name-cluster" "--network=$name" --direction=INGRESS \
-      --action=ALLOW "--rules=$rules" "--source-tags=$name" "--target-tags=$name"
+    remember_only mark
+    make_firewall "$name-cluster" "--rules=$rules" "--source-tags=$name"
   fi
 }
 
@@ -199,8 +237,7 @@ check_zones() { # ZONE...
   local zone memory_mib
   for zone in "$@"; do
     memory_mib="$(gc compute machine-types describe "$machine_type" "--zone=$zone" '--format=value(memoryMb)')" \
-      || fail "gcloud did not find machine type $machine_type in $zone; choose --zones from:" \
-        "gcloud compute machine-types list --filter=name=$machine_type"
+      || fail "gcloud could not look up machine type $machine_type in $zone. If that zone is down, use other --zones"
     if [ "$dry_run" = yes ]; then
       say "$memory_mib" # the command
     elif [ "$memory_mib" -lt 1024 ]; then
@@ -209,59 +246,71 @@ check_zones() { # ZONE...
   done
 }
 
-make_regions() {
+make_regions() { # ZONE...
   local i
-  for ((i = 0; i < ${#region_list[@]}; i++)); do make_region "${region_list[i]}" "$i"; done
+  [ -z "$network" ] || return 0
+  for ((i = 0; i < ${#region_list[@]}; i++)); do
+    if has_id "${*%-*}" "${region_list[i]}"; then make_region "${region_list[i]}" "$i"; fi
+  done
 }
 
 make_region() { # REGION NUMBER
-  local own="$name-$1"
-  has "$subnets" "$own" \
-    || gc compute networks subnets create "$own" "--network=$name" "--region=$1" "--range=10.70.$2.0/24"
+  local own="$name-$1" options=("--network=$name" "--region=$1" "--description=tenure_id=$mark")
+  has "$subnets" "$own" || gc compute networks subnets create "$own" "${options[@]}" "--range=10.70.$2.0/24"
   # Machines without a public address reach the package mirrors through it.
-  has "$routers" "$own" || gc compute routers create "$own" "--network=$name" "--region=$1"
+  if ! has "$routers" "$own"; then
+    gc compute routers create "$own" "${options[@]}"
+    routers+=$'\n'"$own,"
+  fi
   [ "$(field "$routers" "$own" 4)" = "$own" ] || gc compute routers nats create "$own" "--router=$own" "--region=$1" \
     --auto-allocate-nat-external-ips "--nat-custom-subnet-ip-ranges=$own"
 }
 
 make_machine() { # ID ZONE
-  local own="$name-$1"
-  if has "$disks" "$own-data"; then
-    [ "$(field "$disks" "$own-data" 3)" = "$2" ] || fail "disk $own-data is not in zone $2; delete the cluster first"
-  else
-    gc compute disks create "$own-data" "--zone=$2" "--type=$disk_type" "--size=${disk_size}GB" "--labels=tenure=$name"
+  local own="$name-$1" labels="--labels=tenure=$name,tenure_id=$mark" is_new=no
+  if has_id "$blank_ids" "$1"; then is_new=yes; fi
+  if ! has "$disks" "$own-data,$name,$2"; then
+    gc compute disks create "$own-data" "--zone=$2" "--type=$disk_type" "--size=${disk_size}GB" "$labels"
+    disks+=$'\n'"$own-data,"
+    is_new=yes
   fi
-  if has "$instances" "$own"; then
-    [ "$(field "$instances" "$own" 3)" = "$2" ] || fail "$own is not in zone $2; delete the cluster first"
-    if [ "$new_key" = yes ]; then
+  if has "$instances" "$own,$name,$2"; then
+    if [ -f "$state/id.unsent" ]; then
       gc compute instances add-metadata "$own" "--zone=$2" "--metadata-from-file=ssh-keys=$state/ssh-keys"
     fi
-    if [ "$(field "$instances" "$own" 4)" = TERMINATED ]; then gc compute instances start "$own" "--zone=$2"; fi
+    [ "$(field "$instances" "$own,$name,$2" 4)" != TERMINATED ] || gc compute instances start "$own" "--zone=$2"
     return 0
   fi
+  if [ "$dry_run" = no ]; then
+    sed "s/^disk_is_new=no/disk_is_new=$is_new/" "$here/startup.sh" > "$state/startup-script"
+    # A deleted machine with this name had another host key.
+    [ ! -f "$state/known_hosts" ] || ssh-keygen -q -R "$own" -f "$state/known_hosts" > /dev/null 2>&1 || true
+  fi
   # TERMINATE: a live migration would stop the monotonic clock while other nodes keep running, which leases do not allow.
-  gc compute instances create "$own" "--zone=$2" "--machine-type=$machine_type" "--subnet=$name-${2%-*}" --no-address \
-    "--image-family=$(image_family)" --image-project=debian-cloud --boot-disk-size=10GB --boot-disk-type=pd-balanced \
-    "--disk=name=$own-data,device-name=tenure-data,mode=rw,boot=no,auto-delete=no" "--tags=$name" "--labels=tenure=$name" \
+  gc compute instances create "$own" "--zone=$2" "--machine-type=$machine_type" "--subnet=$(subnet_in "${2%-*}")" \
+    --no-address "$(image_option)" "--image-project=$image_project" --boot-disk-type=pd-balanced \
+    "--disk=name=$own-data,device-name=tenure-data,mode=rw,boot=no,auto-delete=no" "--tags=$name" "$labels" \
     --metadata=enable-oslogin=FALSE,block-project-ssh-keys=TRUE \
-    "--metadata-from-file=startup-script=$here/startup.sh,ssh-keys=$state/ssh-keys" \
+    "--metadata-from-file=startup-script=$state/startup-script,ssh-keys=$state/ssh-keys" \
     --maintenance-policy=TERMINATE --restart-on-failure --no-service-account --no-scopes
-  # A deleted machine with this name had another host key.
-  if [ "$dry_run" = no ] && [ -f "$state/known_hosts" ]; then ssh-keygen -q -R "$own" -f "$state/known_hosts" > /dev/null 2>&1 || true; fi
+  instances+=$'\n'"$own,"
 }
 
 write_inventory() {
   local i own address
-  find_instances
+  find_instances "${zone_list[@]}"
   if [ "$dry_run" = yes ]; then
     say "# writes $state/inventory and $state/ssh_config"
     return 0
   fi
+  rm -f "$state/id.unsent"
+  blank_ids=""
+  remember
   {
     printf '# Written by %s make: id region address ssh-destination. See deploy/ssh/common.sh.\n' "$me"
     for ((i = 0; i < ${#zone_list[@]}; i++)); do
       own="$name-${id_list[i]}"
-      address="$(field "$instances" "$own" 5)"
+      address="$(field "$instances" "$own,$name,${zone_list[i]}" 5)"
       [ -n "$address" ] || fail "$own has no address"
       printf '%s %s %s %s\n' "${id_list[i]}" "${zone_list[i]%-*}" "$address" "$own"
     done
@@ -269,6 +318,10 @@ write_inventory() {
   mv "$state/inventory.new" "$state/inventory"
   write_ssh_config
   cat "$state/inventory"
+  if [ "$adopt" = yes ]; then
+    say "The cluster is adopted. Before you deploy, see deploy/gcp/README.md#if-the-state-directory-is-lost"
+    return 0
+  fi
   if [ "$state" = tenure-gcp ]; then say "next: $me deploy --secure"; else say "next: $(quoted "$me" deploy --secure --state "$state")"; fi
 }
 
@@ -305,7 +358,10 @@ ready() { # IDS: waits until each of these machines has mounted its disk and ins
       answer="$(on_host "$i" sh -c "$ask" 2> "$said")" || code=$?
       case "$code:$answer" in
         0:ready*) break ;;
-        0:failed*) fail "${destinations[i]} is not ready: $answer; for details, run sudo journalctl -u google-startup-scripts on that machine" ;;
+        0:failed*)
+          fail "${destinations[i]} is not ready: $answer. On that machine, sudo journalctl -u google-startup-scripts" \
+            "shows the details, and sudo reboot tries again"
+          ;;
       esac
       [ "$SECONDS" -lt "$deadline" ] || fail "${destinations[i]} is not ready after $wait_seconds s: $answer$(cat "$said")"
       sleep 2
@@ -316,10 +372,10 @@ ready() { # IDS: waits until each of these machines has mounted its disk and ins
 
 change_ports() {
   find_project
-  firewalls="$(list firewall-rules name 'network.basename()')"
+  find_firewalls
   [ "$dry_run" = no ] || firewalls="$name-cluster,$name"
   open_ports
-  [ "$dry_run" = yes ] || remember "$state/cluster"
+  remember
 }
 
 over_ssh() { # COMMAND [ARGUMENT...]
@@ -333,7 +389,13 @@ over_ssh() { # COMMAND [ARGUMENT...]
       printf '%s %s 10.70.%s.2 %s\n' "${id_list[i]}" "${zone_list[i]%-*}" "$i" "$name-${id_list[i]}" >> "$state/inventory"
     done
   fi
-  local option arguments=("$@" --inventory "$state/inventory" --base-port "$base_port" --cluster-id "$name" ${without[@]+"${without[@]}"})
+  # A restored cluster needs another ID than that of its backup.
+  if [[ -n "$restore" && "$deployed" = no ]]; then cluster_id="${cluster_id:-$name-$mark}"; fi
+  if [[ -n "$restore" && "${cluster_id:-$name}" = "$backup_cluster_id" ]]; then
+    fail "a restore needs a new cluster. Create one with make, after delete or with another --name and --state"
+  fi
+  local option layout=() arguments=("$@" --inventory "$state/inventory" --base-port "$base_port")
+  arguments+=(--cluster-id "${cluster_id:-$name}" ${without[@]+"${without[@]}"} ${restore:+--restore "$restore"})
   # An upgrade keeps the nodes' settings, so it gets these options only to refuse them.
   for option in profile settings jvm; do
     if [ -n "${!option}" ] && { [ "$1" != upgrade ] || was_given "--$option"; }; then arguments+=("--$option" "${!option}"); fi
@@ -341,21 +403,23 @@ over_ssh() { # COMMAND [ARGUMENT...]
   for option in redis http; do
     if [ "${!option}" = yes ] && [ "$1" != upgrade ]; then arguments+=("--$option"); fi
   done
-  [ "$early_commit" = no ] || arguments+=(--early-commit)
-  [ -z "$data_format" ] || arguments+=(--data-format "$data_format")
-  for option in ${prefix_options[@]+"${prefix_options[@]}"}; do arguments+=(--read-lease-prefix "${option#*=}"); done
-  arguments+=(--certs "$certs")
+  case "$1" in deploy | *-node) choose_layout ;; esac
+  arguments+=(${layout[@]+"${layout[@]}"} --certs "$certs")
   # The option of make applies only to the first deployment, because each further one would move a running cluster to the next stage.
   if was_given --secure || [[ "$1" = deploy && "$secure" = yes && ! -d "$certs" ]]; then arguments+=(--secure); fi
   [ "$1" != deploy ] || [ "$yes" = no ] || arguments+=(--yes)
   ! was_given --wait || arguments+=(--wait "$wait_seconds")
   [ "$dry_run" = no ] || arguments+=(--dry-run)
+  if [[ "$1" = deploy && "$dry_run" = no ]]; then # options that are refused must not be remembered
+    option="$("$here/../ssh/cluster.sh" "${arguments[@]}" --dry-run 2>&1 > /dev/null)" || fail "${option##*cluster.sh: }"
+  fi
   if was_given --redis || was_given --http; then change_ports; fi
   if [ "$1" = deploy ] || [ -n "$adding" ]; then
     read_inventory "$state/inventory"
     set_up_ssh "$state/inventory" ""
     ready "${adding:-${ids[*]}}"
   fi
+  [ "$1" != deploy ] || remember_layout
   [ "$1" != kv ] || arguments+=(-- ${kv_arguments[@]+"${kv_arguments[@]}"})
   "$here/../ssh/cluster.sh" "${arguments[@]}"
 }
@@ -385,37 +449,46 @@ delete_network() { try compute networks delete "$1"; }
 
 delete() {
   find_project
-  find_all
+  if [ "$adopt" = yes ]; then adopt_resources; else find_all; fi
   if [ "$dry_run" = yes ]; then assume_all; fi
-  local all="$instances$disks$firewalls$routers$subnets$networks" kind answer=""
+  local all="$instances$disks$firewalls$routers$subnets$networks" answer=""
+  [[ -n "$all" || -f "$state/cluster" ]] || refuse_other_cluster
   if [ -n "$all" ] && [ "$dry_run" = no ]; then
     say "In project $project, of cluster $name:"
-    for kind in instances disks firewalls routers subnets networks; do
-      printf '%s\n' "${!kind}" | awk -F, -v kind="$kind" 'NF { printf "  %-10s %s\n", kind, $1 }'
-    done
+    show instances disks firewalls routers subnets networks
     if [ "$yes" = no ]; then
       printf 'Delete these resources, including all data? Type "yes" to continue: '
       read -r answer || true
       [ "$answer" = yes ] || fail "nothing was deleted"
     fi
   fi
+  if [[ -n "$networks" && "$unmarked" = yes ]]; then
+    deleting=yes # without its subnets and firewall rules, a repeat would not recognize the network
+    remember
+  fi
   each "$instances" delete_instance
   each "$disks" delete_disk
   each "$firewalls" delete_firewall
   each "$routers" delete_router
-  each "$subnets" delete_subnet
-  each "$networks" delete_network
+  [ -n "$failed" ] || each "$subnets" delete_subnet
+  [ -n "$failed$foreign" ] || each "$networks" delete_network
   [ -z "$failed" ] || fail "some resources still exist; run delete again. These commands failed:$failed"
-  [ -n "$all" ] || say "project $project has no resources of cluster $name"
+  if [[ -n "$foreign" && -n "$networks" ]]; then
+    fail "the network $name remains, because this script did not create:$foreign. Delete those, and run delete again"
+  elif [[ -n "$foreign" && -n "$all" && -z "$network" ]]; then
+    say "The network $name remains, because this script did not create:$foreign"
+  fi
+  [ -n "$all" ] || say "project $project has no resources of cluster $name that were created from $state"
   forget_state
 }
 
 assume_all() { # for a dry run: lists what make would have created
   local i region own
-  networks="$name,$name"
+  [ -n "$network" ] || networks="$name,$name"
   firewalls="$name-cluster,$name
 $name-ssh,$name"
   for region in "${region_list[@]}"; do
+    [ -z "$network" ] || break
     own="$name-$region,$name,$region"
     subnets="$subnets${subnets:+
 }$own"
@@ -436,10 +509,12 @@ forget_state() {
     quoted rm -rf "$certs"
     return 0
   fi
-  [ -d "$state" ] || return 0
-  rm -f "$state"/{cluster,cluster.new,inventory,inventory.new,ssh_config,ssh-keys,ssh.err,id,id.pub,known_hosts,known_hosts.old}
+  [ -f "$state/cluster" ] || return 0
+  rm -f "$state"/{cluster.new,inventory{,.new},ssh_config,ssh-keys,ssh.err,startup-script,id{,.pub,.unsent}}
+  rm -f "$state"/known_hosts{,.old}
   # The directory is the user's own if it lacks this file.
   if is_env_file "$certs/env.sh"; then rm -rf "$certs"; fi
+  rm "$state/cluster"
   rmdir "$state" 2> /dev/null || true # the directory stays if it has other files
 }
 

@@ -12,7 +12,7 @@ change_machines() {
   [ -z "$adding" ] || make_new_machines
   # shellcheck disable=SC2086 # one word per ID
   over_ssh "$command" $removing $adding --yes
-  for id in $removing; do delete_machine "$id"; done
+  [ -z "$removing" ] || delete_old_machines
 }
 
 zone_of() { # ID: prints nothing if there is no such machine
@@ -34,7 +34,11 @@ plan_new_machines() {
     zone="${new_zones[i]:-$known}"
     i=$((i + 1))
     if [ -n "$known" ]; then
-      [ "$zone" = "$known" ] || fail "$name-$id already exists in $known, not in $zone"
+      [ "$zone" != "$known" ] || continue
+      has_id "$blank_ids" "$id" || fail "$name-$id already exists in $known, not in $zone"
+      abandoned="$abandoned $id:$known"
+      remove_from_lists "$id"
+      add_to_lists "$id" "$zone"
       continue
     fi
     refuse_used_id "$id" "$next_machine_id"
@@ -44,6 +48,7 @@ plan_new_machines() {
     fi
     [ -n "$zone" ] || fail "add-node needs a location for each new machine, as in: add-node $id --zones us-west1-b"
     add_to_lists "$id" "$zone"
+    blank_ids="$blank_ids${blank_ids:+ }$id"
   done
   [ "$(count_of "$(ids_except "${id_list[*]}" "$removing")")" -le 9 ] || fail "a cluster can have at most 9 machines"
   for id in $adding; do
@@ -61,20 +66,26 @@ copy_state() {
 }
 
 make_new_machines() {
-  local id zone address
+  local id zone address targets=()
   check_machine_type
-  for id in $adding; do check_zones "$(zone_of "$id")"; done
-  [ "$dry_run" = yes ] || remember "$state/cluster"
-  find_all
-  if [ "$dry_run" = yes ]; then firewalls="$name-cluster,$name"; fi
-  new_key=no
-  make_regions
+  for id in $adding; do targets+=("$(zone_of "$id")"); done
+  check_zones "${targets[@]}"
+  find_all "${targets[@]}"
+  refuse_other_cluster
+  check_network "${targets[@]}"
+  delete_abandoned
+  remember
+  if [ "$dry_run" = yes ]; then firewalls="$name-cluster,$name"; else trap tell_what_is_billed EXIT; fi
+  make_regions "${targets[@]}"
   open_ports
   for id in $adding; do make_machine "$id" "$(zone_of "$id")"; done
-  find_instances
+  find_instances "${targets[@]}"
+  blank_ids="$(ids_except "$blank_ids" "$adding")"
+  remember
+  [ "$dry_run" = yes ] || trap - EXIT
   for id in $adding; do
     zone="$(zone_of "$id")"
-    address="$(field "$instances" "$name-$id" 5)"
+    address="$(field "$instances" "$name-$id,$name,$zone" 5)"
     [ "$dry_run" = no ] || address=10.70.0.100
     [ -n "$address" ] || fail "$name-$id has no address"
     set_inventory_line "$id" "$id ${zone%-*} $address $name-$id"
@@ -88,26 +99,50 @@ set_inventory_line() { # ID LINE: an empty line removes the node
   mv "$state/inventory.new" "$state/inventory"
 }
 
-# The machine leaves the state first, so that make cannot create it again.
-delete_machine() { # ID
-  local i own="$name-$1" zone all_ids=("${id_list[@]}") all_zones=("${zone_list[@]}")
-  zone="$(zone_of "$1")"
+remove_from_lists() { # ID
+  local i all_ids=("${id_list[@]}") all_zones=("${zone_list[@]}")
   id_list=()
   zone_list=()
   for ((i = 0; i < ${#all_ids[@]}; i++)); do
     [ "${all_ids[i]}" = "$1" ] || add_to_lists "${all_ids[i]}" "${all_zones[i]}"
   done
-  [ "$dry_run" = yes ] || remember "$state/cluster"
-  set_inventory_line "$1" ""
+}
+
+# The machines leave the state first, so that make cannot create them again, and the cluster is usable without them.
+delete_old_machines() {
+  local id machine old="" left=""
+  for id in $removing; do
+    old="$old $id:$(zone_of "$id")"
+    remove_from_lists "$id"
+    set_inventory_line "$id" ""
+  done
+  remember
   write_ssh_config
-  find_all
+  find_firewalls
+  [ "$dry_run" = no ] || firewalls="$name-cluster,$name"
+  open_ports
+  for machine in $old; do delete_machine "$machine" || left="$left $name-${machine%:*}"; done
+  [ -z "$left" ] || fail "the change of members is complete, but these machines or their disks may still be billed:$left." \
+    "To delete them, run this command again when their zone responds."
+}
+
+# A machine often moves because its zone is down, so a failure does not stop the command.
+delete_abandoned() {
+  local machine
+  for machine in $abandoned; do
+    delete_machine "$machine" || say "$me: warning: $name-${machine%:*} or its blank disk may remain in ${machine#*:}," \
+      "and is billed until you delete it or the cluster" >&2
+  done
+}
+
+delete_machine() ( # ID:ZONE: without a zone, it looks in all zones
+  own="$name-${1%:*}" zone="${1#*:}"
+  find_instances ${zone:+"$zone"} && find_disks ${zone:+"$zone"} || exit 1
   if [ "$dry_run" = yes ]; then
     instances="$own,$name,${zone:-ZONE}"
     disks="$own-data,$name,${zone:-ZONE}"
-    firewalls="$name-cluster,$name"
   fi
-  each "$(grep "^$own," <<< "$instances" || true)" delete_instance
-  each "$(grep "^$own-data," <<< "$disks" || true)" delete_disk
-  [ -z "$failed" ] || fail "node $1 is no longer a member, but some of its resources still exist; run this command again. These commands failed:$failed"
-  open_ports
-}
+  each "$(grep "^$own," <<< "$instances")" delete_instance
+  each "$(grep "^$own-data," <<< "$disks")" delete_disk
+  [ -z "$failed" ]
+)

@@ -26,18 +26,40 @@ new_zones=()
 machine_ids=""
 next_machine_id=0
 subnet_regions=""
+# The machines that have never been in the inventory. Their disks are blank, so they may still move to another zone.
+blank_ids=""
+abandoned="" # ID:ZONE of those that this command moves
+network=""
+recalled_network=""
+subnet_names=""
+image=""
+image_family=""
+image_project=debian-cloud
+cluster_id=""
+restore=""
+adopt=no
 yes=no
+# These values fit a state directory of version 0.3.0, which lacks them. begin_state has those of a new cluster.
+mark=""
+unmarked=yes
+deleting=no
+deployed=yes
+data_format=auto
 
 add_without() { without+=(--without "$1"); }
 
 read_options() { # ARGUMENT...
   read_arguments "--name --project --regions --zones --machine-type --disk-type --disk-size --state --user --base-port --profile
-    --settings --jvm --wait=wait_seconds --without --data-format --read-lease-prefix" \
-    "--early-commit --redis --http --no-redis --no-http --secure --yes --dry-run --" "$@"
+    --settings --jvm --wait=wait_seconds --without --data-format --read-lease-prefix --restore --cluster-id
+    --network --subnets=subnet_names --image --image-family --image-project" \
+    "--early-commit --no-early-commit --adopt --redis --http --no-redis --no-http --secure --yes --dry-run --" "$@"
   [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 }
 
-matches() { printf '%s\n' "$1" | LC_ALL=C grep -Eqx "$2"; } # VALUE REGEX; of one line only
+matches() { # VALUE REGEX
+  local LC_ALL=C whole="^($2)\$"
+  [[ "$1" =~ $whole ]]
+}
 
 check_options() {
   # Names of machines and subnets begin with it and must not be longer than 63 characters.
@@ -53,10 +75,24 @@ check_options() {
   number --wait "$wait_seconds" 1 7200
   matches "$user" '[a-z_][a-z0-9_-]{0,31}' || fail "'$user' is not a valid user name"
   case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, geo or assignment, not '$profile'" ;; esac
-  check_layout_options
-  if [ "$command" = make ] && [ -n "$(layout_settings)" ]; then fail "give --early-commit and --data-format to deploy, not to make"; fi
+  ! was_given --data-format || matches "$data_format" '4|auto' || fail "--data-format must be 4 or auto, not '$data_format'"
+  matches "$cluster_id" '[A-Za-z0-9._-]*' || fail "--cluster-id may contain only letters, digits, dots, dashes and underscores"
+  local resource='[a-z]([a-z0-9-]{0,61}[a-z0-9])?'
+  matches "$network" "($resource)?" || fail "--network must be the name of a network in the project, not '$network'"
+  matches "$subnet_names" '[a-z0-9,-]*' || fail "--subnets must be names with commas between them, not '$subnet_names'"
+  matches "$image$image_family" '[a-z0-9-]*' || fail "'$image$image_family' is not the name of an image or image family"
+  matches "$image_project" '[a-z0-9][a-z0-9.:-]*' || fail "--image-project must be a project ID, not '$image_project'"
+  if was_given --image && was_given --image-family; then fail "use --image or --image-family, not both"; fi
+  ! was_given --image-family || image=""
   if was_given --regions && was_given --zones; then fail "use --regions or --zones, not both"; fi
   set_zones
+}
+
+only_for() { # COMMANDS OPTION...
+  local option
+  for option in "${@:2}"; do
+    ! was_given "$option" || has_id "$1" "$command" || fail "$option is only for ${1// /, }"
+  done
 }
 
 # Runs before anything is created, because Google would refuse such a machine only after its disk exists.
@@ -73,10 +109,12 @@ check_machine_type() {
 }
 
 # T2A is the only Arm series that accepts persistent disks.
-image_family() {
-  case "$machine_type" in
-    t2a-*) printf debian-12-arm64 ;;
-    *) printf debian-12 ;;
+image_option() {
+  case "$image:$image_family:$machine_type" in
+    ::t2a-*) say --image-family=debian-12-arm64 ;;
+    ::*) say --image-family=debian-12 ;;
+    :*) say "--image-family=$image_family" ;;
+    *) say "--image=$image" ;;
   esac
 }
 
@@ -127,15 +165,40 @@ take_new_zones() {
 
 # The options of `make` are saved for the other commands.
 remembered="name project zones user base_port profile jvm machine_type disk_type disk_size secure redis http machine_ids next_machine_id subnet_regions"
-changeable=" profile jvm machine_type disk_type disk_size secure redis http " # a new value applies to what is created or started later
+remembered+=" mark unmarked deleting deployed blank_ids cluster_id early_commit data_format"
+remembered+=" network subnet_names image image_family image_project"
+# A new value of any other option applies to what is created or started later.
+fixed="name project user base_port"
 
-remember() { # FILE
+begin_state() {
+  unmarked=no
+  [[ "$adopt" = no && ! -f "$state/inventory" ]] || return 0
+  deployed=no
+  blank_ids="${id_list[*]}"
+  was_given --early-commit || early_commit=default
+  was_given --data-format || data_format=default
+}
+
+remember_only() { # KEY...
   local key
+  [[ "$dry_run" = no && -f "$state/cluster" ]] || return 0
+  {
+    awk -v keys=" $* " '!index(keys, " " $1 " ")' "$state/cluster"
+    for key in "$@"; do printf '%s %s\n' "$key" "${!key}"; done
+  } > "$state/cluster.new"
+  mv "$state/cluster.new" "$state/cluster"
+}
+
+remember() {
+  local key
+  [ "$dry_run" = no ] || return 0
+  mkdir -p "$state"
+  chmod 700 "$state"
   zones="$(IFS=, && printf '%s' "${zone_list[*]}")"
   machine_ids="$(IFS=, && printf '%s' "${id_list[*]}")"
   subnet_regions="$(IFS=, && printf '%s' "${region_list[*]}")"
-  for key in $remembered; do printf '%s %s\n' "$key" "${!key}"; done > "$1.new"
-  mv "$1.new" "$1"
+  for key in $remembered; do printf '%s %s\n' "$key" "${!key}"; done > "$state/cluster.new"
+  mv "$state/cluster.new" "$state/cluster"
 }
 
 recall() { # FILE: an option of the command line must not contradict it
@@ -143,8 +206,10 @@ recall() { # FILE: an option of the command line must not contradict it
   check_input_file file "$1"
   while read -r key value; do
     case " $remembered " in *" $key "*) ;; *) fail "$1: '$key' is unknown" ;; esac
-    option="--$(printf '%s' "$key" | tr _ -)"
-    if [ "$key" != zones ] && was_given "$option" && [ "${!key}" != "$value" ] && [[ "$changeable" != *" $key "* ]]; then
+    option="--${key//_/-}"
+    [ "$key" != subnet_names ] || option=--subnets
+    [ "$key" != network ] || recalled_network="$value"
+    if has_id "$fixed" "$key" && was_given "$option" && [ "${!key}" != "$value" ]; then
       fail "$option is $value in $1, not ${!key}; for another cluster, choose another directory with --state"
     fi
     if [ "$key" = zones ]; then file_zones="$value"; fi
@@ -153,8 +218,20 @@ recall() { # FILE: an option of the command line must not contradict it
   if was_given --regions || was_given --zones; then
     set_zones
     zones="$(IFS=, && printf '%s' "${zone_list[*]}")"
+    if [ "$command" = make ] && moves_only_blank_machines "$file_zones"; then return 0; fi
     [ "$zones" = "$file_zones" ] || fail "the machines of $1 are in $file_zones, not in $zones. To change them, use add-node," \
       "remove-node or replace-node. For another cluster, choose another directory with --state"
   fi
   zones="$file_zones"
+}
+
+moves_only_blank_machines() { # OLD_ZONES: sets $abandoned
+  local i old
+  IFS=, read -r -a old <<< "$1"
+  [ "${#old[@]}" -eq "${#zone_list[@]}" ] || return 1
+  for ((i = 0; i < ${#old[@]}; i++)); do
+    [ "${old[i]}" != "${zone_list[i]}" ] || continue
+    has_id "$blank_ids" "${id_list[i]}" || return 1
+    abandoned="$abandoned ${id_list[i]}:${old[i]}"
+  done
 }

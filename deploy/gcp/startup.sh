@@ -8,6 +8,9 @@ prefix="${TENURE_PREFIX:-}"
 state="$prefix/run/tenure/state"
 device="$prefix/dev/disk/by-id/google-tenure-data"
 data="$prefix/var/lib/tenure"
+# cluster.sh changes this line if it has just created the data disk. That holds until this machine has used a disk.
+disk_is_new=no
+used_mark="$prefix/var/lib/tenure-disk-used"
 
 report() {
   mkdir -p "$(dirname "$state")"
@@ -24,10 +27,12 @@ until [ -e "$device" ]; do
   sleep 0.5
 done
 
-# Reads the whole disk, because any nonzero byte may be someone's data. For 20 GB, this takes a few minutes, once.
+# Any nonzero byte may be someone's data, so a disk of unknown origin is read to its end, which can take hours.
 reads_as_zeros() { # FILE
-  local other
-  other="$(set -o pipefail; dd if="$1" bs=1M status=none | tr -d '\000' | head -c 1 | wc -c)" || return 1
+  local other limit=""
+  if [ "$disk_is_new" = yes ] && [ ! -e "$used_mark" ]; then limit=count=256; fi
+  report "checking that the data disk is blank"
+  other="$(dd if="$1" bs=1048576 $limit status=none | LC_ALL=C tr -d '\000' | head -c 1 | wc -c)" || return 1
   [ "$other" -eq 0 ]
 }
 
@@ -40,7 +45,8 @@ case "$found" in
     step="making a file system on the data disk: it has no file system, but is not empty or cannot be read"
     reads_as_zeros "$device" || false
     step="making a file system on the data disk"
-    mkfs.ext4 -q -m 0 -E lazy_itable_init=0,lazy_journal_init=0 "$device"
+    # By default, the inode tables grow with the disk, and so does the time to write them.
+    mkfs.ext4 -q -m 0 -N 1000000 -E lazy_itable_init=0,lazy_journal_init=0 "$device"
     ;;
   *) false ;;
 esac
@@ -48,19 +54,34 @@ esac
 step="mounting the data disk"
 # The mount is in fstab because the node's unit waits for it at the next boot, which may be before this script runs.
 mkdir -p "$data" "$prefix/etc"
-touch "$prefix/etc/fstab"
+touch "$prefix/etc/fstab" "$used_mark"
 if ! grep -q " $data " "$prefix/etc/fstab"; then
   printf '%s %s ext4 noatime,nofail,x-systemd.device-timeout=60s 0 2\n' "$device" "$data" >> "$prefix/etc/fstab"
   systemctl daemon-reload
 fi
 mountpoint -q "$data" || mount "$data"
 
-step="installing a JDK"
-if ! command -v java > /dev/null; then
-  export DEBIAN_FRONTEND=noninteractive
-  # The NAT gateway may become available after the machine, and automatic updates may hold the package lock.
-  apt-get -q -o Acquire::Retries=10 update
-  apt-get -q -o Acquire::Retries=10 -o DPkg::Lock::Timeout=300 install -y --no-install-recommends openjdk-17-jdk-headless
+has_java() { [ "$(java -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p')" -ge 17 ] 2> /dev/null; }
+
+install_jdk() {
+  local apt=(env DEBIAN_FRONTEND=noninteractive apt-get -q -y -o Acquire::Retries=10 -o DPkg::Lock::Timeout=300)
+  "${apt[@]}" update || return 1
+  "${apt[@]}" install --no-install-recommends openjdk-17-jdk-headless \
+    || "${apt[@]}" install --no-install-recommends openjdk-21-jdk-headless # Debian 13 has no JDK 17
+}
+
+if ! has_java; then
+  step="installing a JDK: the image has neither Java 17 nor apt-get"
+  command -v apt-get > /dev/null
+  step="installing a JDK"
+  # The NAT gateway may become available after the machine, and automatic updates may hold the lock of apt's lists, for
+  # which apt does not wait.
+  deadline=$((SECONDS + 3600))
+  until install_jdk; do
+    [ "$SECONDS" -lt "$deadline" ] || false
+    report "retrying apt-get, which is locked or cannot reach its mirrors"
+    sleep 5
+  done
 fi
 
 report "ready"

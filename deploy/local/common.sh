@@ -19,7 +19,11 @@ quoted() {
   local word line=""
   for word in "$@"; do
     case "$word" in
-      '' | *[!A-Za-z0-9_./:=,@%+-]*) word="'$(printf '%s' "$word" | sed "s/'/'\\\\''/g")'" ;;
+      *\'*)
+        word="$(printf '%s.' "$word" | sed "s/'/'\\\\''/g")" # the dot protects line breaks at the end
+        word="'${word%.}'"
+        ;;
+      '' | *[!A-Za-z0-9_./:=,@%+-]*) word="'$word'" ;;
     esac
     line="$line${line:+ }$word"
   done
@@ -59,7 +63,10 @@ read_arguments() { # VALUED FLAGS ARGUMENT...
         kv_arguments=("${@:2}")
         break
         ;;
-      flag:--no-*) printf -v "${variable#no-}" no ;;
+      flag:--no-*)
+        variable="${variable#no-}"
+        printf -v "${variable//-/_}" no
+        ;;
       flag:*) printf -v "${variable//-/_}" yes ;;
       other:-h | other:--help)
         usage
@@ -343,6 +350,19 @@ members_on_host() { # DIR ID RUNNER
     members_of_folder "$prefix/var/lib/tenure/logs_node_$2" as_root
   else
     members_of_folder "$1/data/logs_node_$2"
+  fi
+}
+
+# Prints "restored CHECKSUM" for the first node of an incomplete restore, "used" for other data, and otherwise "empty".
+data_on_host() { # DIR ID RUNNER
+  local folder="$1/data/logs_node_$2" access=""
+  if [ "$(read_small_file "$1/node$2.runner" || choose_runner "$3")" = systemd ]; then
+    folder="$prefix/var/lib/tenure/logs_node_$2" access=as_root
+  fi
+  if $access test ! -e "$folder" || $access test -e "$folder/restore-unfinished"; then
+    say empty
+  else
+    read_small_file "$1/node$2.restored" || say used
   fi
 }
 

@@ -10,6 +10,10 @@ me="deploy/ssh/cluster.sh"
 . "$here/members.sh"
 # shellcheck source=deploy/ssh/security.sh
 . "$here/security.sh"
+# shellcheck source=deploy/ssh/kv.sh
+. "$here/kv.sh"
+# shellcheck source=deploy/ssh/restore.sh
+. "$here/restore.sh"
 # shellcheck source=deploy/lib/jvm-options.sh
 . "$here/../lib/jvm-options.sh"
 
@@ -25,6 +29,7 @@ usage: deploy/ssh/cluster.sh COMMAND --inventory FILE [options]
   stop     stops all nodes
   remove   stops the nodes and deletes their files on the hosts, including all data; asks for confirmation
   kv       runs kv on one of the hosts, as root, with the arguments after --, as in: kv --inventory FILE -- user list
+           kv -- backup FILE saves a backup on this machine.
   renew-certs
            issues new certificates for the nodes, root and monitor, and installs those of the nodes without a restart
 These commands change the members of a running cluster, and are safe to repeat. A new node needs a line in the inventory, an ID
@@ -36,6 +41,7 @@ above all earlier ones, and the options of the last deploy. Delete the line of a
   --inventory FILE   one line per node: id region address [ssh-destination [ssh-port]] [priority=N]; # begins a comment
   --secure           for deploy: use TLS and authentication on all ports. The cluster then stays secured, even without this option.
                      A cluster that is running without TLS needs three such deployments, and each says what to do next.
+  --restore FILE     for deploy: start a new cluster, on hosts without data, from this backup; needs a new --cluster-id
   --certs DIR        the directory on this machine for the CA and all certificates (default: FILE.certs, next to the inventory)
   --ssh-config FILE  the ssh configuration (default: the file ssh_config next to the inventory, if it exists)
   --base-port P      node N uses port P+200+N for clients and P+100+N for peers (default: 7000)
@@ -89,6 +95,8 @@ runner=auto
 dir=tenure
 secure=no
 certs=""
+restore=""
+staging=""
 redis=no
 http=no
 wait_seconds=90
@@ -100,7 +108,8 @@ add_without() { # ID
   without="$without${without:+ }$1"
 }
 read_arguments "--inventory --ssh-config --base-port --cluster-id --profile --bind --settings --jvm --runner --dir --certs
-  --wait=wait_seconds --without --data-format --read-lease-prefix" "--early-commit --yes --secure --redis --http --dry-run --" "$@"
+  --wait=wait_seconds --without --data-format --read-lease-prefix --restore" \
+  "--early-commit --yes --secure --redis --http --dry-run --" "$@"
 [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 [ "$command" != kv ] || [ "${#kv_arguments[@]}" -gt 0 ] || fail "kv needs its arguments after --, as in: kv -- user list"
 
@@ -118,6 +127,7 @@ case "$cluster_id" in '' | *[!A-Za-z0-9._-]*) fail "--cluster-id may contain onl
 case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, geo or assignment, not '$profile'" ;; esac
 case "$bind" in *[!A-Za-z0-9._-]*) fail "--bind must be a host name or an IPv4 address, not '$bind'" ;; esac
 check_layout_options
+! was_given --restore || check_backup_file "$restore"
 check_path --settings "$settings"
 [ -z "$settings" ] || check_input_file file "$settings"
 case "$jvm" in *[!A-Za-z0-9._:=,@%+/\ -]*) fail "--jvm must be options without quotes or special characters, not '$jvm'" ;; esac
@@ -225,6 +235,7 @@ jvm_of() { # INDEX
 # Collects the files for the hosts in the directories $scripts and $staging.
 stage_files() {
   local node_jar="$root/node/target/node.jar" kv_jar="$root/client/target/kv.jar" jar
+  [ -z "$staging" ] || return 0
   staging="the-files-of-each-host"
   scripts="the-scripts"
   [ "$dry_run" = no ] || return 0
@@ -334,15 +345,12 @@ remove() {
 }
 
 case "$command" in
-  deploy | upgrade) deploy ;;
+  deploy | upgrade) if [ -n "$restore" ]; then restore_cluster; else deploy; fi ;;
   check)
     find_stage
     on_any_node status "$cluster" 0
     ;;
-  kv)
-    find_stage
-    run_kv "${kv_arguments[@]}"
-    ;;
+  kv) kv_command ;;
   renew-certs) renew_certificates ;;
   start)
     check_inventory

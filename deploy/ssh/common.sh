@@ -32,6 +32,14 @@ check_input_file() { # WHAT FILE
   [ "$(head -c 262145 "$2" | wc -c)" -le 262144 ] || fail "$2 is larger than the limit of 256 KiB"
 }
 
+check_backup_file() { # FILE: sets $backup_cluster_id
+  local kind
+  [ "$command" = deploy ] || fail "--restore is only for deploy"
+  if [ ! -f "$1" ] || [ ! -r "$1" ]; then fail "--restore needs a regular file that you can read, not '$1'"; fi
+  read -r kind _ backup_cluster_id _ <<< "$(head -c 512 < "$1" | LC_ALL=C tr -cd '[:print:]')"
+  [ "$kind" = tenure-backup ] || fail "$1 is not a backup. If it is compressed or encrypted, unpack it first"
+}
+
 first_bytes() { head -c 3 "$1" | od -An -tx1 | tr -d ' \n'; } # FILE: where a byte-order mark would be
 
 # Prints a file as plain UTF-8 text, even if it was saved on Windows or by a word processor.

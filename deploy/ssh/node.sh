@@ -16,6 +16,8 @@ usage() {
   cat << 'END'
 usage: node.sh deploy ID auto|systemd|nohup   installs the settings, jar and unit next to this script, and starts or restarts the node
        node.sh upgrade ID                     does the same with the runner that the node already has
+       node.sh install ID auto|systemd|nohup  only installs them
+       node.sh restore ID CHECKSUM            creates the data of an installed node from the backup on standard input
        node.sh start|stop|remove ID
        node.sh kill ID                        simulates a crash (kill -9); the node stays down until it is started again
        node.sh pause|resume ID                pauses the process, which simulates a lost host, or resumes it
@@ -37,6 +39,8 @@ opt="$prefix/opt/tenure"
 etc="$prefix/etc/tenure"
 var="$prefix/var/lib/tenure"
 unit="$prefix/etc/systemd/system/tenure@.service"
+modules_file="$prefix/etc/modules-load.d/tenure.conf"
+sysctl_file="$prefix/etc/sysctl.d/60-tenure.conf"
 
 find_java() {
   java="java"
@@ -117,14 +121,16 @@ receive_certificates() { # NAME
 }
 
 # Checks the settings together with the received certificates, before either replaces what the node has.
-check_settings() { # ID JAR SETTINGS
-  local file="$3"
+check_settings() { # ID JAR SETTINGS RUNNER
+  local file="$3" access=""
+  # The ssh user cannot enter the unit's data directory, and the unit's user may be unable to read this directory.
+  [ "$4" != systemd ] || access=as_root
   if [ -n "$received" ]; then
     copy_certificates "$received/node$1.tls"
     cp "$3" "$received"
     file="$received/${3##*/}"
   fi
-  "$java" -jar "$2" --conf "$file" --check > /dev/null
+  $access "$java" -jar "$2" --conf "$file" --check > /dev/null
 }
 
 # The key is never readable by others, and a node that reloads its files never sees a part of one.
@@ -145,7 +151,7 @@ install_certificates() { # ID RUNNER
 renew_certificates() { # ID
   [ -n "$received" ] || fail "renew needs --certs NAME"
   find_java
-  check_settings "$1" "$here/node.jar" "$here/node$1.yaml"
+  check_settings "$1" "$here/node.jar" "$here/node$1.yaml" "$(runner_of "$1")"
   install_certificates "$1" "$(runner_of "$1")"
   say "node $1 has its new certificate"
 }
@@ -172,7 +178,7 @@ install_node() { # ID RUNNER
     settings_to_install "$1" "$runner"
     printf 'dataDir: "%s"\n' "$data"
   } > "$here/node$1.yaml.new"
-  check_settings "$1" "$here/node.jar.new" "$here/node$1.yaml.new"
+  check_settings "$1" "$here/node.jar.new" "$here/node$1.yaml.new" "$runner"
   # Newer JVMs warn about sun.misc.Unsafe, which Netty and Chronicle use. Older JVMs refuse the flag that turns the warning off.
   jvm="$(cat "$here/jvm_options")"
   if "$java" --sun-misc-unsafe-memory-access=allow -version > /dev/null 2>&1; then
@@ -187,6 +193,47 @@ install_node() { # ID RUNNER
   if [ "$runner" = systemd ]; then install_unit "$1"; fi
   [ -z "$received" ] || install_certificates "$1" "$runner"
   printf '%s\n' "$runner" > "$here/node$1.runner"
+  rm -f "$here/node$1.restored"
+  if [ "$runner" = systemd ]; then tune_tcp; fi
+  if grep -qx 'profile: geo' "$here/node$1.yaml"; then warn_of_slow_tcp; fi
+}
+
+warn() { say "$me: warning: $*" >&2; }
+
+write_system_file() { # FILE LINE
+  as_root mkdir -p "${1%/*}" && say "$2" | as_root tee "$1" > /dev/null
+}
+
+# A node has no privileges, so it can select BBR only if the module is loaded. The host's default algorithm stays.
+tune_tcp() {
+  if ! as_root modprobe tcp_bbr || ! write_system_file "$modules_file" tcp_bbr; then
+    warn "could not set up the kernel module tcp_bbr on $(hostname)"
+  fi
+  if ! write_system_file "$sysctl_file" 'net.ipv4.tcp_slow_start_after_idle = 0' \
+    || ! say 0 | as_root tee "$prefix/proc/sys/net/ipv4/tcp_slow_start_after_idle" > /dev/null; then
+    warn "could not turn off slow start after idle on $(hostname)"
+  fi
+}
+
+warn_of_slow_tcp() {
+  local tcp="$prefix/proc/sys/net/ipv4/tcp"
+  if grep -qsw bbr "${tcp}_allowed_congestion_control" && grep -qsx 0 "${tcp}_slow_start_after_idle"; then return 0; fi
+  warn "$(hostname) does not allow BBR, or has slow start after idle, so large writes across regions may be slow." \
+    "See docs/deployment.md#tcp-settings"
+}
+
+restore_node() { # ID CHECKSUM
+  local access=""
+  [ "$(runner_of "$1")" != systemd ] || access=as_root
+  find_java
+  read -r -a jvm <<< "$(sed -n 's/^TENURE_JVM=//p' "$here/node$1.env")"
+  local settings="$here/node$1.yaml"
+  [ -z "$access" ] || settings="$etc/node$1.yaml"
+  # The command's advice on the next steps is for a restore by hand.
+  (umask 027 && $access "$java" ${jvm[@]+"${jvm[@]}"} -jar "$here/node.jar" restore --conf "$settings" -) \
+    | sed '/^Next, /d'
+  [ -z "$access" ] || as_root chown -R tenure: "$var/logs_node_$1"
+  say "restored $2" > "$here/node$1.restored"
 }
 
 # A founding node that was down during the first change of members starts only with the founding list, so it keeps the list that it has.
@@ -204,8 +251,8 @@ settings_to_install() { # ID RUNNER
 
 # With systemd, all clusters use the same paths. One would replace the other, and removing it would delete the data of both.
 refuse_other_cluster() { # ID
-  if [ -f "$etc/node$1.yaml" ]; then
-    there="$(sed -n 's/^clusterId: //p' "$etc/node$1.yaml")"
+  if as_root test -f "$etc/node$1.yaml"; then
+    there="$(as_root sed -n 's/^clusterId: //p' "$etc/node$1.yaml")"
     ours="$(sed -n 's/^clusterId: //p' "$here/node$1.settings")"
     [ "$there" = "$ours" ] || fail "$(hostname) already runs node $1 of cluster $there with systemd," \
       "and can run only one node with each ID. Remove that node first, or deploy with --runner nohup"
@@ -220,7 +267,8 @@ install_file() { # MODE PATH: the path is relative to /opt/tenure
 
 install_unit() { # ID
   getent passwd tenure > /dev/null || as_root useradd --system --no-create-home --shell /usr/sbin/nologin tenure
-  as_root mkdir -p "$opt"/{bin,lib,conf} "$etc" "$(dirname "$unit")"
+  as_root mkdir -p "$opt"/{bin,lib,conf} "$(dirname "$unit")"
+  [ -d "$etc" ] || as_root install -d -m 755 "$etc" # sudo keeps a strict umask
   as_root chmod 755 "$opt" "$opt"/{bin,lib,conf}
   # The unit expects the layout of the release archive.
   install_file 755 bin/tenure
@@ -308,8 +356,8 @@ remove_node() { # ID
     stop_node "$1"
     if [ "$(runner_of "$1")" = systemd ]; then
       as_root rm -rf "${var:?}/logs_node_$1" "$var/joining_node_$1.txt" "$etc/node$1".{yaml,env,tls}
-      if [ -z "$(find "$etc" -name '*.yaml')" ]; then
-        as_root rm -rf "$opt" "$etc" "$unit"
+      if [ -z "$(as_root find "$etc" -name '*.yaml')" ]; then
+        as_root rm -rf "$opt" "$etc" "$unit" "$modules_file" "$sysctl_file"
         as_root systemctl daemon-reload
       fi
     fi
@@ -363,7 +411,7 @@ fi
 
 case "${1:-}:$#" in
   status:3 | healthy:3 | rejoined:3) "$@" ;;
-  kv:[3-9] | kv:[1-9][0-9])
+  kv:[3-9] | kv:[1-9][0-9]*)
     find_kv "$2"
     "${kv[@]}" "${@:3}"
     ;;
@@ -371,15 +419,18 @@ case "${1:-}:$#" in
     healthy "${@:2}"
     printf '%s\n' "$leader" "$table"
     ;;
-  deploy:3 | upgrade:2 | renew:2 | start:2 | stop:2 | kill:2 | pause:2 | resume:2 | remove:2 | running:2)
+  deploy:3 | install:3 | restore:3 | upgrade:2 | renew:2 | \
+    start:2 | stop:2 | kill:2 | pause:2 | resume:2 | remove:2 | running:2)
     case "$2" in '' | *[!0-9]*) fail "'$2' is not a node ID" ;; esac
-    case "$1" in upgrade | renew | start | stop | kill | pause | resume) runner_of "$2" > /dev/null ;; esac
+    case "$1" in upgrade | restore | renew | start | stop | kill | pause | resume) runner_of "$2" > /dev/null ;; esac
     case "$1" in
       deploy | upgrade)
         install_node "$2" "${3:-$(runner_of "$2")}"
         if is_running "$2"; then stop_node "$2"; fi
         start_node "$2"
         ;;
+      install) install_node "$2" "$3" ;;
+      restore) restore_node "$2" "$3" ;;
       renew) renew_certificates "$2" ;;
       start) start_node "$2" ;;
       stop) stop_node "$2" ;;

@@ -62,6 +62,8 @@ find_stage() {
   if [ -z "$lowest_stage" ]; then
     if [ "$secure" = yes ] || [ -f "$certs/ca.pem" ]; then stage=require; fi
   elif [ "$stage" != none ]; then
+    # A lost CA is replaced. refuse_other_ca prevents that while a node is running.
+    [[ "$command" != deploy || "$secure" = no || -f "$certs/ca.pem" ]] || return 0
     require_files "Name the directory that has the certificates of this secured cluster with --certs" ca.pem root.pem root.key
   elif [ "$secure" = yes ] && [ "$command" != deploy ]; then
     fail "the cluster is not secured, and $command cannot change that. Use deploy --secure; see $manual"
@@ -113,7 +115,7 @@ refuse_other_ca() { # IDS
     [ -n "${authorities_of[id]:-}" ] && [ "${stage_of[id]}" != none ] || continue
     grep -qxF -e "${ours:-none}" <<< "${authorities_of[id]}" \
       || fail "node $id trusts another CA than $certs/ca.pem, so no node was changed. Name the right directory with --certs." \
-        "To replace a lost CA, run stop, and then deploy."
+        "To replace a lost CA, run stop, and then deploy --secure."
   done
 }
 

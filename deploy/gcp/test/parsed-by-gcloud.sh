@@ -18,7 +18,7 @@ trap 'rm -rf "$folder"' EXIT
 export CLOUDSDK_CONFIG="$folder/config" CLOUDSDK_CORE_DISABLE_PROMPTS=1 CLOUDSDK_CORE_CHECK_GCE_METADATA=false
 export CLOUDSDK_CORE_DISABLE_USAGE_REPORTING=1 CLOUDSDK_COMPONENT_MANAGER_DISABLE_UPDATE_CHECK=1
 mkdir -p "$folder/config" "$folder/state"
-touch "$folder/state/ssh-keys" # gcloud reads the files that a command names
+touch "$folder"/state/{ssh-keys,startup-script} # gcloud reads the files that a command names
 
 {
   "$here/../cluster.sh" make --dry-run --project my-project --state "$folder/state"

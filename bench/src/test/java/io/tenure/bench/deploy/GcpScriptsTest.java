@@ -60,7 +60,7 @@ final class GcpScriptsTest {
         assertThat(scratch.resolve("calls")).doesNotExist();
         assertThat(scratch.resolve("tenure-gcp")).doesNotExist();
         good("make --project p-12345 --zones us-east1-c,us-east1-d,europe-west4-a");
-        assertThat(gcloud(printed)).isEqualTo(Files.readAllLines(scratch.resolve("calls")));
+        assertThat(gcloud(printed)).isEqualTo(withoutMarks(Files.readString(scratch.resolve("calls"))));
 
         Files.delete(scratch.resolve("calls"));
         List<String> things = things();
@@ -143,6 +143,9 @@ final class GcpScriptsTest {
 
     @Test
     void armMachinesGetAnArmImage() throws Exception {
+        assertThat(run("make --project p-12345 --machine-type t2a-standard-2", "")
+                        .output())
+                .contains("Choose --zones from: gcloud compute machine-types list --filter=name=t2a-standard-2");
         good("make --project p-12345 --machine-type t2a-standard-2 --zones us-central1-a");
         assertThat(calls("instances create")).singleElement().asString().contains(" --image-family=debian-12-arm64 ");
     }
@@ -157,27 +160,6 @@ final class GcpScriptsTest {
         assertThat(scratch.resolve("calls")).doesNotExist();
         assertThat(run("deploy --dry-run --settings nowhere.yaml", "").output())
                 .contains("there is no file nowhere.yaml");
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "compute networks create",
-                "compute networks subnets create tenure-europe-west1",
-                "compute routers nats create",
-                "compute firewall-rules create tenure-ssh",
-                "compute disks create tenure-2-data",
-                "compute instances create tenure-1"
-            })
-    void halfOfItIsDeleted(String failing) throws Exception {
-        Shell made = run("make --project p-12345", failing);
-        assertThat(made.exitCode()).as(made.output()).isEqualTo(1);
-        assertThat(made.output()).contains("currently unavailable");
-        good("delete --yes");
-        assertThat(things()).isEmpty();
-        assertThat(scratch.resolve("tenure-gcp")).doesNotExist();
-        assertThat(good("delete --yes --project p-12345"))
-                .isEqualTo("project p-12345 has no resources of cluster tenure\n");
     }
 
     @Test
@@ -251,8 +233,9 @@ final class GcpScriptsTest {
                         + " which the data is stored; choose another with --machine-type, such as n2d-standard-2",
                 "make --project p-12345 --machine-type a4x-highgpu-4g: machine type a4x-highgpu-4g does not support persistent disks, on"
                         + " which the data is stored; choose another with --machine-type, such as n2d-standard-2",
-                "make --project p-12345 --machine-type t2a-standard-2: gcloud did not find machine type t2a-standard-2 in"
-                        + " us-east1-b; choose --zones from: gcloud compute machine-types list --filter=name=t2a-standard-2",
+                "deploy --adopt: --adopt is only for make, delete",
+                "make --subnets a: --subnets needs --network",
+                "make --adopt --project p-12345: project p-12345 has no cluster tenure to adopt",
                 "make --project p-12345 --machine-type f1-micro: machine type f1-micro has 614 MiB of memory; a node and its"
                         + " operating system need at least 1024 MiB",
                 "check: there is no tenure-gcp/inventory; run " + SCRIPT + " make first"
@@ -347,7 +330,13 @@ final class GcpScriptsTest {
     }
 
     private List<String> things() throws IOException {
-        return Files.readAllLines(scratch.resolve("things"));
+        return withoutMarks(Files.readString(scratch.resolve("things")));
+    }
+
+    private static List<String> withoutMarks(String text) {
+        return text.replaceAll("( (--)?description=|,)tenure_id=\\w+", "")
+                .lines()
+                .toList();
     }
 
     private List<String> calls(String part) throws IOException {
@@ -358,7 +347,7 @@ final class GcpScriptsTest {
 
     /** The commands of a dry run, as the stand-in notes them. */
     private static List<String> gcloud(String printed) {
-        return printed.lines()
+        return withoutMarks(printed).stream()
                 .filter(line -> line.startsWith("gcloud "))
                 .map(line -> line.substring("gcloud ".length()).replace("'", ""))
                 .toList();

@@ -29,7 +29,7 @@ final class LoopbackHost implements AutoCloseable {
 
     /** Prepares; {@code folder} is made. */
     LoopbackHost(Path folder, int port) throws IOException {
-        this.folder = Files.createDirectories(folder);
+        this.folder = Files.createDirectories(folder).toRealPath(); // the scripts resolve symbolic links
         this.port = port;
         Files.createDirectories(root());
         Files.createDirectories(folder.resolve("bin"));
@@ -37,6 +37,8 @@ final class LoopbackHost implements AutoCloseable {
         Files.writeString(folder.resolve("port"), port + "\n");
         Files.writeString(folder.resolve("address"), "127.0.0.1\n");
         Files.writeString(authorizedKeys(), "");
+        provide("modprobe", "exit 0");
+        provide("apt-get", "exit 100");
         // Three hosts share this machine's cores, and none of their JVMs lives until the second compiler has paid off.
         provide(
                 "java",

@@ -28,6 +28,8 @@ final class NodeScriptTest {
 
     @BeforeEach
     void copy() throws Exception {
+        // The temporary directory of macOS is behind a symbolic link too.
+        scratch = Files.createSymbolicLink(scratch.resolve("link"), Files.createDirectory(scratch.resolve("real")));
         host = new LoopbackHost(scratch.resolve("host"), 0); // nobody comes in by ssh
         host.provideSystemd();
         host.provide("systemctl", "exit 1"); // no unit runs, and none starts: the files are all that is looked at
@@ -58,6 +60,30 @@ final class NodeScriptTest {
         assertThat(folder.resolve("node0.env")).content().contains("\nPATH=" + system + ":/usr/bin:/bin\n");
     }
 
+    @Test
+    void tcpIsTunedForGoodAndAFailureOnlyWarns() throws Exception {
+        java("usr/lib/jvm/java-17/bin");
+        host.provide("systemctl", "[ \"$1\" = daemon-reload ]");
+        host.provide("modprobe", "exit 1");
+        assertThat(deploy("systemd").output())
+                .containsSubsequence(
+                        "warning: could not set up the kernel module",
+                        "warning: could not turn off slow start",
+                        "did not start");
+        Path modules = host.root().resolve("etc/modules-load.d/tenure.conf");
+        assertThat(modules).doesNotExist();
+
+        host.provide("modprobe", "[ \"$1\" = tcp_bbr ]");
+        Path kernel = Files.createDirectories(host.root().resolve("proc/sys/net/ipv4"));
+        Files.writeString(folder.resolve("node.jar.new"), "");
+        Files.writeString(folder.resolve("kv.jar.new"), "");
+        assertThat(deploy("systemd").output()).doesNotContain("warning");
+        assertThat(modules).hasContent("tcp_bbr");
+        assertThat(kernel.resolve("tcp_slow_start_after_idle")).hasContent("0");
+        assertThat(host.root().resolve("etc/sysctl.d/60-tenure.conf"))
+                .hasContent("net.ipv4.tcp_slow_start_after_idle = 0");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "status host:1 0, FOLLOWER, 0, 9, 0",
@@ -82,7 +108,7 @@ final class NodeScriptTest {
                 scratch,
                 scratch.resolve("out"),
                 Map.of("JAVA_HOME", scratch.resolve("host").toString()),
-                List.of("bash", "-c", "bash " + folder.resolve("node.sh") + " " + command));
+                List.of("bash", "-c", "bash host/home/tenure/node.sh " + command));
         assertThat(checked.exitCode()).as(checked.output()).isEqualTo(exitCode);
     }
 
@@ -99,7 +125,7 @@ final class NodeScriptTest {
                 List.of(
                         "bash",
                         "-c",
-                        "echo secret > root.key; tar -cf - root.key | bash " + folder.resolve("node.sh")
+                        "echo secret > root.key; tar -cf - root.key | bash host/home/tenure/node.sh"
                                 + " --certs root kv host:1 members"));
         assertThat(failed.exitCode()).isEqualTo(3);
         assertThat(failed.output()).startsWith("secret\n/");

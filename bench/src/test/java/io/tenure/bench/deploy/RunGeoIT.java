@@ -136,7 +136,7 @@ final class RunGeoIT {
     @Test
     void machinesAreMadeAndDeletedWhereThatIsAskedFor() throws Exception {
         startHosts();
-        GcpClusterIT.provideMachines(hosts);
+        provideMachines();
         Files.writeString(scratch.resolve("project"), "p-12345\n");
         Map<String, String> environment = Map.of(
                 "GCLOUD_STANDIN", scratch.toString(),
@@ -208,6 +208,21 @@ final class RunGeoIT {
         return Histogram.decodeFromCompressedByteBuffer(ByteBuffer.wrap(histogram), 0)
                         .getMinValue()
                 / 1e6;
+    }
+
+    /** Makes hosts what the stand-in's machines are. */
+    private void provideMachines() throws Exception {
+        for (LoopbackHost host : hosts.all()) {
+            host.provideSystemd();
+            // What the startup script calls; the disk is new.
+            host.provide("blkid", "exit 2");
+            host.provide("mkfs.ext4", "printf 'mkfs %s\\n' \"$*\" >> \"$TENURE_PREFIX/disk\"");
+            host.provide("mountpoint", "exit 1");
+            host.provide("mount", "printf 'mount %s\\n' \"$*\" >> \"$TENURE_PREFIX/disk\"");
+            Path disk = host.root().resolve("dev/disk/by-id/google-tenure-data");
+            Files.createDirectories(disk.getParent());
+            Files.createFile(disk);
+        }
     }
 
     private void startHosts() throws Exception {

@@ -47,7 +47,7 @@ final class SshClusterIT {
     }
 
     @Test
-    void nodesAreDeployedAgainWithTheirData() throws Exception {
+    void aClusterIsDeployedAgainChangedRestartedAndRemoved() throws Exception {
         String table = hosts.good(command("deploy" + OPTIONS), Map.of());
         assertThat(table)
                 .contains("have no passwords", "node 2 started (nohup)", "LEADER")
@@ -66,14 +66,6 @@ final class SshClusterIT {
                     .contains("LEADER")
                     .doesNotContain("node 2 stopped");
             assertThat(client.get("name1")).contains("Sam");
-        }
-    }
-
-    @Test
-    void aClusterWithChangedMembersIsRestartedAndRemoved() throws Exception {
-        hosts.good(command("deploy" + OPTIONS), Map.of());
-        try (TenureClient client = TenureClient.connect(hosts.addresses())) {
-            client.set("name1", "Sam");
             growAndShrink();
             assertThat(hosts.good(command("stop"), Map.of())).contains("node 0 stopped", "node 2 stopped");
             assertThat(hosts.clientPorts()).noneMatch(LoopbackHost::isTaken);

@@ -22,6 +22,7 @@ final class StartupScriptTest {
     Path scratch;
 
     private LoopbackHost machine;
+    private Path script = Readme.ROOT.resolve("deploy/gcp/startup.sh");
 
     @BeforeEach
     void prepare() throws Exception {
@@ -79,6 +80,30 @@ final class StartupScriptTest {
     }
 
     @Test
+    void aDiskThatWasJustCreatedIsNotReadToItsEndButOnlyOnce() throws Exception {
+        script = Files.writeString(
+                scratch.resolve("new.sh"), Files.readString(script).replace("disk_is_new=no", "disk_is_new=yes"));
+        machine.provide("blkid", "exit 2");
+        machine.provide("dd", "echo data");
+        assertThat(start().exitCode()).as("with data at its start").isNotZero();
+        machine.provide("dd", "case \"$*\" in *count=*) ;; *) echo 'data at the end' ;; esac");
+        assertThat(start().exitCode()).isZero();
+        assertThat(start().exitCode()).as("after it was used").isNotZero();
+        assertThat(did()).filteredOn(line -> line.startsWith("mkfs")).hasSize(1);
+    }
+
+    @Test
+    void aLockedAptIsTriedAgain() throws Exception {
+        machine.provide("blkid", "echo 'TYPE=ext4'");
+        machine.provide("java", "exit 127");
+        machine.provide("sleep", "touch unlocked");
+        machine.provide("apt-get", "[ -e unlocked ] || exit 100; echo \"$*\" >> \"$TENURE_PREFIX/did\"");
+        assertThat(start().exitCode()).isZero();
+        assertThat(did()).last().asString().endsWith("openjdk-17-jdk-headless");
+        assertThat(state()).isEqualTo("ready\n");
+    }
+
+    @Test
     void aMountThatFailsIsTold() throws Exception {
         machine.provide("blkid", "echo 'TYPE=ext4'");
         machine.provide("mountpoint", "exit 1");
@@ -96,7 +121,7 @@ final class StartupScriptTest {
                         machine.root().toString(),
                         "PATH",
                         scratch.resolve("machine/bin").toString()),
-                List.of("bash", Readme.ROOT.resolve("deploy/gcp/startup.sh").toString()));
+                List.of("bash", script.toString()));
     }
 
     private List<String> did() throws Exception {

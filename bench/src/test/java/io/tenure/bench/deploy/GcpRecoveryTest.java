@@ -1,0 +1,233 @@
+package io.tenure.bench.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.bench.readme.Readme;
+import io.tenure.bench.readme.Shell;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which resources deploy/gcp/cluster.sh takes for its own, what it remembers, and how it recovers. No node runs. */
+@Tag("full")
+@Execution(ExecutionMode.CONCURRENT)
+final class GcpRecoveryTest {
+    private static final String MAKE = "gcp make --regions us-east1";
+    private static final String FUNCTIONS = """
+            set -e; mkdir -p now; cd now; export GCLOUD_STANDIN="$PWD"; echo p-12345 > project; : >> things
+            gcp() { ../deploy/gcp/cluster.sh "$@"; }
+            edit() { sed -E "$1" "$2" > edited; mv edited "$2"; }
+            as_of_030() {
+              edit 's/( description=|,)tenure_id=[0-9a-f]+//' things; edit '/^mark /,$d' tenure-gcp/cluster
+            }
+            """;
+    private static final String COMPANY = """
+            networks global prod
+            subnets us-east1 prod-us-east1 network=prod range=10.1.0.0/16
+            routers us-east1 prod-us-east1 network=prod
+            firewall-rules global web network=prod
+            """;
+
+    @TempDir
+    Path scratch;
+
+    /** In this copy of the scripts, every machine is ready, and the ssh script only prints its arguments. */
+    @BeforeEach
+    void copyScripts() throws Exception {
+        good("""
+                mkdir ../deploy; cd ../deploy; cp -R "$repo"/deploy/{gcp,ssh,local} .
+                printf '#!/bin/sh\\necho ready "$@"\\n' > ssh/cluster.sh; cp ssh/cluster.sh gcp/test/ssh
+                """);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, make --regions us-east1",
+        MAKE + ", replace-node 0 1 --yes",
+        MAKE + ", delete --yes",
+        MAKE + "; as_of_030, delete --yes"
+    })
+    void afterAnErrorOrAKillAtAnyCallARepeatSucceedsAndDeleteLeavesNothing(String before, String command)
+            throws Exception {
+        good(before + "; : > calls; cp -R . ../before; gcp " + command);
+        String complete = state();
+        long calls = read("calls").lines().count();
+        Set<String> recovered = new HashSet<>();
+        // The first call of make only reads gcloud's configuration.
+        for (int call = command.startsWith("make") ? 2 : 1; call <= calls; call++) {
+            for (String fault : List.of(Integer.toString(call), call + ":$$")) {
+                refused("rm -r ./*; cp -R ../before/. .; GCLOUD_STANDIN_AT=%s exec ../deploy/gcp/cluster.sh %s"
+                        .formatted(fault, command));
+                if (recovered.add(state())) {
+                    good("rm -rf ../broken; cp -R . ../broken; gcp " + command);
+                    assertThat(state()).as("a repeat after call %s", fault).isEqualTo(complete);
+                    if (!command.startsWith("delete")) {
+                        good("rm -r ./*; cp -R ../broken/. .; gcp delete --yes");
+                    }
+                    assertThat(state()).as("delete after call %s", fault).isEmpty();
+                }
+            }
+        }
+        assertThat(recovered).hasSizeGreaterThan(5);
+    }
+
+    @Test
+    void aNetworkWithTheSameNameIsUsedOnlyOnRequestAndNeverDeleted() throws Exception {
+        Files.writeString(scratch.resolve("now/things"), COMPANY);
+        good("gcp delete --name prod --yes; gcp delete --name prod --yes --adopt");
+        assertThat(state()).isEqualTo(COMPANY);
+        assertThat(refused(MAKE + " --name prod")).contains("--network prod");
+        assertThat(refused("gcp make --network prod")).contains("has no subnet in europe-west1");
+        assertThat(refused(MAKE + " --network prod --subnets a")).contains("in us-east1: prod-us-east1");
+        assertThat(state()).isEqualTo(COMPANY);
+
+        good(MAKE + " --name prod --network prod --image-project company --image hardened");
+        good("gcp replace-node 0 1 --yes");
+        assertThat(read("calls")).containsPattern("create prod-1 .*--image=hardened --image-project=company ");
+        good("rm -r tenure-gcp; gcp make --name prod --adopt; gcp delete --yes");
+        assertThat(state()).isEqualTo(COMPANY);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "as_of_030"})
+    void anotherDirectoryGetsTheClusterOnlyByAdoptingIt(String version) throws Exception {
+        good(MAKE + " --user ada --base-port 9000 --http --disk-size 50");
+        good("gcp replace-node 0 4 --zones us-west1-a --yes; " + version);
+        String things = read("things");
+        String key = read("tenure-4.ssh-keys");
+        assertThat(refused(MAKE + " --state other")).contains("--adopt");
+        assertThat(refused("gcp delete --yes --state other")).contains("--adopt");
+        assertThat(read("tenure-4.ssh-keys")).isEqualTo(key);
+
+        refused("GCLOUD_STANDIN_FAIL='compute instances add-metadata' gcp make --adopt --state other");
+        good("gcp make --adopt --state other");
+        assertThat(read("things")).isEqualTo(things);
+        assertThat(read("tenure-4.ssh-keys")).isEqualTo("ada:" + read("other/id.pub"));
+        assertThat(read("other/inventory")).endsWith("\n4 us-west1 10.70.1.2 tenure-4\n");
+        assertThat(good("gcp add-node 5 --regions europe-west1 --state other")).doesNotContain("--data-format");
+        assertThat(read("things")).containsPattern("tenure-5-data .* sizeGb=50 ");
+        good("gcp delete --yes --adopt --state third");
+        assertThat(read("things")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1", "as_of_030, 0"})
+    void whatOthersHaveAddedStaysWithItsNetwork(String version, int exitCode) throws Exception {
+        String added = "firewall-rules global web network=tenure\ndisks us-east1-b copy labels=tenure=tenure\n";
+        good(MAKE + "; " + version + "; printf '" + added + "' >> things; gcp replace-node 0 1 --yes");
+        Shell deleted = run("gcp delete --yes");
+        assertThat(deleted.output()).contains("remains, because this script did not create: web");
+        assertThat(deleted.exitCode()).isEqualTo(exitCode);
+        assertThat(read("things"))
+                .startsWith("networks global tenure")
+                .endsWith(added)
+                .hasLineCount(3);
+    }
+
+    @Test
+    void aMachineMovesOutOfAFullZoneOnlyWhileItsDiskIsBlank() throws Exception {
+        String full =
+                "GCLOUD_STANDIN_FAIL='compute instances create' GCLOUD_STANDIN_ERROR=ZONE_RESOURCE_POOL_EXHAUSTED ";
+        assertThat(refused(full + MAKE)).containsSubsequence("other --zones", "are billed", "tenure-0-data", "delete");
+        good("gcp make --zones us-east1-c");
+        assertThat(read("tenure-gcp/startup-script")).contains("\ndisk_is_new=yes\n");
+        assertThat(refused(full + "gcp add-node 1 --zones us-east1-b")).contains("tenure-1-data", "remove-node 1");
+        good("gcp add-node 1 --zones us-east1-d");
+        assertThat(read("things")).doesNotContain("us-east1-b");
+
+        assertThat(refused("edit /^instances/d things; gcp make --zones us-east1-b,us-east1-d"))
+                .contains("use add-node");
+        good("gcp make");
+        assertThat(read("tenure-gcp/startup-script")).contains("\ndisk_is_new=no\n");
+    }
+
+    @Test
+    void aNodeIsReplacedWhileItsZoneIsDown() throws Exception {
+        good(MAKE);
+        String down = "GCLOUD_STANDIN_DOWN=us-east1-b gcp ";
+        assertThat(refused(down + "delete --yes")).contains("could not list");
+        assertThat(refused(down + "replace-node 0 1 --yes")).contains("use other --zones");
+        assertThat(refused(down + "replace-node 0 1 --yes --zones us-east1-c"))
+                .contains("ready replace-node 0 1 ", "is complete", "may still be billed: tenure-0.");
+        assertThat(good(down + "make")).doesNotContain("tenure-0");
+        good("gcp replace-node 0 1 --yes");
+        assertThat(read("things")).doesNotContain("tenure-0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "compute, Compute Engine API has not been used in project, gcloud services enable compute.googleapis.com",
+        "compute instances create, Constraint constraints/compute.requireOsLogin violated, forbids the ssh key",
+    })
+    void anErrorGetsTheAdviceForItsCause(String call, String error, String advice) throws Exception {
+        assertThat(refused("GCLOUD_STANDIN_FAIL='%s' GCLOUD_STANDIN_ERROR='%s' %s".formatted(call, error, MAKE)))
+                .contains(error, advice)
+                .doesNotContain("machine-types list");
+    }
+
+    @Test
+    void onlyANewClusterGetsTheFastLayoutAndTheChoiceIsRemembered() throws Exception {
+        good(MAKE + ",us-west1; cp tenure-gcp/cluster new");
+        Map<String, String> layouts = Map.of(
+                "gcp deploy", " --early-commit --data-format 4",
+                "gcp deploy --no-early-commit --data-format auto", "",
+                "gcp deploy --profile assignment", " --data-format 4",
+                "echo 'strictLease: true' > s; gcp deploy --settings s", " --data-format 4",
+                "echo 'formatMax: 3' > s; gcp deploy --settings s", " --early-commit",
+                "printf 'earlyCommit: false\\ndataFormat: auto' > s; gcp deploy --settings s", "",
+                "edit s/us-west1-b/us-east1-c/ tenure-gcp/cluster; gcp deploy", " --data-format 4",
+                "as_of_030; gcp deploy", "",
+                "as_of_030; gcp deploy --early-commit", " --early-commit");
+        for (Map.Entry<String, String> layout : layouts.entrySet()) {
+            assertThat(good("cp new tenure-gcp/cluster; " + layout.getKey() + " > /dev/null; gcp deploy"))
+                    .as(layout.getKey())
+                    .contains("--profile geo" + layout.getValue() + " --certs");
+        }
+    }
+
+    /** The resources and the state directory, without the random ID. */
+    private String state() throws Exception {
+        return (read("things") + read("tenure-gcp/cluster") + read("tenure-gcp/inventory"))
+                .replaceAll("[0-9a-f]{12}", "ID");
+    }
+
+    private String read(String name) throws Exception {
+        Path file = scratch.resolve("now").resolve(name);
+        return Files.exists(file) ? Files.readString(file) : "";
+    }
+
+    private String good(String line) throws Exception {
+        Shell shell = run(line);
+        assertThat(shell.exitCode()).as("%s%n%s", line, shell.output()).isZero();
+        return shell.output();
+    }
+
+    private String refused(String line) throws Exception {
+        Shell shell = run(line);
+        assertThat(shell.exitCode()).as("%s%n%s", line, shell.output()).isNotZero();
+        return shell.output();
+    }
+
+    private Shell run(String line) throws Exception {
+        return Shell.run(
+                scratch,
+                scratch.resolve("out"),
+                Map.of(
+                        "repo",
+                        Readme.ROOT.toString(),
+                        "PATH",
+                        scratch.resolve("deploy/gcp/test").toString()),
+                List.of("bash", "-c", FUNCTIONS + line));
+    }
+}

@@ -1,0 +1,83 @@
+package io.tenure.bench.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.bench.readme.Readme;
+import io.tenure.bench.readme.Shell;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The command kv of deploy/ssh/cluster.sh, with an ssh that stays on this machine and has a talkative login script. */
+@Tag("full")
+final class SshKvTest {
+    @TempDir
+    Path scratch;
+
+    @BeforeEach
+    void install() throws Exception {
+        new LoopbackHost(scratch, 0).provide("ssh", "echo Welcome; cd home; exec bash -c \"${*: -1}\"");
+        Files.createFile(Files.createDirectory(scratch.resolve("home/tenure")).resolve("kv.jar"));
+        Files.writeString(scratch.resolve("inventory"), "0 a 127.0.0.1\n1 a 127.0.0.1\n");
+        Files.writeString(scratch.resolve("file"), "old");
+    }
+
+    @Test
+    void inputAndArgumentsArriveUnchanged() throws Exception {
+        Shell ran = run("printf %s \"$4\"; cat", "printf 'a\\0b' | kv set $'it\\'s\\n' --file - 2> /dev/null");
+        assertThat(ran).isEqualTo(new Shell(0, "it's\na\0b"));
+    }
+
+    @Test
+    void onlyACompleteBackupReplacesTheLocalFile() throws Exception {
+        assertThat(run("echo half; exit 2", "kv backup file").exitCode()).isEqualTo(2);
+        assertThat(scratch.resolve("file")).hasContent("old");
+        assertThat(run("echo \"${*:3}\"", "kv -o json backup file --timeout 9s").exitCode())
+                .isZero();
+        assertThat(scratch.resolve("file")).hasContent("-o json backup - --timeout 9s");
+        assertThat(scratch).isDirectoryNotContaining("glob:**/file.*");
+    }
+
+    @Test
+    void aCommandWhoseConnectionBreaksDoesNotRunAgain() throws Exception {
+        Shell broken = run("echo added; exit 255", "kv add counter 1");
+        assertThat(broken.output()).containsOnlyOnce("added").contains("unknown");
+        assertThat(broken.exitCode()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "import file, - < file",
+        "set k --file=file, - < file",
+        "user add a --token-out t, would leave the token on a host",
+        "backup home, needs the name of a file"
+    })
+    void aFileOnTheWrongMachineIsRefused(String arguments, String message) throws Exception {
+        Shell refused = run("echo OK", "kv " + arguments);
+        assertThat(refused.exitCode()).isOne();
+        assertThat(refused.output()).contains(message);
+    }
+
+    private Shell run(String onHost, String line) throws Exception {
+        Files.writeString(scratch.resolve("home/tenure/node.sh"), onHost);
+        return Shell.run(
+                scratch,
+                scratch.resolve("out"),
+                Map.of(
+                        "repo",
+                        Readme.ROOT.toString(),
+                        "PATH",
+                        scratch.resolve("bin").toString()),
+                List.of(
+                        "bash",
+                        "-c",
+                        "kv() { \"$repo\"/deploy/ssh/cluster.sh kv --inventory inventory -- \"$@\"; }; " + line));
+    }
+}

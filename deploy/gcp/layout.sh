@@ -1,0 +1,36 @@
+# shellcheck shell=bash disable=SC2154,SC2034
+# Chooses early commit and the data format for deploy/gcp/cluster.sh, which sources this file. A new cluster has the
+# value "default" for both, which means on until something conflicts with it. It runs on bash 3.2 and later.
+
+setting() { # KEY: its value in the file of --settings
+  [ -z "$settings" ] || text_of "$settings" | LC_ALL=C tr -d "\"'" | LC_ALL=C sed -n "s/^$1 *: *\([A-Za-z0-9]*\).*/\1/p"
+}
+
+# Sets $layout to the options for deploy/ssh/cluster.sh.
+choose_layout() {
+  local option
+  [ -z "$settings" ] || check_input_file file "$settings"
+  if [ "$early_commit" = default ]; then
+    [[ "$deployed" = yes || "$(distinct "${zone_list[@]%-*}")" = *,* ]] || early_commit=no
+    [ -z "$(setting earlyCommit)" ] || early_commit=no
+    case "$(setting strictLease):$profile" in [Tt]* | :assignment) early_commit=no ;; esac
+  fi
+  if [ "$data_format" = default ]; then
+    # A restored cluster has the format of its backup.
+    [[ -z "$(setting dataFormat)$restore" && "$(setting formatMax)" != [123] ]] || data_format=auto
+  fi
+  layout=()
+  [ "$early_commit" = no ] || layout+=(--early-commit)
+  [ "$data_format" = auto ] || layout+=(--data-format 4)
+  for option in ${prefix_options[@]+"${prefix_options[@]}"}; do layout+=(--read-lease-prefix "${option#*=}"); done
+}
+
+# Runs before the nodes are changed, so that the repeat of an interrupted deployment has the same choice.
+remember_layout() {
+  if [ "$deployed" = no ]; then
+    [ "$data_format" != default ] || say "This new cluster gets data format 4, which version 0.2.0 cannot read."
+    [ "$early_commit" != default ] || say "This new cluster gets early commit. --no-early-commit turns it off."
+  fi
+  deployed=yes
+  remember_only early_commit data_format deployed cluster_id
+}

@@ -1,0 +1,72 @@
+# shellcheck shell=bash
+# Operates a secured cluster from its creation to the restore of its backup. GcpClusterIT runs it in sandbox.sh.
+set -euo pipefail
+[ -d /mnt/cloud/hosts ] || { echo "operate.sh: run it with sandbox.sh" >&2 && exit 1; }
+trap 'echo "operate.sh: line $LINENO failed. The last output was:"; cat said' ERR
+
+gcp() {
+  echo "$SECONDS s: $*" >&2
+  deploy/gcp/cluster.sh "$@" > said 2>&1
+}
+refused() { ! gcp "$@"; }
+said() { grep -Eq -e "$1" said; }
+on() { ssh -F tenure-gcp/ssh_config "tenure-$1" "$2" < /dev/null > said 2>&1; } # ID COMMAND
+disconnect() { for socket in ssh-*; do ssh -q -O exit "${socket#ssh-}"; done; }
+from_manual() { # PAGE TEXT: runs the command with this text on node 0
+  on 0 "$(grep -m 1 -E "^ +[^ ].*$2" "docs/$1.md" | sed 's|/opt/tenure-[0-9.]*|/opt/tenure|' || echo false)"
+}
+
+[ "$(sed -n '/run by a test/,/^```$/s|^deploy/gcp/cluster.sh ||p' deploy/gcp/README.md | paste -sd,)" \
+  = "make --dry-run,make,deploy --secure,check,delete" ]
+gcp make --dry-run
+gcp make --jvm '-Xmx128m -XX:+UseSerialGC'
+gcp deploy --secure
+said "The cluster is secured"
+on 1 '! ls /var/lib/tenure && ! cat /etc/tenure/node1.tls/node.key'
+on 1 'grep -x "earlyCommit: true" /etc/tenure/node1.yaml && sudo grep -r "^FORMAT 4 " /var/lib/tenure'
+on 1 'sudo grep -x tcp_bbr /etc/modules-load.d/tenure.conf'
+[ "$(cat /proc/sys/net/ipv4/tcp_slow_start_after_idle)" = 0 ]
+printf precious | gcp kv -- set k --file -
+
+cp tenure-gcp/certs/127.0.0.11.key old.key
+gcp renew-certs
+on 1 'sudo -u tenure cat /etc/tenure/node1.tls/node.key'
+cmp said tenure-gcp/certs/127.0.0.11.key
+[ "$(cat said)" != "$(cat old.key)" ]
+
+from_manual upgrading 'node0.yaml --check'
+from_manual failures 'systemctl stop'
+from_manual failures 'tenure verify --data'
+from_manual failures 'tenure rejoin --conf'
+
+disconnect
+GCLOUD_STANDIN_DOWN=us-east1 refused replace-node 0 3 --zones us-west1-b --yes
+said "^3 +VOTER .* us-west1"
+said "the change of members is complete, but .* billed: tenure-0"
+
+on 1 "echo 'echo Welcome' >> .bashrc"
+gcp kv -- backup "my backup"
+[ "$(stat -c %a "my backup")" = 600 ]
+on 1 'sudo find /var/lib/tenure ! -user tenure; sudo grep -rlI "PRIVATE KEY" /{etc,opt,var/lib}/tenure /home /dev/shm'
+[ "$(cat said)" = $'Welcome\n/etc/tenure/node1.tls/node.key' ]
+gcp stop
+disconnect
+echo yes | gcp delete
+[ ! -s /mnt/cloud/things ]
+[ ! -e tenure-gcp ]
+
+gcp make --regions us-east1,europe-west1 --jvm '-Xmx128m -XX:+UseSerialGC'
+gcp deploy --secure --restore "my backup"
+said "^1 +VOTER "
+refused deploy --restore "my backup"
+said "has data, so nothing was restored"
+
+gcp deploy
+said "node 1 stopped"
+gcp upgrade
+said "security stage: require on nodes 0, 1"
+on 1 'grep "^TENURE_JVM=-Xmx128m" /etc/tenure/node1.env'
+gcp check
+gcp kv -- get k
+said '^precious$'
+echo "all steps have passed"
