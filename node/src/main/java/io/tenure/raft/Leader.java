@@ -275,7 +275,7 @@ final class Leader implements RoleState {
         Progress follower = progressOf(from);
         if (follower != null) {
             renewLease(follower, reply.seq(), reply.leaseGranted());
-            follower.onBytesArrived(reply.arrivedBytes());
+            follower.onBytesArrived(reply.seq(), reply.arrivedBytes());
         }
     }
 
@@ -370,12 +370,17 @@ final class Leader implements RoleState {
                 .toList();
     }
 
+    /** Whether the follower has promised a lease within the last election timeout, if only to a pulse. */
+    boolean hears(Progress follower) {
+        return follower.isReachable()
+                && lease.hasPromisedSince(
+                        follower.slot, node.now - node.timing().electionTimeoutMinNanos());
+    }
+
     /** Whether the follower is connected, receives the log, and has promised a lease within the last election timeout. */
     boolean hasRecentPromiseFrom(Progress follower) {
         long since = node.now - node.timing().electionTimeoutMinNanos();
-        return follower.isReachable()
-                && follower.hasAnsweredSince(since)
-                && lease.hasPromisedSince(follower.slot, since);
+        return hears(follower) && follower.hasAnsweredSince(since);
     }
 
     /** Gives up the lease and sends TimeoutNow, with a release so that the successor need not wait for the lease to expire. */

@@ -194,7 +194,7 @@ final class LeadershipTransfer {
             return Outcome.TARGET_NOT_VOTER;
         }
         if (follower == null || !leader.hasRecentPromiseFrom(follower)) {
-            return Outcome.TARGET_SILENT;
+            return follower != null && leader.hears(follower) ? Outcome.TARGET_BEHIND : Outcome.TARGET_SILENT;
         }
         boolean isNear = follower.sending() == null && follower.nextIndex() >= node.log.firstInWindow();
         if (!isNear || follower.isLagging()) {

@@ -164,9 +164,12 @@ final class Progress {
         return reportedNanos != LeaderLease.NEVER && reportedNanos - sinceNanos >= 0;
     }
 
-    /** Records how much of an unfinished frame has arrived. A frame that is sent again must get further than before. */
-    void onBytesArrived(long bytes) {
-        if (bytes - arrivedBytes >= PROGRESS_BYTES_MIN) {
+    /**
+     * Records how much of an unfinished frame had arrived before the pulse {@code seq}. A frame that is sent again must get
+     * further than before. A late reply may describe a frame that has been acknowledged since, and is ignored.
+     */
+    void onBytesArrived(long seq, long bytes) {
+        if (seq > matchSeq && bytes - arrivedBytes >= PROGRESS_BYTES_MIN) {
             arrivedBytes = bytes;
             hasAdvanced = true;
         }

@@ -112,6 +112,8 @@ final class CommitWatchdogTest {
             answerPulses(leader, 3 * PATIENCE_MILLIS, millis -> 50 * millis);
             assertThat(leader.isLeader()).isTrue();
             hears(index);
+            // The acknowledgement has overtaken this reply.
+            Peers.ackPulses(leader, 1, 1 << 20);
         }
     }
 

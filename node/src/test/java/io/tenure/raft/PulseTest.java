@@ -61,7 +61,7 @@ final class PulseTest {
     void aFollowerThatAnswersOnlyPulsesIsNoTargetForATransfer() {
         answerPulses(1_000);
         leader.turn(new Input.Transfer(77, 1, Long.MAX_VALUE));
-        assertThat(leader.outcomeOf(77)).isEqualTo("TARGET_SILENT");
+        assertThat(leader.outcomeOf(77)).isEqualTo("TARGET_BEHIND");
     }
 
     @Test

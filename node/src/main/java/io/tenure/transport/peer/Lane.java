@@ -17,12 +17,20 @@ public enum Lane {
         boolean overtakes = message instanceof Message.Pulse
                 || message instanceof Message.PulseReply
                 || message instanceof Message.RequestVote
-                || message instanceof Message.RequestVoteReply
+                || (message instanceof Message.RequestVoteReply reply && !isRefusedPreVote(reply))
                 || message instanceof Message.ReadIndex
                 || message instanceof Message.ReadIndexReply
                 || message instanceof Ping
                 || message instanceof Pong
                 || (message instanceof Message.LeaseRelease release && release.isUrgent());
         return overtakes ? CONTROL : MAIN;
+    }
+
+    /**
+     * A rejoining node starts to follow once its pre-votes are refused. It must not get an older AppendEntry afterwards,
+     * because the leader may have sent that before it counted the acknowledgements that this node has lost.
+     */
+    private static boolean isRefusedPreVote(Message.RequestVoteReply reply) {
+        return reply.preVote() && !reply.granted();
     }
 }

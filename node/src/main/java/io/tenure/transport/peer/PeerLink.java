@@ -23,6 +23,7 @@ import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.protocol.proto.PeerRefusal;
+import io.tenure.protocol.proto.Publications;
 import io.tenure.raft.Input;
 import io.tenure.raft.Member;
 import io.tenure.storage.entry.Format;
@@ -112,6 +113,7 @@ final class PeerLink {
 
     private RedisAddresses redis = RedisAddresses.NONE;
     private long upSinceNanos;
+    private long sentBytesAtKeepAlive;
     /** Whether the link is lost, and it is not known yet whether the peer's process is gone. */
     private boolean asksWhetherGone;
 
@@ -356,6 +358,24 @@ final class PeerLink {
                         traffic, decoder, new FrameEncoder(), handshake, new Outbound(revisionBefore, resolved, hello));
     }
 
+    /**
+     * Sends an empty frame whenever the main connection has been idle. Between followers it carries nothing else, so a
+     * firewall could forget it, and that would only show after the next election.
+     */
+    private void keepOpen(Channel channel) {
+        PeerFrame empty = PeerFrame.newBuilder()
+                .setPublications(Publications.getDefaultInstance())
+                .build();
+        Runnable sendIfIdle = () -> {
+            if (traffic.sentBytes() == sentBytesAtKeepAlive && channel.isWritable()) {
+                channel.writeAndFlush(empty).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+            }
+            sentBytesAtKeepAlive = traffic.sentBytes();
+        };
+        Future<?> timer = network.loop().scheduleWithFixedDelay(sendIfIdle, 1, 1, TimeUnit.SECONDS);
+        channel.closeFuture().addListener(done -> timer.cancel(false));
+    }
+
     /** A member without a region counts as remote. */
     private boolean isInOtherRegion() {
         Member own = membership.view().current().member(membership.self().nodeId());
@@ -518,6 +538,7 @@ final class PeerLink {
             if (!closed && capabilities.canDecode(PeerFrame.MessageCase.PULSE)) {
                 control = new ControlLink(network, resolved, hello, welcome, limits.connectMillisMax());
                 control.open();
+                keepOpen(channel);
             }
         }
 

@@ -35,7 +35,7 @@ public final class PeerPublications {
 
         default void onNote(int peer, PubSubNote note) {}
 
-        /** A part of a message has arrived, and more will follow. */
+        /** A part of a message or of a large log entry has arrived, and more will follow. */
         default void onProgress(int peer) {}
 
         /** This node can send to the peer from now on. Versions up to 0.2.0 take no notes. */
@@ -108,7 +108,7 @@ public final class PeerPublications {
         sender.flushSoon();
     }
 
-    /** A peer that loses power closes no connection. This node notices it here, when its pings are not acknowledged. */
+    /** A peer that loses power closes no connection. This node notices it here, when its keep-alives are not acknowledged. */
     void onLinkLost(int peer) {
         Sender sender = senders.get(peer);
         if (sender != null && sender.channel != null) {
@@ -194,6 +194,12 @@ public final class PeerPublications {
             }
             for (Publication part : frame.getPartsList()) {
                 onPart(part);
+            }
+        }
+
+        void onProgress() {
+            if (listener != null) {
+                listener.onProgress(peer);
             }
         }
 

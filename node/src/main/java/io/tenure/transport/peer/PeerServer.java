@@ -217,6 +217,7 @@ public final class PeerServer {
         private Inbound control;
 
         private PeerPublications.Receiver receiver;
+        private long arrivedBytesAtPulse;
 
         Inbound(Channel channel, FrameInflater inflater) {
             this.channel = channel;
@@ -299,14 +300,21 @@ public final class PeerServer {
         private void onControlFrame(PeerFrame frame) throws MalformedFrameException {
             if (frame.getSerializedSize() > 0) {
                 PeerMessage message = codec.decode(from, frame);
-                deliver(
-                        message instanceof Message.Pulse pulse
-                                ? pulse.withArrivedBytes(main.inflater.pendingBytes())
-                                : message);
+                deliver(message instanceof Message.Pulse pulse ? main.addProgressTo(pulse) : message);
             } else if (channel.isWritable()) {
                 // An empty frame is a keep-alive.
                 channel.writeAndFlush(frame).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
             }
+        }
+
+        /** The heartbeats of pub/sub wait behind the same entries, so it too learns that this connection is only slow. */
+        private Message addProgressTo(Message.Pulse pulse) {
+            long arrivedBytes = inflater.pendingBytes();
+            if (arrivedBytes != arrivedBytesAtPulse) {
+                arrivedBytesAtPulse = arrivedBytes;
+                receiver.onProgress();
+            }
+            return pulse.withArrivedBytes(arrivedBytes);
         }
 
         private void deliver(PeerMessage message) {

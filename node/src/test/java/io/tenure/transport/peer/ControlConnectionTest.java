@@ -10,6 +10,7 @@ import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.protocol.proto.Publication;
 import io.tenure.raft.Message;
 import io.tenure.transport.Await;
 import io.tenure.transport.RawConnection;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -89,12 +91,26 @@ final class ControlConnectionTest {
 
     @Test
     void aPulseOvertakesAnUnfinishedFrameAndReportsItsSize() throws Exception {
+        List<Integer> progressing = new CopyOnWriteArrayList<>();
+        node.links.publications().deliverTo(new PeerPublications.Listener() {
+            @Override
+            public void onPublication(Publication publication) {}
+
+            @Override
+            public void onLoss(String cause) {}
+
+            @Override
+            public void onProgress(int peer) {
+                progressing.add(peer);
+            }
+        });
         RawConnection main = accepted(PeerServerTest.helloOfTwo());
         RawConnection control = accepted(controlHello());
         main.bytes(ByteBuffer.allocate(100_000).putInt(1 << 20).array());
         Await.until("the bytes have arrived", () -> node.links.bytesCarried(2) >= 100_000);
         control.send(new PeerCodec(2).encode(PULSE));
         assertThat(node.next().message()).isEqualTo(PULSE.withArrivedBytes(100_000));
+        assertThat(progressing).as("subscribers stay connected meanwhile").containsExactly(2);
     }
 
     @Test
@@ -107,13 +123,16 @@ final class ControlConnectionTest {
         Socket main = welcome(ConnectionRole.PEER, WELCOME);
         Await.until("the link", () -> node.links.isUp(2));
         send(PULSE);
-        assertThat(read(main, PeerFrame.parser()).hasPulse()).isTrue();
+        assertThat(readMessage(main).hasPulse()).isTrue();
 
         Socket control = welcome(ConnectionRole.PEER_CONTROL, WELCOME);
         assertThat(read(control, PeerFrame.parser())).as("a keep-alive").isEqualTo(PeerFrame.getDefaultInstance());
         send(PULSE);
         send(PeerLinksTest.append(1, 10));
-        assertThat(read(main, PeerFrame.parser()).hasAppendEntry()).isTrue();
+        assertThat(readMessage(main).hasAppendEntry()).isTrue();
+        assertThat(read(main, PeerFrame.parser()).hasPublications())
+                .as("the idle main connection is kept open")
+                .isTrue();
         assertThat(control.getInputStream().readAllBytes())
                 .containsSequence(new PeerCodec(1).encode(PULSE).toByteArray());
 
@@ -131,6 +150,14 @@ final class ControlConnectionTest {
         assertThat(control.getInputStream().read()).isEqualTo(-1);
     }
 
+    @Test
+    void theRefusalThatARejoiningNodeAwaitsOvertakesNoEntries() {
+        assertThat(Lane.of(new Message.RequestVoteReply(3, true, false, 0, List.of())))
+                .isEqualTo(Lane.MAIN);
+        assertThat(Lane.of(new Message.RequestVoteReply(3, true, true, 4, List.of())))
+                .isEqualTo(Lane.CONTROL);
+    }
+
     private void send(Message message) {
         assertThat(node.links.send(2, message)).isTrue();
         node.links.flush();
@@ -143,6 +170,12 @@ final class ControlConnectionTest {
         new DataOutputStream(socket.getOutputStream()).writeInt(reply.getSerializedSize());
         reply.writeTo(socket.getOutputStream());
         return socket;
+    }
+
+    /** Skips keep-alives. */
+    private static PeerFrame readMessage(Socket main) throws IOException {
+        PeerFrame frame = read(main, PeerFrame.parser());
+        return frame.hasPublications() ? readMessage(main) : frame;
     }
 
     private static <M> M read(Socket socket, Parser<M> parser) throws IOException {
