@@ -38,6 +38,9 @@ public final class ClientLink implements Link {
 
         void received(int connection, ClientReply reply);
 
+        /** Bytes have arrived, which may be only a part of a reply. */
+        default void receiving(int connection) {}
+
         /** Nothing more is there to be read for now. */
         void readComplete();
     }
@@ -218,6 +221,9 @@ public final class ClientLink implements Link {
 
         @Override
         public void channelReadComplete(ChannelHandlerContext ctx) {
+            if (!closed && ctx.channel() == channel) {
+                listener.receiving(connection);
+            }
             listener.readComplete();
         }
 

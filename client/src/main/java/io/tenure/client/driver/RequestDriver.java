@@ -198,6 +198,11 @@ public final class RequestDriver implements ClientLink.Listener {
     }
 
     @Override
+    public void receiving(int connection) {
+        logic.receiving(owner.now(), connection);
+    }
+
+    @Override
     public void readComplete() {
         owner.run(owner::onInput);
     }

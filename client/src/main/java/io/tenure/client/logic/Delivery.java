@@ -24,6 +24,7 @@ final class Delivery {
 
     final KnownNodes known;
     final LeaderSearch search;
+    final NamedLeader named;
     final MemberRefresh refresh;
     final ClusterChoice choice;
     final Confirmations confirmations;
@@ -34,16 +35,18 @@ final class Delivery {
     private final Backoff retry;
     private final Backoff reconnect;
     private final Timers timers = new Timers();
-    /** Operations that wait for a leader, oldest first. */
+    /** Operations other than writes that wait for a leader, oldest first. */
     private final OperationQueue ready = new OperationQueue();
     /** Reads that any node may answer. */
     private final OperationQueue readyForAnyNode = new OperationQueue();
 
+    private final WriteQueues writes = new WriteQueues();
     private final Silence silence;
     private final ConnectionDenials denials;
 
     private final Outbox actions = new Outbox();
     private long lastTurnNanos = Long.MIN_VALUE;
+    private long namedDueAtNanos = RequestLogic.NEVER;
     private boolean isSurveying;
     private long lastOperation;
     private long lastRequest;
@@ -56,6 +59,7 @@ final class Delivery {
         this.attemptTimeoutNanos = attemptTimeoutNanos;
         known = new KnownNodes(addresses);
         search = new LeaderSearch(known, attemptTimeoutNanos, random);
+        named = new NamedLeader(this, known, search, attemptTimeoutNanos);
         refresh = new MemberRefresh(this, known, attemptTimeoutNanos);
         choice = new ClusterChoice(this, known);
         confirmations = new Confirmations(this, attemptTimeoutNanos);
@@ -79,7 +83,9 @@ final class Delivery {
     void submitUnnumbered(Operation operation) {
         operation.current = null;
         timers.set(operation, operation.deadlineNanos);
-        numbers.add(operation);
+        operation.state = State.UNNUMBERED;
+        operation.writeId = null;
+        writes.add(operation);
     }
 
     /** Queues the operation, to be sent as soon as a suitable node is connected. */
@@ -87,7 +93,11 @@ final class Delivery {
         operation.current = null;
         operation.state = State.READY;
         timers.set(operation, operation.deadlineNanos);
-        (operation.isLocal() ? readyForAnyNode : ready).add(operation);
+        if (operation.isWrite) {
+            writes.add(operation);
+        } else {
+            (operation.isLocal() ? readyForAnyNode : ready).add(operation);
+        }
     }
 
     /** Redirects a new read in LEASE mode to a follower with a read lease, if one is nearer than the leader. */
@@ -146,6 +156,8 @@ final class Delivery {
     private void giveUp(Operation operation, String because) {
         if (operation.lastCause == null && operation.state == State.UNNUMBERED && opening != null) {
             operation.recordCause(opening.lastNode, opening.lastTerm, opening.lastCause);
+        } else if (operation.isWrite) {
+            explainWait(operation);
         }
         String denied = operation.kind == OperationCase.STATUS || operation.lastCause == null ? "" : denials.explain();
         if (!denied.isEmpty()) {
@@ -153,6 +165,24 @@ final class Delivery {
             operation.lastCause += "; " + denied;
         }
         end(operation, isOwn(operation) ? null : failure(operation, because));
+    }
+
+    /** Records what a write was waiting for, if no timeout or refusal of its own says so. */
+    private void explainWait(Operation write) {
+        Node leader = named.connected();
+        if (write.lastCause != null) {
+            return;
+        }
+        if (write.state == State.IN_FLIGHT) {
+            Node node = write.current.node();
+            write.recordCause(node.id, write.lastTerm, node.name() + " did not respond in time");
+        } else if (leader != null && leader.writes.bytes() >= SendWindow.BYTES_MIN) {
+            String cause = " has not completed earlier writes yet; the cluster or a link to it may be overloaded";
+            write.recordCause(leader.id, write.lastTerm, leader.name() + cause);
+            write.lastRefusal = Outcome.BUSY;
+        } else if (leader == null && numbers.hasSession()) {
+            write.recordCause(-1, write.lastTerm, "found no leader");
+        }
     }
 
     private Result failure(Operation operation, String because) {
@@ -180,7 +210,7 @@ final class Delivery {
     /** Ends an operation for lack of permission. If it is the request for a session, the writes that wait for it end too. */
     void deny(Operation operation, String reason) {
         if (operation == opening) {
-            for (Operation write : numbers.waiting()) {
+            for (Operation write : writes.unnumbered()) {
                 write.recordCause(operation.lastNode, operation.lastTerm, reason);
                 deny(write, reason);
             }
@@ -195,7 +225,7 @@ final class Delivery {
         OperationQueue.remove(operation);
         numbers.ended(operation);
         for (Attempt attempt : operation.attempts) {
-            attempt.node().forget(attempt);
+            attempt.node().forget(lastTurnNanos, attempt);
         }
         if (operation.kind == OperationCase.STATUS) {
             for (Node node : search.nodes()) {
@@ -246,7 +276,45 @@ final class Delivery {
         return lastRequest;
     }
 
+    /**
+     * Asks a connected node for its status, unless it owes one. This is not an {@link Attempt}, because a node that can
+     * commit nothing still responds, which must not keep requests from trying other nodes.
+     */
+    void askForStatus(long now, Node node) {
+        if (node.questionId == 0) {
+            node.questionId = sendOnce(node, ClientRequest.newBuilder().setStatus(StatusRequest.getDefaultInstance()));
+            node.expectBytes(now, Silence.ATTEMPTS_MAX * attemptTimeoutNanos);
+        }
+    }
+
+    /** Handles the reply to {@link #askForStatus}. */
+    void onAskedStatus(long now, Node node, ClientReply reply) {
+        node.questionId = 0;
+        onBytes(now, node);
+        if (reply.hasStatus() && choice.conflict() == null) {
+            onStatus(now, reply);
+            named.onStatus(node, reply);
+        }
+    }
+
+    void onBytes(long now, Node node) {
+        node.onBytes(now, Silence.ATTEMPTS_MAX * attemptTimeoutNanos);
+    }
+
+    /** Records a reply that only a leader sends. */
+    void onLeads(Node node, long term) {
+        search.leads(node, term);
+        named.onLeads(node, term);
+    }
+
+    /** Records a reply that the node does not lead. */
+    void onNotLeader(long now, Node node, ClientReply reply) {
+        search.refused(now, node, reply);
+        named.onRefused(node, reply);
+    }
+
     void endAll(long now, String because) {
+        namedDueAtNanos = RequestLogic.NEVER;
         refresh.stop();
         for (Operation each = timers.first(); each != null; each = timers.first()) {
             giveUp(each, because);
@@ -288,6 +356,7 @@ final class Delivery {
         actions.add(new Action.Close(node.connection));
         node.disconnected(trouble, now);
         known.onDisconnected(node);
+        named.onLost(node);
         connect(now, node);
         node.waiting.addAll(waiting);
         for (Attempt attempt : lost) {
@@ -334,6 +403,7 @@ final class Delivery {
         node.failures++;
         node.disconnected(cause, now + reconnect.nanos(node.failures));
         known.onDisconnected(node);
+        named.onLost(node);
         search.failed(node);
         for (Attempt attempt : lost) {
             Operation operation = attempt.operation();
@@ -391,8 +461,8 @@ final class Delivery {
     }
 
     /** Removes and returns the attempt that a reply belongs to, or null. */
-    Attempt take(long now, Node node, long requestId) {
-        Attempt attempt = node.onReply(now, requestId, Silence.ATTEMPTS_MAX * attemptTimeoutNanos);
+    Attempt take(long now, Node node, long requestId, ClientReply reply) {
+        Attempt attempt = node.onReply(now, requestId, reply, Silence.ATTEMPTS_MAX * attemptTimeoutNanos);
         if (attempt != null) {
             attempt.operation().attempts.remove(attempt);
             if (attempt.operation().kind == OperationCase.STATUS && !attempt.operation().isRefresh) {
@@ -416,6 +486,7 @@ final class Delivery {
             dispatch(now);
             actions.endFrame();
         }
+        namedDueAtNanos = named.turn(now, !isSurveying && needsNamedLeader());
     }
 
     /** Holds requests back, or ends them, while it is unclear which cluster they are for. */
@@ -443,15 +514,16 @@ final class Delivery {
         Operation first = timers.first();
         long at = Math.min(refresh.dueAtNanos(), first == null ? RequestLogic.NEVER : first.timerNanos);
         for (Node node : search.nodes()) {
-            at = Math.min(at, node.dueAtNanos());
+            at = Math.min(at, silence.dueAtNanos(node));
             if (!readyForAnyNode.isEmpty() && node.availableAtNanos() > lastTurnNanos) {
                 at = Math.min(
                         at,
                         node.availableAtNanos()); // This node may become usable before the awaited connection opens.
             }
         }
+        at = Math.min(at, namedDueAtNanos);
         at = isSurveying ? Math.min(at, choice.surveyEndNanos()) : at;
-        boolean isPaused = !ready.isEmpty() && search.resumeAtNanos() > lastTurnNanos;
+        boolean isPaused = search.resumeAtNanos() > lastTurnNanos && needsTarget();
         return isPaused ? Math.min(at, search.resumeAtNanos()) : at;
     }
 
@@ -515,47 +587,71 @@ final class Delivery {
 
     private void dispatch(long now) {
         dispatchToNearest(now);
-        while (true) {
-            prepareWrites(now);
-            Node node = ready.isEmpty() ? null : search.target(now);
-            if (node == null) {
-                if (!ready.isEmpty()) {
-                    refresh.soon(now);
-                }
-                for (Node each : search.nodes()) {
-                    if (search.isStandBy(now, each)) {
-                        connect(now, each);
-                    }
-                }
-                return;
-            }
-            if (node.state != Node.State.CONNECTED) {
-                connect(now, node);
-                return;
-            }
-            if (nearest.isReportDue(now)) {
+        do {
+            prepareSession(now);
+            Node target = needsTarget() ? connectedTarget(now) : null;
+            Node leader = named.connected();
+            if ((target != null || (leader != null && needsNamedLeader())) && nearest.isReportDue(now)) {
                 measure(now);
             }
-            while (!ready.isEmpty()) {
-                Operation operation = ready.take();
-                if (numbers.needsNewRequestId(operation)) {
-                    submitUnnumbered(operation);
-                } else {
-                    send(now, node, operation);
-                }
+            while (target != null && !ready.isEmpty()) {
+                send(now, target, ready.take());
+            }
+            sendWrites(now, target, leader);
+        } while (opening == null && isSessionWanted());
+        for (Node each : search.nodes()) {
+            if (search.isStandBy(now, each)) {
+                connect(now, each);
             }
         }
     }
 
-    private void prepareWrites(long now) {
-        for (Operation operation = numbers.numberNext(); operation != null; operation = numbers.numberNext()) {
-            if (operation.state == State.ABANDONED) {
-                giveUp(now, operation);
+    private boolean needsTarget() {
+        return !ready.isEmpty() || writes.hasFirst(false, numbers.hasFreeId());
+    }
+
+    private boolean needsNamedLeader() {
+        return writes.hasFirst(true, numbers.hasFreeId());
+    }
+
+    /** Returns the node that the search for the leader tries now, or null if it pauses or has to connect first. */
+    private Node connectedTarget(long now) {
+        Node node = search.target(now);
+        if (node == null) {
+            refresh.soon(now);
+            return null;
+        }
+        connect(now, node);
+        return node.state == Node.State.CONNECTED ? node : null;
+    }
+
+    private void sendWrites(long now, Node firstTarget, Node leader) {
+        Node target = firstTarget;
+        while (true) {
+            if (target == null && needsTarget()) {
+                target = connectedTarget(now); // A small write may have waited behind a large one.
+            }
+            Operation write = writes.take(now, target, leader, numbers.hasFreeId());
+            if (write == null) {
+                return;
+            }
+            Node node = write.isLarge() ? leader : target;
+            if (write.writeId == null && (node.writes.isTooLateFor(now, write) || !numbers.assign(write))) {
+                giveUp(now, write);
+            } else if (numbers.needsNewRequestId(write)) {
+                submitUnnumbered(write);
             } else {
-                submit(operation);
+                send(now, node, write);
             }
         }
-        if (opening == null && numbers.isSessionWanted()) {
+    }
+
+    private boolean isSessionWanted() {
+        return !numbers.hasSession() && writes.hasUnnumbered();
+    }
+
+    private void prepareSession(long now) {
+        if (opening == null && isSessionWanted()) {
             opening = operation(OperationCase.OPEN_SESSION, now, RequestLogic.NEVER);
             if (numbers.losses() > 1) {
                 opening.refusals = numbers.losses();
@@ -563,12 +659,12 @@ final class Delivery {
             } else {
                 submit(opening);
             }
-        } else if (opening != null && opening.state == State.READY && !numbers.isSessionWanted()) {
+        } else if (opening != null && opening.state == State.READY && !isSessionWanted()) {
             end(opening, null);
         }
     }
 
-    /** Sends the operation. If it was already sent on this connection and nothing has arrived since, it only keeps waiting. */
+    /** Sends the operation. If it is still unanswered on this connection, it only keeps waiting. */
     private void send(long now, Node node, Operation operation) {
         String wrong = operation.script == null
                 ? Outcomes.tooLongAt(node, operation)
@@ -581,7 +677,7 @@ final class Delivery {
             return;
         }
         Attempt attempt = operation.attemptAt(node);
-        if (attempt == null || node.lastHeardNanos > attempt.sentAtNanos()) {
+        if (attempt == null) {
             Node confirming = operation.mayCompleteEarly() ? nearest.confirming(now, node) : null;
             attempt = new Attempt(++lastRequest, operation, node, now, confirming);
             operation.attempts.add(attempt);

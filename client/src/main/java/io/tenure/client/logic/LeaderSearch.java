@@ -75,6 +75,10 @@ final class LeaderSearch {
         return proven && node.availableAtNanos() <= now;
     }
 
+    boolean isTarget(Node node) {
+        return target == node.position;
+    }
+
     /** Returns the node to try now, or null if the search pauses until {@link #resumeAtNanos}. */
     Node target(long now) {
         if (now < resumeAtNanos && pausedAtVersion == known.version()) {
@@ -177,12 +181,12 @@ final class LeaderSearch {
             return;
         }
         hops = 0;
-        pauseUntil(now + pauseNanos(now));
+        pauseUntil(now + pauseNanos(now - searchingSinceNanos));
     }
 
     /** Returns the next pause. Jitter shortens it by up to half, so that clients do not all retry together. */
-    private long pauseNanos(long now) {
-        long share = (now - searchingSinceNanos) / PAUSE_SHARE;
+    long pauseNanos(long searchedNanos) {
+        long share = searchedNanos / PAUSE_SHARE;
         long longest = Math.max(PAUSE_NANOS_MIN, Math.min(share, PAUSE_NANOS_MAX));
         return longest - random.nextLong(longest / 2 + 1);
     }

@@ -85,7 +85,9 @@ final class MemberRefresh {
             // With a connection to each member, the client notices at once when one of them stops.
             available.forEach(node -> delivery.connect(now, node));
         }
-        if (connected.isEmpty() || delivery.search.hasSearchedFor(now, attemptTimeoutNanos)) {
+        if (connected.isEmpty()
+                || delivery.search.hasSearchedFor(now, attemptTimeoutNanos)
+                || delivery.named.isMissingFor(now, attemptTimeoutNanos)) {
             // The last resort: a name that the user gave may lead to a new member by now. The handshake shows its ID.
             known.all().stream()
                     .filter(node -> node.isRetired && node.isGiven && node.retryAtNanos <= now)

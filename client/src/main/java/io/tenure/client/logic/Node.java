@@ -2,6 +2,7 @@ package io.tenure.client.logic;
 
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.HelloReply;
 import java.util.LinkedHashMap;
@@ -63,7 +64,7 @@ final class Node {
     private long connectingSinceNanos;
     /** How long connecting took, including the handshake, which is several round trips. */
     private long connectedAfterNanos;
-    /** When to abandon the handshake, or an open connection on which no reply arrives. */
+    /** When to abandon the handshake, or an open connection on which no bytes arrive. */
     long giveUpAtNanos = NEVER;
 
     /** When to retry pending requests on other nodes, unless a reply arrives first. */
@@ -72,7 +73,15 @@ final class Node {
     /** When to replace a previously idle connection, unless its first request gets a reply. */
     long replaceAtNanos = NEVER;
 
+    /** When the handshake or an operation last got its reply. */
     long lastHeardNanos = Long.MIN_VALUE;
+    /** When anything last arrived, even a part of a reply. */
+    long lastBytesNanos = Long.MIN_VALUE;
+    /** The number of the unanswered request of {@link Delivery#askForStatus}, or 0. */
+    long questionId;
+
+    WritesInFlight writes = new WritesInFlight();
+
     /** The highest recent latency, or 0 before the first reply on this connection. */
     private long latencyNanos;
     /** Connection failures since the node's last reply. */
@@ -108,8 +117,8 @@ final class Node {
     boolean commitsEarly;
     private boolean awaitsApplied;
 
-    /** Whether the timeout of this unresponsive connection has already been extended for a script or a published message in flight. */
-    boolean isKeptForScripts;
+    /** How much the timeout of this unresponsive connection has been extended for what is in flight. */
+    long extendedNanos;
 
     /** Unanswered requests on this connection, by their numbers, oldest first. */
     private final Map<Long, Attempt> attempts = new LinkedHashMap<>();
@@ -187,7 +196,8 @@ final class Node {
         suspectUntilNanos = Long.MIN_VALUE;
         connectedAfterNanos = now - connectingSinceNanos;
         lastHeardNanos = now;
-        isKeptForScripts = false;
+        lastBytesNanos = now;
+        extendedNanos = 0;
         latencyNanos = 0;
         identify(hello.getNodeId());
         keyBytesMax = hello.getKeyBytesMax();
@@ -209,10 +219,34 @@ final class Node {
             replaceAtNanos = attempt.sentAtNanos() + Math.max(SILENCE_NANOS_MIN, SILENCE_LATENCIES * usual);
         }
         attempts.put(attempt.requestId(), attempt);
-        listen(attempt.sentAtNanos());
-        if (giveUpAtNanos == NEVER) {
-            giveUpAtNanos = attempt.sentAtNanos() + silenceNanosMax;
+        if (attempt.operation().isWrite) {
+            writes.onSent(attempt);
         }
+        listen(attempt.sentAtNanos());
+        expectBytes(attempt.sentAtNanos(), silenceNanosMax);
+    }
+
+    /** Starts the connection's timeout, unless it is running. */
+    void expectBytes(long now, long silenceNanosMax) {
+        if (giveUpAtNanos == NEVER) {
+            giveUpAtNanos = now + silenceNanosMax;
+        }
+    }
+
+    /** Records that the connection works, which does not show that its node can serve requests. */
+    void onBytes(long now, long silenceNanosMax) {
+        lastBytesNanos = now;
+        extendedNanos = 0;
+        replaceAtNanos = NEVER;
+        giveUpAtNanos = attempts.isEmpty() && questionId == 0 ? NEVER : now + silenceNanosMax;
+    }
+
+    /** When to ask who leads, unless a write is answered first. A few small writes find that out by their retries. */
+    long stalledAtNanos(long attemptTimeoutNanos) {
+        if (writes.bytes() <= Operation.SMALL_BYTES_MAX && !writes.hasAbandoned()) {
+            return NEVER;
+        }
+        return Math.min(silentAtNanos(writes.progressAtNanos()), writes.progressAtNanos() + attemptTimeoutNanos);
     }
 
     /** Sets {@link #silentAtNanos} if a reply is expected and that timer is not running. */
@@ -224,7 +258,7 @@ final class Node {
 
     /** Whether the connection has received nothing for {@link #IDLE_NANOS_MIN}. */
     boolean isIdle(long now) {
-        return state == State.CONNECTED && now - lastHeardNanos >= IDLE_NANOS_MIN;
+        return state == State.CONNECTED && now - lastBytesNanos >= IDLE_NANOS_MIN;
     }
 
     /** Whether the user is waiting for this node's status, which no other node can supply. */
@@ -266,8 +300,19 @@ final class Node {
     }
 
     /** Stops waiting for the attempt's reply. */
-    void forget(Attempt attempt) {
-        polls -= pollsIn(attempts.remove(attempt.requestId()));
+    void forget(long now, Attempt attempt) {
+        Attempt removed = attempts.remove(attempt.requestId());
+        polls -= pollsIn(removed);
+        if (removed != null && attempt.operation().isWrite) {
+            writes.onAbandoned(now, attempt);
+        }
+    }
+
+    /** Records that a follower has confirmed this provisional response. */
+    void onConfirmed(long now, Attempt attempt, ClientReply reply) {
+        if (attempts.remove(attempt.requestId()) != null) {
+            writes.onAnswered(now, attempt, reply);
+        }
     }
 
     private static int pollsIn(Attempt attempt) {
@@ -275,16 +320,19 @@ final class Node {
     }
 
     /** Records a reply, and removes and returns its attempt. Returns null if the attempt was abandoned. */
-    Attempt onReply(long now, long requestId, long silenceNanosMax) {
+    Attempt onReply(long now, long requestId, ClientReply reply, long silenceNanosMax) {
         Attempt attempt = attempts.remove(requestId);
         lastHeardNanos = now;
-        isKeptForScripts = false;
-        replaceAtNanos = NEVER;
+        onBytes(now, silenceNanosMax);
+        if (attempt == null) {
+            writes.onLateReply(now, requestId, reply);
+        } else if (attempt.operation().isWrite) {
+            writes.onAnswered(now, attempt, reply);
+        }
         polls -= pollsIn(attempt);
         if (attempt != null && pollsIn(attempt) == 0) {
             recordLatency(now - attempt.sentAtNanos());
         }
-        giveUpAtNanos = attempts.isEmpty() ? NEVER : now + silenceNanosMax;
         silentAtNanos = attempts.size() == polls ? NEVER : silentAtNanos(now);
         failures = 0;
         suspicions = 0;
@@ -314,6 +362,8 @@ final class Node {
         lastError = reason;
         retryAtNanos = newRetryAtNanos;
         attempts.clear();
+        writes = new WritesInFlight();
+        questionId = 0;
         polls = 0;
         waiting.clear();
     }

@@ -20,13 +20,11 @@ import java.util.List;
 /** An operation in progress. Its single timer fires at its deadline, its attempt's timeout or the end of its backoff. */
 final class Operation {
     enum State {
-        /** A write that waits for a session, or for a free number in the session's window. */
+        /** A write that waits for a session, a free request number, a leader or its send window. */
         UNNUMBERED,
         /** Waits for a connection to a node that can serve it. */
         READY,
         IN_FLIGHT,
-        /** Its caller stopped waiting before it was sent. */
-        ABANDONED,
         /** Waits for a backoff or a requested pause to end. */
         DELAYED,
         ENDED
@@ -34,6 +32,12 @@ final class Operation {
 
     /** As the target of a transfer, lets the leader choose its successor. */
     static final int ANY = -1;
+
+    /** The most {@link #bytes} of a write that is not large. */
+    static final int SMALL_BYTES_MAX = 4 << 10;
+
+    /** About what a log entry needs besides its keys and values. */
+    private static final int ENTRY_BYTES = 64;
 
     final long id;
     final OperationCase kind;
@@ -51,6 +55,12 @@ final class Operation {
 
     /** Whether the operation needs a request ID: a write, or any transaction, even one that only reads. */
     boolean isWrite;
+
+    /** Null unless this is a write. */
+    Lane lane;
+
+    /** About how much a write adds to the traffic of a link; 0 for other operations. */
+    int bytes;
 
     /** Whether the user is retrying a write of unknown outcome, with its original request ID. */
     boolean isUserRetry;
@@ -164,6 +174,18 @@ final class Operation {
         this.deadlineNanos = deadlineNanos;
     }
 
+    /** Sets the size and the lane of a write whose request is complete. */
+    void classify() {
+        int payloadBytes = transaction == null ? key.size() + value.size() : transaction.getSerializedSize();
+        bytes = ENTRY_BYTES + (publish == null ? payloadBytes : publish.getSerializedSize());
+        lane = Lane.of(this);
+    }
+
+    /** Whether this is a write that is too large to be tried on one node after another. */
+    boolean isLarge() {
+        return bytes > SMALL_BYTES_MAX;
+    }
+
     /** Whether this is an internal status request, whose result no caller receives. */
     boolean isProbe() {
         return roundTrips != null;
@@ -251,7 +273,7 @@ final class Operation {
 
     /** Whether an attempt may take as long as the operation. */
     boolean hasNoAttemptTimeout() {
-        return kind == OperationCase.STATUS || kind == OperationCase.TRANSFER || isUnrepeatable;
+        return kind == OperationCase.STATUS || kind == OperationCase.TRANSFER || isUnrepeatable || isLarge();
     }
 
     void recordCause(int node, long term, String cause) {

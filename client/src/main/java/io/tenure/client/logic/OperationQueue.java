@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Waiting operations, oldest first. Every write passes through two of these queues, so they link the operations themselves, which needs
+ * Waiting operations, oldest first. Every write passes through one of these queues, so they link the operations themselves, which needs
  * no hashing and no allocation. An operation is in at most one queue.
  */
 final class OperationQueue {
@@ -13,6 +13,11 @@ final class OperationQueue {
 
     boolean isEmpty() {
         return first == null;
+    }
+
+    /** Returns the oldest operation, or null. */
+    Operation first() {
+        return first;
     }
 
     /** Moves the operation to the end of this queue. If it is in this queue already, it keeps its position. */

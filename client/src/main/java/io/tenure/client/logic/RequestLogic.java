@@ -287,6 +287,9 @@ public final class RequestLogic {
         operation.awaitsLeader = awaitsLeader;
         operation.forwardedFor = forwardedFor;
         if (admit(operation)) {
+            if (operation.isWrite) {
+                operation.classify();
+            }
             if (operation.mayChangeRequestId()) {
                 delivery.submitUnnumbered(operation);
             } else {
@@ -395,12 +398,22 @@ public final class RequestLogic {
         wantTurn(now);
     }
 
+    /** Reports that bytes have arrived, so that a connection does not time out in the middle of a large reply. */
+    public void receiving(long now, int connection) {
+        Node node = delivery.search.nodeOf(connection);
+        if (node != null && node.state == Node.State.CONNECTED) {
+            delivery.onBytes(now, node);
+        }
+    }
+
     /** Handles a reply. Replies to abandoned attempts are ignored. */
     public void reply(long now, int connection, ClientReply reply) {
         Node node = delivery.search.nodeOf(connection);
         if (node != null && node.state == Node.State.CONNECTED && isOfOwnCluster(now, node, reply)) {
             if (delivery.confirmations.awaits(connection, reply)) {
                 delivery.confirmations.onApplied(reply).forEach(write -> completeEarly(now, write));
+            } else if (node.questionId != 0 && node.questionId == reply.getId()) {
+                delivery.onAskedStatus(now, node, reply);
             } else {
                 for (int i = 0; i <= Math.min(reply.getFollowing(), Limits.BATCH_WRITES_MAX - 1); i++) {
                     replyTo(now, node, reply, i);
@@ -415,8 +428,8 @@ public final class RequestLogic {
         long requestId = reply.getId() + position;
         long index = reply.getIndex() + position;
         boolean isProvisional = reply.getOutcome() == Outcome.PROVISIONAL;
-        // A leader without a majority still sends provisional responses, so they must not postpone any timeout.
-        Attempt attempt = isProvisional ? node.attempt(requestId) : delivery.take(now, node, requestId);
+        // A leader without a majority still sends provisional responses, so they must not postpone any retry.
+        Attempt attempt = isProvisional ? node.attempt(requestId) : delivery.take(now, node, requestId, reply);
         if (attempt == null
                 || (attempt.operation().kind == OperationCase.HISTORY && history.handles(now, attempt, reply))) {
             return;
@@ -437,8 +450,9 @@ public final class RequestLogic {
         }
         if (attempt.operation().current == attempt) {
             attempt.node().recordLatency(now - attempt.sentAtNanos());
-            delivery.search.leads(attempt.node(), write.reply().getTerm());
+            delivery.onLeads(attempt.node(), write.reply().getTerm());
         }
+        attempt.node().onConfirmed(now, attempt, write.reply());
         earlyConfirmationCount++;
         succeed(attempt.operation(), write.reply(), write.index());
     }
@@ -563,13 +577,13 @@ public final class RequestLogic {
             operation.uncertain--;
         }
         if (outcome == Outcome.NOT_LEADER || outcome == Outcome.UNKNOWN || isBusyFollower(reply)) {
-            delivery.search.refused(now, attempt.node(), reply);
+            delivery.onNotLeader(now, attempt.node(), reply);
         }
         if (outcome == Outcome.NOT_LEADER && operation.isLocal()) {
             delivery.refresh.soon(now); // The node may have been removed.
         }
         if (outcome == Outcome.SESSION_EXPIRED || outcome == Outcome.NUMBER_TOO_OLD) {
-            delivery.search.leads(attempt.node(), reply.getTerm());
+            delivery.onLeads(attempt.node(), reply.getTerm());
             if (operation.isWrite && !operation.isUserRetry) {
                 delivery.numbers.lost(operation);
             }
@@ -629,9 +643,9 @@ public final class RequestLogic {
         boolean mayOutlastLeadership =
                 operation.kind == OperationCase.TRANSFER || operation.kind == OperationCase.SCRIPT;
         if (mayOutlastLeadership && reply.getLeaderId() != reply.getNodeId()) {
-            delivery.search.refused(now, attempt.node(), reply);
+            delivery.onNotLeader(now, attempt.node(), reply);
         } else if (operation.kind != OperationCase.STATUS && !operation.isLocal()) {
-            delivery.search.leads(attempt.node(), reply.getTerm());
+            delivery.onLeads(attempt.node(), reply.getTerm());
         }
         if (operation.kind == OperationCase.STATUS) {
             delivery.onStatus(now, reply);

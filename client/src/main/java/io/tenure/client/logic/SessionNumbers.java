@@ -1,16 +1,12 @@
 package io.tenure.client.logic;
 
 import io.tenure.protocol.proto.SessionOpened;
-import java.util.List;
 
 /**
  * Assigns request IDs to writes. The first write opens a session, and each write gets its next number, or waits while the window is full. A
  * write that may have reached a log keeps its ID forever. Any other write moves to a new session if its session is lost.
  */
 final class SessionNumbers {
-    /** Writes without a request ID, oldest first. */
-    private final OperationQueue unnumbered = new OperationQueue();
-
     private SessionOpened session;
     private NumberWindow window;
     /** The connection on which the session was opened. */
@@ -28,23 +24,16 @@ final class SessionNumbers {
         }
     }
 
-    boolean isSessionWanted() {
-        return session == null && !unnumbered.isEmpty();
+    boolean hasSession() {
+        return session != null;
+    }
+
+    boolean hasFreeId() {
+        return session != null && window.hasRoom();
     }
 
     int losses() {
         return losses;
-    }
-
-    void add(Operation operation) {
-        operation.state = Operation.State.UNNUMBERED;
-        operation.writeId = null;
-        unnumbered.add(operation);
-    }
-
-    /** The writes that wait for a session, or for a free number in its window. */
-    List<Operation> waiting() {
-        return unnumbered.copy();
     }
 
     /**
@@ -69,17 +58,10 @@ final class SessionNumbers {
         policy.listener().accept(newSession.getSession());
     }
 
-    /** Assigns an ID to the oldest waiting write and returns that write, or null if there is none or the window is full. */
-    Operation numberNext() {
-        if (session == null || unnumbered.isEmpty() || !window.hasRoom()) {
-            return null;
-        }
-        Operation operation = unnumbered.take();
+    /** Gives the write a free ID. Returns false if its caller has stopped waiting, so that it must not be sent. */
+    boolean assign(Operation operation) {
         operation.writeId = new WriteId(session.getSession(), session.getBirthIndex(), window.open());
-        if (operation.caller != null && !operation.caller.named(operation.writeId)) {
-            operation.state = Operation.State.ABANDONED;
-        }
-        return operation;
+        return operation.caller == null || operation.caller.named(operation.writeId);
     }
 
     /** Reopens the number of a write that the user retries. */

@@ -3,16 +3,24 @@ package io.tenure.client.logic;
 import io.tenure.client.logic.Operation.State;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Handles nodes that do not reply. The node may be down or slow, the connection may be dead, or the client itself may have been paused.
  * Pending requests are retried on other nodes, and a late reply is still accepted.
  */
 final class Silence {
-    /** A connection counts as dead after this many attempt timeouts without a reply. */
+    /** A connection counts as dead after this many attempt timeouts without any bytes. */
     static final int ATTEMPTS_MAX = 3;
     /** How many attempt timeouts a handshake may take if {@link #isWorthWaitingFor} returns true. */
     private static final int HANDSHAKE_ATTEMPTS_MAX = 5;
+
+    /** A node cannot respond before a request has arrived, so unanswered writes extend the timeout at this rate. */
+    private static final int UPLOAD_BYTES_PER_SECOND = 64 << 10;
+
+    private static final int UPLOAD_SECONDS_MAX = 30;
+    /** An idle connection carries a status request this often, so that firewalls keep it. */
+    private static final long KEEPALIVE_NANOS = 30_000_000_000L;
 
     /** A timer that fires this late means that the client was paused. */
     private static final long PAUSE_NANOS_MIN = 200_000_000;
@@ -83,7 +91,26 @@ final class Silence {
             if (node.giveUpAtNanos <= now) {
                 overdue(now, node);
             }
+            if (keepaliveAtNanos(node) <= now) {
+                delivery.askForStatus(now, node);
+            }
+            node.writes.expire(now);
         }
+    }
+
+    /** When {@link #runTimers} is due for this node. */
+    long dueAtNanos(Node node) {
+        return Math.min(node.dueAtNanos(), Math.min(keepaliveAtNanos(node), node.writes.expiresAtNanos()));
+    }
+
+    /** A slow transaction would lose its result with the connection, so that is tested halfway to its timeout. */
+    private long keepaliveAtNanos(Node node) {
+        if (node.state != Node.State.CONNECTED || node.questionId != 0) {
+            return Node.NEVER;
+        }
+        return node.writes.hasTransactions()
+                ? node.giveUpAtNanos - ATTEMPTS_MAX * attemptTimeoutNanos / 2
+                : node.lastBytesNanos + KEEPALIVE_NANOS;
     }
 
     /** Handles a handshake or connection that has timed out. */
@@ -97,19 +124,27 @@ final class Silence {
             node.giveUpAtNanos = now + attemptTimeoutNanos;
             return;
         }
-        if (!node.isKeptForScripts && node.lastScriptDeadlineNanos() > now) {
-            // A script may take this long, and its outcome would be lost with the connection.
-            node.isKeptForScripts = true;
-            node.giveUpAtNanos = node.lastScriptDeadlineNanos();
+        long keptUntilNanos = keptUntilNanos(now, node);
+        if (node.extendedNanos == 0 && keptUntilNanos > now) {
+            node.extendedNanos = keptUntilNanos - now;
+            node.giveUpAtNanos = keptUntilNanos;
             return;
         }
-        int attempts = isConnecting ? node.connectingAttempts : ATTEMPTS_MAX;
-        String reason = "no response within " + Outcomes.millis(attempts * attemptTimeoutNanos);
+        long waitedNanos = isConnecting
+                ? node.connectingAttempts * attemptTimeoutNanos
+                : ATTEMPTS_MAX * attemptTimeoutNanos + node.extendedNanos;
+        String reason = "no response within " + Outcomes.millis(waitedNanos);
         if (node.hasUserStatusRequest()) {
             delivery.renew(now, node, node.name() + ": " + reason);
         } else {
             delivery.closeConnection(now, node, reason);
         }
+    }
+
+    /** Writes may still be on their way, and the outcome of a running script would be lost with the connection. */
+    private static long keptUntilNanos(long now, Node node) {
+        long uploadSeconds = Math.min(node.writes.bytes() / UPLOAD_BYTES_PER_SECOND, UPLOAD_SECONDS_MAX);
+        return Math.max(now + TimeUnit.SECONDS.toNanos(uploadSeconds), node.lastScriptDeadlineNanos());
     }
 
     /** Whether to give a handshake more time: the user wants this node's status, or the node has failed before and may just be slow. */
@@ -141,15 +176,20 @@ final class Silence {
 
     /**
      * Replaces idle connections after the first request on one of them got no reply, because a firewall may have silently dropped them all.
-     * A connection with a transfer, script or published message in flight is kept, because that outcome could be lost.
+     * A connection is kept if the outcome of a transaction, transfer, script or published message could be lost with
+     * it, or if its writes may still be on their way.
      */
     private void onIdleConnectionSilent(long now, Node node) {
         node.replaceAtNanos = Node.NEVER;
+        if (node.writes.bytes() > Operation.SMALL_BYTES_MAX) {
+            return;
+        }
         search.timedOut(now, node, true);
         for (Node each : search.nodes()) {
             boolean isMoving =
                     each.unanswered().stream().anyMatch(attempt -> attempt.operation().kind == OperationCase.TRANSFER);
-            if (each.isIdle(now) && !isMoving && each.lastScriptDeadlineNanos() <= now) {
+            boolean isWriting = each.writes.hasTransactions() || each.writes.bytes() > Operation.SMALL_BYTES_MAX;
+            if (each.isIdle(now) && !isMoving && !isWriting && each.lastScriptDeadlineNanos() <= now) {
                 delivery.renew(now, each, null);
             }
         }

@@ -187,7 +187,7 @@ class FollowsMembersTest {
         assertThat(read(ReadMode.FOLLOWER)).isEqualTo(3);
         assertThat(askedNodes).doesNotContain(0, 1, 2);
         assertThat(connections.values()).containsExactlyInAnyOrderElementsOf(members.values());
-        assertThat(logic.wakeAt()).isEqualTo(RequestLogic.NEVER);
+        assertThat(logic.wakeAt() - now).as("only the keepalive is due").isGreaterThan(29_000_000_000L);
     }
 
     @Test

@@ -162,6 +162,8 @@ class LeaderSearchTest {
         Sent elsewhere = world.next();
         assertThat(elsewhere.node()).isNotEqualTo(slow.node());
         world.notLeader(elsewhere, slow.node());
+        assertThat(world.sent).as("the request is still unanswered there").isEmpty();
+        world.get("c");
         assertThat(world.next().node()).as("it answered something since").isEqualTo(slow.node());
     }
 

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 
 /** Missing replies, caused by a node, its connection or a paused client. */
 class SilenceTest {
-    private static final long IDLE_MILLIS = 60_000;
+    /** Shorter than the interval at which idle connections are tested. */
+    private static final long IDLE_MILLIS = 20_000;
 
     private LogicScript script = new LogicScript(1);
     private int leader;

@@ -1,0 +1,146 @@
+package io.tenure.client.logic;
+
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.Member;
+
+/**
+ * The node that the cluster has named as its leader, which alone gets large writes. Small requests find the leader by
+ * trying the nodes ({@link LeaderSearch}). Large ones would fill a narrow link with copies, so they stay where they
+ * are, and the client asks all nodes for their status instead.
+ */
+final class NamedLeader {
+    private final Delivery delivery;
+    private final KnownNodes known;
+    private final LeaderSearch search;
+    private final long attemptTimeoutNanos;
+
+    /** Null if there is none, or if it has since refused a request or lost its connection. */
+    private Node leader;
+
+    private long term = -1;
+    private long askingSinceNanos = Node.NEVER;
+    private long nextRoundNanos = Long.MIN_VALUE;
+
+    NamedLeader(Delivery delivery, KnownNodes known, LeaderSearch search, long attemptTimeoutNanos) {
+        this.delivery = delivery;
+        this.known = known;
+        this.search = search;
+        this.attemptTimeoutNanos = attemptTimeoutNanos;
+    }
+
+    /** Returns the leader if requests can be sent to it now, and otherwise null. */
+    Node connected() {
+        return leader != null && leader.state == Node.State.CONNECTED && !leader.isRetired ? leader : null;
+    }
+
+    /** The node itself has responded as the leader of this term. */
+    void onLeads(Node node, long itsTerm) {
+        boolean isBetterAddress = leader != null && node.id == leader.id && node.isGiven && !leader.isGiven;
+        if (itsTerm > term || connected() == null || isBetterAddress) {
+            follow(node, itsTerm);
+        }
+    }
+
+    /** The node has refused a request because it does not lead. */
+    void onRefused(Node node, ClientReply reply) {
+        onLost(node);
+        if (reply.getTerm() > term && reply.getLeaderId() != reply.getNodeId()) {
+            onHint(known.hinted(reply), reply.getTerm());
+        }
+    }
+
+    void onLost(Node node) {
+        if (node == leader) {
+            leader = null;
+        }
+    }
+
+    void onStatus(Node node, ClientReply reply) {
+        Node before = leader;
+        if (reply.getLeaderId() == reply.getNodeId()) {
+            onLeads(node, reply.getTerm());
+        } else if (reply.getLeaderId() >= 0) {
+            onHint(known.hinted(withLeaderAddress(reply)), reply.getTerm());
+        }
+        if (leader != before) {
+            leader.hinted(term);
+            search.leads(leader, term);
+        }
+    }
+
+    private static ClientReply withLeaderAddress(ClientReply reply) {
+        for (Member member : reply.getStatus().getMembersList()) {
+            if (member.getNodeId() == reply.getLeaderId()) {
+                return reply.toBuilder()
+                        .setLeaderAddress(member.getClientAddress())
+                        .build();
+            }
+        }
+        return reply;
+    }
+
+    /** Followers keep naming a leader that has failed, so their word counts only for a new term. */
+    private void onHint(Node hinted, long itsTerm) {
+        if (hinted != null && itsTerm > term) {
+            follow(hinted, itsTerm);
+        }
+    }
+
+    private void follow(Node node, long itsTerm) {
+        leader = node;
+        term = itsTerm;
+        for (Node other : known.all()) {
+            if (other.id != node.id) {
+                other.unanswered().forEach(this::retryIfLarge);
+            }
+        }
+    }
+
+    private void retryIfLarge(Attempt attempt) {
+        Operation operation = attempt.operation();
+        if (operation.current == attempt && operation.isLarge() && !operation.mustNotRetry()) {
+            delivery.submit(operation);
+        }
+    }
+
+    /**
+     * Asks who leads while that is in doubt, and returns when to call it again.
+     *
+     * @param isNeeded whether a large write waits to be sent
+     */
+    long turn(long now, boolean isNeeded) {
+        long doubtAtNanos = isNeeded && connected() == null ? now : Node.NEVER;
+        for (int i = 0; i < known.all().size(); i++) {
+            Node node = known.all().get(i);
+            if (leader == null || node.id == leader.id || search.isTarget(node)) {
+                doubtAtNanos = Math.min(doubtAtNanos, node.stalledAtNanos(attemptTimeoutNanos));
+            }
+        }
+        if (doubtAtNanos > now) {
+            askingSinceNanos = Node.NEVER;
+            return doubtAtNanos;
+        }
+        askingSinceNanos = Math.min(askingSinceNanos, now);
+        if (now >= nextRoundNanos) {
+            nextRoundNanos = now + search.pauseNanos(now - askingSinceNanos);
+            known.all().stream().filter(node -> !node.isRetired).forEach(node -> ask(now, node));
+        }
+        return nextRoundNanos;
+    }
+
+    private void ask(long now, Node node) {
+        if (node.state == Node.State.CONNECTED) {
+            delivery.askForStatus(now, node);
+        } else if (node.retryAtNanos <= now) {
+            delivery.connect(now, node);
+        }
+        if (leader != null && node.id != leader.id && node.stalledAtNanos(attemptTimeoutNanos) <= now) {
+            search.failed(node); // No timeout would end the wait at a dead follower if all callers give up sooner.
+        }
+    }
+
+    /** Whether the client has asked for at least this long, and has no leader. */
+    boolean isMissingFor(long now, long nanos) {
+        return connected() == null && askingSinceNanos <= now - nanos;
+    }
+}

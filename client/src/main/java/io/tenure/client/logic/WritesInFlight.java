@@ -1,0 +1,147 @@
+package io.tenure.client.logic;
+
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.Outcome;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Counts the unanswered writes of one connection, and decides whether another one may start. */
+final class WritesInFlight {
+    /** The delay that a writer may add to a commit by filling a link. */
+    private static final long QUEUE_NANOS = 200_000_000;
+
+    private static final long PERIOD_NANOS_MIN = 300_000_000;
+    private static final long PERIOD_NANOS_MAX = 2_000_000_000;
+    private static final long ABANDONED_NANOS_MAX = 30_000_000_000L;
+    /** A slow write on an idle connection raises {@link #commitNanos} by 1/8 of the difference. */
+    private static final int COMMIT_MEMORY = 8;
+
+    /** A write whose operation has ended. Its bytes still occupy the links. */
+    private record Abandoned(Lane lane, int bytes, long untilNanos) {}
+
+    private final Map<Lane, SendWindow> windows = Lane.each(SendWindow::new);
+    /** By request number, oldest first. The windows limit its size. */
+    private final Map<Long, Abandoned> abandoned = new LinkedHashMap<>();
+
+    private long bytes;
+    private int transactions;
+    private long progressAtNanos;
+    /** The last request that started with no write in flight. */
+    private long loneRequestId;
+    /** How long a commit takes without a queue, or 0 before the first. */
+    private long commitNanos;
+
+    private long lastCommitNanos;
+
+    boolean admits(long now, Lane lane) {
+        return lane == Lane.RESERVED || windows.get(lane).isOpen(periodStartNanos(now));
+    }
+
+    private long periodStartNanos(long now) {
+        return now - Math.max(PERIOD_NANOS_MIN, Math.min(commitNanos + QUEUE_NANOS, PERIOD_NANOS_MAX));
+    }
+
+    /**
+     * Whether a write has waited so long behind others that it would time out in flight. If such writes were sent, an
+     * overloaded link would carry nothing else, and every outcome would be unknown.
+     */
+    boolean isTooLateFor(long now, Operation write) {
+        long leftNanos = write.deadlineNanos - now;
+        return bytes >= SendWindow.BYTES_MIN
+                && leftNanos < lastCommitNanos + lastCommitNanos / 2
+                && leftNanos < (now - write.startedAtNanos) / 2;
+    }
+
+    void onSent(Attempt attempt) {
+        if (bytes == 0) {
+            loneRequestId = attempt.requestId();
+            progressAtNanos = attempt.sentAtNanos();
+        }
+        Operation write = attempt.operation();
+        transactions += write.transaction == null ? 0 : 1;
+        add(write.lane, write.bytes);
+    }
+
+    /** Handles the final response to a write, or a provisional one that a follower has confirmed. */
+    void onAnswered(long now, Attempt attempt, ClientReply reply) {
+        Operation write = attempt.operation();
+        transactions -= write.transaction == null ? 0 : 1;
+        if (isSuccess(reply)
+                && (!reply.hasTransaction() || reply.getTransaction().getSettled())) {
+            lastCommitNanos = Math.max(1, now - attempt.sentAtNanos());
+            if (commitNanos == 0 || lastCommitNanos < commitNanos) {
+                commitNanos = lastCommitNanos;
+            } else if (attempt.requestId() == loneRequestId) {
+                commitNanos += (lastCommitNanos - commitNanos) / COMMIT_MEMORY;
+            }
+        }
+        release(now, write.lane, write.bytes, reply);
+    }
+
+    void onAbandoned(long now, Attempt attempt) {
+        Operation write = attempt.operation();
+        transactions -= write.transaction == null ? 0 : 1;
+        abandoned.put(attempt.requestId(), new Abandoned(write.lane, write.bytes, now + ABANDONED_NANOS_MAX));
+    }
+
+    /** Handles a response for which no operation waits. */
+    void onLateReply(long now, long requestId, ClientReply reply) {
+        Abandoned write = abandoned.remove(requestId);
+        if (write != null) {
+            release(now, write.lane(), write.bytes(), reply);
+        }
+    }
+
+    private void release(long now, Lane lane, int releasedBytes, ClientReply reply) {
+        progressAtNanos = now;
+        add(lane, -releasedBytes);
+        if (isSuccess(reply)) {
+            windows.get(lane).onCompleted(now, releasedBytes, periodStartNanos(now));
+        }
+    }
+
+    private static boolean isSuccess(ClientReply reply) {
+        return reply.getOutcome() == Outcome.DONE || reply.getOutcome() == Outcome.PROVISIONAL;
+    }
+
+    private void add(Lane lane, int addedBytes) {
+        bytes += addedBytes;
+        windows.get(lane).addInFlight(addedBytes);
+    }
+
+    /** When {@link #expire} is due. */
+    long expiresAtNanos() {
+        return abandoned.isEmpty()
+                ? Node.NEVER
+                : abandoned.values().iterator().next().untilNanos();
+    }
+
+    /** Stops counting the writes that were abandoned long ago. */
+    void expire(long now) {
+        while (expiresAtNanos() <= now) {
+            Iterator<Abandoned> oldest = abandoned.values().iterator();
+            Abandoned write = oldest.next();
+            oldest.remove();
+            add(write.lane(), -write.bytes());
+        }
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    boolean hasAbandoned() {
+        return !abandoned.isEmpty();
+    }
+
+    /** Whether a caller waits for the result of a transaction, which a retry could not recover. */
+    boolean hasTransactions() {
+        return transactions > 0;
+    }
+
+    /** When a write was last answered, or the first one in flight was sent. */
+    long progressAtNanos() {
+        return progressAtNanos;
+    }
+}

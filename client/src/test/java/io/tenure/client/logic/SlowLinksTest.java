@@ -1,0 +1,256 @@
+package io.tenure.client.logic;
+
+import static io.tenure.client.logic.LogicScript.MILLIS;
+import static io.tenure.client.logic.LogicScript.reply;
+import static io.tenure.client.logic.LogicScript.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.client.logic.LogicScript.Sent;
+import io.tenure.client.logic.Result.Failure;
+import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.PublishRequest;
+import io.tenure.protocol.proto.Reservation;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What a client sends, repeats and closes while its writes take long. */
+class SlowLinksTest {
+    private static final String LARGE = "x".repeat(100 << 10);
+    private static final int REQUEST_IDS = 256;
+    private static final long TERM = 3;
+
+    private final LogicScript script = new LogicScript(1);
+    private int leader;
+    private int follower;
+
+    @BeforeEach
+    void findLeader() {
+        script.capabilities = HelloReply.newBuilder().setOrdersMessages(true).build();
+        script.set("a", "1");
+        leader = script.openSession(REQUEST_IDS).node();
+        follower = (leader + 1) % 3;
+        script.done(script.next());
+    }
+
+    @Test
+    void aWriteThatNeverLeftItsQueueIsNotDone() {
+        List<Long> writes = set(4, LARGE, 500);
+        script.pass(500);
+        assertThat(takeWrites()).hasSize(3);
+        assertThat(script.failed(writes.get(2)).failure()).isEqualTo(Failure.UNKNOWN);
+        assertThat(script.failed(writes.get(2)).reason()).contains("sent once", "did not respond");
+        assertThat(script.failed(writes.get(3)).failure()).isEqualTo(Failure.NOT_DONE);
+        assertThat(script.failed(writes.get(3)).reason()).contains("never sent", "earlier writes");
+    }
+
+    @Test
+    void renewalsAndReservedCommitsPassFullWindows() {
+        set(10, LARGE, 10_000);
+        set(100, "x".repeat(4000), 10_000);
+        assertThat(takeWrites()).hasSize(3 + 65);
+        transact(step(StepKind.DELETE));
+        assertThat(takeWrites()).isEmpty();
+        transact(step(StepKind.EXPIRE));
+        assertThat(takeWrites()).hasSize(1);
+        for (int i = 0; i < 5; i++) {
+            transact(largeTransaction().setReservation(Reservation.newBuilder().setAction(Reservation.Action.END)));
+        }
+        assertThat(takeWrites()).hasSize(5);
+    }
+
+    @Test
+    void aFreeRequestIdGoesToARenewalAndThenToTheOldestWrite() {
+        set(REQUEST_IDS, "1", 10_000);
+        List<Sent> inFlight = takeWrites();
+        script.set("large", LARGE);
+        script.set("small", "1");
+        transact(step(StepKind.EXPIRE));
+        script.done(inFlight.get(0));
+        assertThat(script.next().request().hasTransaction()).isTrue();
+        script.done(inFlight.get(1));
+        assertThat(script.next().request().getSet().getKey()).isEqualTo(utf8("large"));
+    }
+
+    @Test
+    void abandonedWritesFillTheWindowUntilAnsweredOrForThirtySeconds() {
+        set(3, LARGE, 100);
+        List<Sent> abandoned = takeWrites();
+        set(2, LARGE, 60_000);
+        assertThat(passWithLeader(1_000, leader, TERM)).isEmpty();
+        script.answer(abandoned.get(0), reply(leader, Outcome.BUSY).setLeaderId(leader));
+        assertThat(passWithLeader(29_000, leader, TERM)).hasSize(1);
+        assertThat(passWithLeader(200, leader, TERM)).hasSize(1);
+    }
+
+    @Test
+    void aLargeWriteIsRepeatedOnlyAtANewLeaderAndKeepsItsRequestId() {
+        script.set("a", LARGE);
+        Sent first = script.next();
+        assertThat(passWithLeader(6_000, leader, TERM)).isEmpty();
+        assertThat(passWithLeader(500, follower, TERM - 1)).isEmpty();
+        assertThat(passWithLeader(500, -1, TERM + 1)).isEmpty();
+        assertThat(script.closed).isEmpty();
+        List<Sent> again = passWithLeader(300, follower, TERM + 1);
+        assertThat(again).extracting(Sent::node).containsExactly(follower);
+        assertThat(again.get(0).request().getSet().getNumber())
+                .isEqualTo(first.request().getSet().getNumber());
+    }
+
+    @Test
+    void retriesGoFirstAndFitTheWindowOfTheNewLeader() {
+        set(20, LARGE, 10_000);
+        takeWrites().forEach(script::done);
+        List<Sent> lost = takeWrites();
+        assertThat(lost).hasSize(6);
+        script.leadsNow(lost.get(0), follower, TERM + 1);
+        assertThat(takeWrites())
+                .extracting(sent -> sent.request().getSet().getNumber())
+                .hasSize(3)
+                .isSubsetOf(5L, 6L, 7L, 8L, 9L, 10L);
+    }
+
+    @Test
+    void aLargeMessageIsNotRepeatedAtANewLeader() {
+        TransactionRequest.Builder reads = TransactionRequest.newBuilder();
+        for (int i = 0; i < 2; i++) {
+            reads.addSteps(KeyStep.newBuilder().setKind(StepKind.GET).setKey(utf8("k".repeat(4000))));
+        }
+        script.logic.publish(
+                script.now, PublishRequest.newBuilder().setTransaction(reads).build(), 10_000 * MILLIS);
+        script.absorb();
+        assertThat(takeWrites()).hasSize(1);
+        assertThat(passWithLeader(1_000, follower, TERM + 1)).isEmpty();
+    }
+
+    @Test
+    void afterALostConnectionALargeWriteWaitsUntilALeaderIsNamed() {
+        script.set("a", LARGE);
+        script.next();
+        script.down.add(leader);
+        script.disconnect(leader);
+        assertThat(passWithLeader(500, leader, TERM)).isEmpty();
+        script.down.clear();
+        assertThat(passWithLeader(1_200, leader, TERM)).extracting(Sent::node).containsExactly(leader);
+    }
+
+    @Test
+    void theClientFindsTheNewLeaderAfterItsCallersGaveUp() {
+        set(1, "1", 100);
+        script.next();
+        passWithLeader(300, follower, TERM + 1);
+        script.set("a", "2");
+        assertThat(takeWrites()).extracting(Sent::node).containsExactly(follower);
+    }
+
+    @Test
+    void eachNodeOwesAtMostOneStatus() {
+        script.set("a", LARGE);
+        script.next();
+        script.pass(2_000);
+        assertThat(script.sent).extracting(Sent::node).containsExactlyInAnyOrder(0, 1, 2);
+    }
+
+    @Test
+    void unansweredBytesExtendTheTimeoutOfAConnection() {
+        set(3, LARGE, 10_000);
+        script.pass(6_999);
+        assertThat(script.closed).doesNotContain(leader);
+        script.pass(1);
+        assertThat(script.closed).contains(leader);
+    }
+
+    @Test
+    void aConnectionIsKeptWhileAReplyTricklesIn() {
+        script.get("a");
+        Sent read = script.next();
+        for (int i = 0; i < 4; i++) {
+            script.pass(2_000);
+            script.logic.receiving(script.now, read.connection());
+        }
+        assertThat(script.closed).doesNotContain(leader);
+    }
+
+    @Test
+    void aSlowTransactionKeepsItsIdleConnectionAndIsSentOnItOnce() {
+        script.pass(6_000);
+        transact(step(StepKind.DELETE));
+        script.pass(300);
+        assertThat(passWithLeader(9_000, leader, TERM))
+                .filteredOn(sent -> sent.node() == leader)
+                .hasSize(1);
+        assertThat(script.closed).doesNotContain(leader);
+    }
+
+    @Test
+    void idleConnectionsAreTestedAfterThirtySeconds() {
+        script.pass(29_999);
+        assertThat(script.sent).isEmpty();
+        script.pass(1);
+        take(sent -> sent.node() != follower).forEach(sent -> answerStatus(sent, leader, TERM));
+        script.pass(3_000);
+        assertThat(script.closed).containsExactly(follower);
+    }
+
+    private List<Long> set(int count, String value, long timeoutMillis) {
+        List<Long> writes = Stream.generate(() -> script.startSet("k", value, timeoutMillis))
+                .limit(count)
+                .toList();
+        script.absorb();
+        return writes;
+    }
+
+    private static TransactionRequest.Builder step(StepKind kind) {
+        return TransactionRequest.newBuilder()
+                .addSteps(KeyStep.newBuilder().setKind(kind).setKey(utf8("k")));
+    }
+
+    private static TransactionRequest.Builder largeTransaction() {
+        return TransactionRequest.newBuilder()
+                .addSteps(KeyStep.newBuilder()
+                        .setKind(StepKind.SET)
+                        .setKey(utf8("k"))
+                        .setValue(utf8(LARGE)));
+    }
+
+    private void transact(TransactionRequest.Builder transaction) {
+        script.logic.transact(script.now, transaction.build(), null, script.now + 10_000 * MILLIS, null);
+        script.absorb();
+    }
+
+    /** Lets time pass while the nodes answer only status requests, and returns the writes that were sent. */
+    private List<Sent> passWithLeader(long millis, int named, long term) {
+        List<Sent> writes = new ArrayList<>();
+        for (long passed = 0; passed < millis; passed += 10) {
+            script.pass(10);
+            take(sent -> sent.request().hasStatus()).forEach(sent -> answerStatus(sent, named, term));
+            writes.addAll(takeWrites());
+        }
+        return writes;
+    }
+
+    private void answerStatus(Sent to, int named, long term) {
+        NodeStatus.Builder status = NodeStatus.newBuilder().setClusterId("c").setNodeId(to.node());
+        script.answer(
+                to,
+                reply(to.node(), Outcome.DONE).setTerm(term).setLeaderId(named).setStatus(status));
+    }
+
+    private List<Sent> takeWrites() {
+        return take(sent -> !sent.request().hasStatus());
+    }
+
+    private List<Sent> take(Predicate<Sent> wanted) {
+        List<Sent> taken = script.sent.stream().filter(wanted).toList();
+        script.sent.removeIf(wanted);
+        return taken;
+    }
+}
