@@ -136,7 +136,7 @@ final class SettingsParser {
                         listsAll ? members : List.of(),
                         timing.electionTimeoutMaxMillis(),
                         profile),
-                SettingsRedis.read(top.section("redis", SettingsKeys.REDIS), ports),
+                SettingsRedis.read(top.section("redis", SettingsKeys.REDIS), ports, profile),
                 SettingsHttp.read(top.section("http", SettingsKeys.HTTP), ports),
                 security,
                 top.isWord("security", SettingsSecurity.NONE),

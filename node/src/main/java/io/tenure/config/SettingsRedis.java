@@ -35,28 +35,34 @@ public record SettingsRedis(
         boolean scripts,
         int scriptMillisMax,
         int scriptMemoryBytesMax) {
-    /** Jedis gives up after 2 s, and sends again. */
-    private static final int TIMEOUT_MILLIS = 1_500;
-
     private static final int HOUR_MILLIS = 3_600_000;
 
     private static final List<String> DATABASE_NUMBERS =
             IntStream.range(0, 16).mapToObj(Integer::toString).toList();
     private static final Pattern PREFIX = Pattern.compile("[!-~]{1,64}");
 
-    static SettingsRedis read(SettingsSection section, SettingsPorts ports) {
+    static SettingsRedis read(SettingsSection section, SettingsPorts ports, Settings.Profile profile) {
         return new SettingsRedis(
                 ports.read(section, "port"),
                 ports.read(section, "clusterPort"),
                 SettingsPorts.bindAddress(section),
                 section.bool("optional", false),
-                section.whole("timeoutMillis", TIMEOUT_MILLIS, 100, HOUR_MILLIS),
+                section.whole("timeoutMillis", defaultTimeoutMillis(profile), 100, HOUR_MILLIS),
                 section.whole("readOnlyStalenessMillis", 0, 0, HOUR_MILLIS),
                 readDatabases(section.section("databases", DATABASE_NUMBERS, "a key prefix for any of the numbers ")),
                 section.bool("keyspaceNotifications", true),
                 section.bool("scripts", true),
                 section.whole("scriptMillisMax", 1_000, 10, 60_000),
                 section.bytes("scriptMemoryBytesMax", 64 << 20, 8 << 20, 1 << 30));
+    }
+
+    /** A command outlasts a failover. On a LAN, it also fails before Jedis gives up after 2 s and sends it again. */
+    private static int defaultTimeoutMillis(Settings.Profile profile) {
+        return switch (profile) {
+            case LAN -> 1_500;
+            case GEO -> 5_000;
+            case ASSIGNMENT -> 15_000;
+        };
     }
 
     private static Map<Integer, String> readDatabases(SettingsSection section) {

@@ -30,7 +30,7 @@ import java.util.function.LongConsumer;
  * waiting scripts. So a write is delayed for about {@link #NANOS_MAX} at most. Confined to the network thread.
  */
 final class KeyReservations {
-    /** The longest reservation: enough for a read across regions and a script, and a third of a Redis command's default timeout. */
+    /** The longest reservation: enough for a read across regions and a script, and a third of a Redis command's timeout on a LAN. */
     static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int RESERVATIONS_MAX = 64;
