@@ -215,7 +215,7 @@ describe("an open cluster", () => {
       await cluster.transact({ op: "persist", key: "ttl/a" });
       assert.ok(await isDisabled(page, "Save"), "an untouched TTL");
       await page.keyboard.type("1");
-      await sees(dialog(page), "and a unit");
+      await sees(dialog(page), "with units");
       assert.ok(await isDisabled(page, "Save"), "a TTL without a unit");
       await field.press("h");
       await page.keyboard.press("Escape");
