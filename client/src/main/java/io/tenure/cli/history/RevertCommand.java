@@ -192,9 +192,7 @@ public final class RevertCommand extends Subcommand {
         // The outcome of one request would contradict that of the whole command.
         kv.printError(failure.getMessage().replaceFirst("^(not done|outcome unknown): ", ""));
         if (scope.hasSessions() && failure.getMessage().contains("session")) {
-            kv.err()
-                    .println(
-                            "kv: without --session and --yes, this command previews undoing the changes of all clients");
+            kv.err().println("kv: without --session and --yes, it previews undoing the changes of all clients");
         }
         if (failure instanceof InvalidRequestException) {
             return failure instanceof DeniedException ? ExitCode.DENIED : ExitCode.REFUSED;

@@ -1,6 +1,6 @@
 package io.tenure.cli.history;
 
-import io.tenure.cli.history.ChangedKeys.Other;
+import io.tenure.cli.history.ChangeOrigins.Other;
 import io.tenure.cli.history.RevertReport.Action;
 import io.tenure.cli.terminal.Progress;
 import io.tenure.client.HistoryUnavailableException;
@@ -32,7 +32,7 @@ final class RevertPlan implements AutoCloseable {
     private final RevertScope scope;
     private final RevertReport report;
     private final Progress progress;
-    private final ChangedKeys changed;
+    private final ChangeOrigins changed;
 
     /** The selected keys in both states. */
     private final SavedKeys differences;
@@ -56,7 +56,7 @@ final class RevertPlan implements AutoCloseable {
         this.scope = scope;
         this.report = report;
         this.progress = progress;
-        changed = new ChangedKeys(client.history(range), scope, progress);
+        changed = new ChangeOrigins(client.history(range), scope, progress);
         differences = new SavedKeys(directory);
     }
 

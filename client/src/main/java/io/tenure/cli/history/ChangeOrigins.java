@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** What two states do not show a revert: who changed a key, together with which others, and what happened since. */
-final class ChangedKeys {
+final class ChangeOrigins {
     /** What has happened to a key apart from the changes that are to be undone. */
     enum Other {
         NOTHING,
@@ -41,7 +41,7 @@ final class ChangedKeys {
 
     private long last;
 
-    ChangedKeys(KeyHistory history, RevertScope scope, Progress progress) {
+    ChangeOrigins(KeyHistory history, RevertScope scope, Progress progress) {
         this.history = history.withValueBytesMax(0);
         this.scope = scope;
         this.progress = progress;
@@ -58,12 +58,9 @@ final class ChangedKeys {
             entry.add(change);
         });
         endEntry(olderWrites);
-        if (!scope.hasSessions()) {
-            written.or(olderWrites);
-        }
     }
 
-    /** {@code olderWrites} has the keys that others wrote before the oldest selected change so far. */
+    /** {@code olderWrites} has the keys that others wrote before the sessions' oldest write so far. */
     private void endEntry(BitSet olderWrites) {
         boolean isSelected = entry.stream().anyMatch(scope::selects);
         if (isSelected) {
@@ -81,10 +78,10 @@ final class ChangedKeys {
             if (scope.selects(change)) {
                 selected.set(key);
             } else if (change.kind() != KeyChange.Kind.EXPIRED || selected.get(key)) {
-                olderWrites.set(key);
+                (scope.hasSessions() ? olderWrites : written).set(key);
             }
         }
-        if (isSelected && !scope.isPerKey && keys.size() > 1 && !entry.stream().allMatch(ChangedKeys::isRemoval)) {
+        if (isSelected && !scope.isPerKey && keys.size() > 1 && !entry.stream().allMatch(ChangeOrigins::isRemoval)) {
             groups.join(keys);
             if (!entry.stream().allMatch(scope::selects)) {
                 groups.block(keys.get(0)); // Re-creating only the source of a RENAME would duplicate it.
