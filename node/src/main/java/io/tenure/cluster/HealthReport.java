@@ -9,11 +9,8 @@ import java.util.Map;
  * @param links by peer; a peer is missing for the first seconds, until it responds or counts as cut
  * @param fsyncNanos the median of its recent fsyncs, or {@link #UNKNOWN}
  * @param mayLead whether it would campaign if the leader resigned
+ * @param explainsDelay whether it has just paused or has a saturated link, so that a late pong does not mean loss
  */
-public record HealthReport(Map<Integer, LinkState> links, long fsyncNanos, boolean mayLead) {
+public record HealthReport(Map<Integer, LinkState> links, long fsyncNanos, boolean mayLead, boolean explainsDelay) {
     public static final long UNKNOWN = -1;
-
-    public boolean hasSaturatedLink() {
-        return links.containsValue(LinkState.SATURATED);
-    }
 }

@@ -276,6 +276,15 @@ final class SettingsTest {
     }
 
     @Test
+    void onlyTheProfileGeoPlacesTheLeaderByHealth() {
+        assertThat(Stream.of("", "profile: geo", "profile: geo\nplacement: {byHealth: false}")
+                        .map(lines -> Settings.parse("test.yaml", BadSettings.GOOD + lines)
+                                .placement()
+                                .byHealth()))
+                .containsExactly(false, true, false);
+    }
+
+    @Test
     void theProfileGeoUsesBbrUnlessItIsDeclined() {
         String geo = BadSettings.GOOD + "profile: geo\n";
         assertThat(Settings.parse("test.yaml", geo).links())

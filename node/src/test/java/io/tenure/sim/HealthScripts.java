@@ -139,6 +139,15 @@ final class HealthScripts {
         }
     }
 
+    /** An overloaded leader answers pings late, but the same load would follow it to any other node. */
+    static void leaderPauses(World world) {
+        HealthScripts script = new HealthScripts(world);
+        for (long i = 0; i < 40; i++) {
+            world.timeline().in(i * 730 * MILLI, () -> world.process(0).pause(400 * MILLI));
+        }
+        script.stays(30);
+    }
+
     static void oldVoter(World world) {
         HealthScripts script = new HealthScripts(world);
         world.network().part(0, 2);

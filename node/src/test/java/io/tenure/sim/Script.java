@@ -296,6 +296,8 @@ enum Script {
     HEALTHY_LEADER_STAYS(HealthScripts::threeVoters, HealthScripts::followersRestart),
     /** Pongs that are late because of load do not move leadership. */
     SATURATED_LEADER_STAYS(HealthScripts::threeVoters, HealthScripts::saturatedLinks),
+    /** Nor do pongs that are late because their sender has paused. */
+    PAUSING_LEADER_STAYS(HealthScripts::threeVoters, HealthScripts::leaderPauses),
     /** Health counts only once every voter reports it. */
     OLD_VOTER_TURNS_HEALTH_OFF(() -> HealthScripts.threeVoters().withoutOffers(2), HealthScripts::oldVoter),
 

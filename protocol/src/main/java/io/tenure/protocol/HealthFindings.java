@@ -55,7 +55,7 @@ public final class HealthFindings {
                         "disk_slow",
                         List.of(one),
                         "the disk of node " + one + " is slow",
-                        "an fsync takes about " + number(one, FSYNC_MICROS) / 1000 + " ms",
+                        "syncing a write takes about " + number(one, FSYNC_MICROS) / 1000 + " ms",
                         "Check the disk, its IOPS limit, and other programs that use it."));
             }
         }

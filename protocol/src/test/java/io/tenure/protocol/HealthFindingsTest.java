@@ -41,7 +41,7 @@ final class HealthFindingsTest {
         assertThat(findings())
                 .containsExactly(
                         "the link between nodes 0 and 1 is saturated: it carries 20.0 Mbit/s, and messages wait in queues",
-                        "the disk of node 1 is slow: an fsync takes about 500 ms");
+                        "the disk of node 1 is slow: syncing a write takes about 500 ms");
     }
 
     private void report(int node, String name, long value) {

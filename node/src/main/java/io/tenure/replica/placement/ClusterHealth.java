@@ -96,13 +96,16 @@ record ClusterHealth(List<Integer> voters, List<Integer> learners, Map<Integer, 
                 .toList();
     }
 
-    /** The worse of what the two ends report. */
+    /** The worse of what the two ends report. If only one sees the link flap, the other has restarted or paused. */
     private LinkState link(int from, int to) {
         if (from == to) {
             return LinkState.GOOD;
         }
         LinkState there = reported(from, to, LinkState.CUT);
         LinkState back = reported(to, from, there);
+        if (there == LinkState.FLAPPING || back == LinkState.FLAPPING) {
+            return there == LinkState.FLAPPING ? back : there;
+        }
         return there.compareTo(back) >= 0 ? there : back;
     }
 

@@ -6,7 +6,8 @@ import java.util.Arrays;
 
 /**
  * Estimates how long an fsync takes, from the time that the journal needs for the core's writes. It does not count the
- * time that a write waits for earlier ones. Confined to the Raft agent's thread.
+ * time that a write waits for earlier ones, but it includes any fsyncs of the index and the metadata that come first.
+ * Confined to the Raft agent's thread.
  */
 public final class FsyncTimes {
     static final long SLOW_NANOS = 250_000_000;

@@ -29,7 +29,7 @@ public final class HealthMonitor {
         this.publish = publish;
         self = settings.nodeId();
         byHealth = settings.placement().byHealth();
-        pings = new PeerPings(self, sender);
+        pings = new PeerPings(self, sender, byHealth);
     }
 
     void follow(Configuration members) {
@@ -110,6 +110,6 @@ public final class HealthMonitor {
     }
 
     private HealthReport ownReport(long now, Raft raft) {
-        return new HealthReport(pings.links(now), fsyncs.reportedNanos(), raft.couldLead());
+        return new HealthReport(pings.links(now), fsyncs.reportedNanos(), raft.couldLead(), pings.explainsDelay(now));
     }
 }

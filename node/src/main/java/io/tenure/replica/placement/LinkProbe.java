@@ -84,15 +84,15 @@ final class LinkProbe {
     /**
      * Returns the round trip, or {@link Distances#UNKNOWN} if the pong is a repetition or very old.
      *
-     * @param isUplinkFull whether either end has a saturated link, with which this one may share a bottleneck
+     * @param isExcused whether either end has a reason for a delay that is not this link's fault
      */
-    long onPong(long now, long number, boolean isUplinkFull) {
+    long onPong(long now, long number, boolean isExcused) {
         if (number <= answered || number > sent || sent - number >= PINGS_KEPT) {
             return Distances.UNKNOWN;
         }
         long pingedNanos = sentNanos[slot(number)];
         long nanos = now - pingedNanos;
-        boolean isBusy = isUplinkFull || load.isBusy();
+        boolean isBusy = isExcused || load.isBusy();
         boolean counts = pingedNanos - countsFromNanos >= 0;
         if (samples.isEmpty()) {
             addSample(now, nanos);

@@ -22,10 +22,12 @@ import java.util.stream.Stream;
  * thread.
  */
 final class PeerPings {
-    /** While a pong is awaited, turns come at least this often, so that a pause of this node shows. */
-    private static final long WATCH_NANOS = 100_000_000;
+    /** While this node watches for its own pauses, turns come at least this often. */
+    private static final long WATCH_NANOS = 50_000_000;
     /** A turn that is overdue by this much was delayed by a pause. */
-    private static final long PAUSE_NANOS = 80_000_000;
+    private static final long PAUSE_NANOS = 50_000_000;
+    /** The pings that arrived during a pause are answered within this time after it. */
+    private static final long AFTER_PAUSE_NANOS = 200_000_000;
 
     private record Received(long nanos, Pong pong) {}
 
@@ -33,15 +35,19 @@ final class PeerPings {
 
     private final int self;
     private final PeerSender sender;
+    private final boolean watchesAlways;
     private final SortedMap<Integer, LinkProbe> probes = new TreeMap<>();
     private final SortedMap<Integer, Received> newest = new TreeMap<>();
     private final SortedMap<Integer, LatencyHistogram> durations = new ConcurrentSkipListMap<>();
     private final List<Outgoing> outgoing = new ArrayList<>();
     private List<Integer> peers = List.of();
     private boolean hasChanged;
+    private long excusedUntilNanos = Long.MIN_VALUE;
     private long wakeAtNanos = Stage.NEVER;
 
-    PeerPings(int self, PeerSender sender) {
+    /** Without {@code watchesAlways}, this node watches for its own pauses only while it awaits a pong. */
+    PeerPings(int self, PeerSender sender, boolean watchesAlways) {
+        this.watchesAlways = watchesAlways;
         this.self = self;
         this.sender = sender;
     }
@@ -74,9 +80,9 @@ final class PeerPings {
         if (probe == null) {
             return;
         }
-        boolean isUplinkFull = links(now).containsValue(LinkState.SATURATED)
-                || (pong.health() != null && pong.health().hasSaturatedLink());
-        long nanos = probe.onPong(now, pong.number(), isUplinkFull);
+        boolean isExcused =
+                explainsDelay(now) || (pong.health() != null && pong.health().explainsDelay());
+        long nanos = probe.onPong(now, pong.number(), isExcused);
         if (nanos != Distances.UNKNOWN) {
             durations.get(from).add(nanos);
             newest.put(from, new Received(now, pong));
@@ -84,11 +90,18 @@ final class PeerPings {
         }
     }
 
+    /** Whether this node has just paused, or has a saturated link, which may share a bottleneck with the others. */
+    boolean explainsDelay(long now) {
+        return now < excusedUntilNanos
+                || probes.values().stream().anyMatch(probe -> probe.load().isSaturated());
+    }
+
     /** Notices a pause of this node. Call it before anything else in a turn; further calls do no harm. */
     void beginTurn(long now) {
         if (now >= wakeAtNanos && now - wakeAtNanos > PAUSE_NANOS) {
             probes.values().forEach(probe -> probe.onPause(now, now - wakeAtNanos));
             wakeAtNanos = now;
+            excusedUntilNanos = now + AFTER_PAUSE_NANOS;
         }
     }
 
@@ -98,19 +111,21 @@ final class PeerPings {
             return false;
         }
         beginTurn(now);
+        boolean hasNews = hasChanged;
         hasChanged = false;
         wakeAtNanos = Stage.NEVER;
         for (int peer : peers) {
             LinkProbe probe = probes.computeIfAbsent(peer, id -> newProbe(now, id));
             if (now - probe.pingDueNanos() >= 0) {
                 outgoing.add(new Outgoing(peer, probe.ping(now)));
+                hasNews = true;
             }
             wakeAtNanos = Math.min(wakeAtNanos, probe.pingDueNanos());
-            if (probe.awaitsPong(now)) {
+            if (watchesAlways || probe.awaitsPong(now)) {
                 wakeAtNanos = Math.min(wakeAtNanos, now + WATCH_NANOS);
             }
         }
-        return true;
+        return hasNews;
     }
 
     private LinkProbe newProbe(long now, int peer) {

@@ -46,7 +46,8 @@ final class ReadIndexCodec {
     }
 
     private static PeerHealth encode(HealthReport report) {
-        PeerHealth.Builder health = PeerHealth.newBuilder().setMayLead(report.mayLead());
+        PeerHealth.Builder health =
+                PeerHealth.newBuilder().setMayLead(report.mayLead()).setExplainsDelay(report.explainsDelay());
         report.links()
                 .forEach((peer, state) -> health.addLinks(PeerHealth.Link.newBuilder()
                         .setNodeId(peer)
@@ -71,7 +72,11 @@ final class ReadIndexCodec {
             }
         }
         long nanos = Math.min(health.getFsyncMicros(), Limits.ROUND_TRIP_MICROS_MAX) * NANOS_PER_MICRO;
-        return new HealthReport(links, health.hasFsyncMicros() ? nanos : HealthReport.UNKNOWN, health.getMayLead());
+        return new HealthReport(
+                links,
+                health.hasFsyncMicros() ? nanos : HealthReport.UNKNOWN,
+                health.getMayLead(),
+                health.getExplainsDelay());
     }
 
     private static Pong pong(ReadIndexReply reply) throws MalformedFrameException {

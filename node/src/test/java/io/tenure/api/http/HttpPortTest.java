@@ -306,6 +306,15 @@ final class HttpPortTest {
     }
 
     @Test
+    void aNodeReportsItsLinks() {
+        ClusterWithPorts.await(
+                "a good link in the metrics",
+                () -> get(0, "/metrics").contains("\ntenure_network_peer_link_state{To=\"1\",state=\"good\"} 1\n"));
+        ClusterWithPorts.await(
+                "a good link in the overview", () -> get(0, "/cluster/regions").contains("\"link\":\"good\""));
+    }
+
+    @Test
     void aNodeWithoutMajorityIsAliveButNotReady() throws Exception {
         int leader = cluster.leader();
         int alone = cluster.follower();

@@ -23,7 +23,7 @@ final class HealthChoiceTest {
 
     HealthChoiceTest() {
         for (int node = 0; node < 4; node++) {
-            reports.put(node, new HealthReport(new HashMap<>(), 1_000_000, true));
+            reports.put(node, new HealthReport(new HashMap<>(), 1_000_000, true, false));
             for (int peer = 0; peer < 4; peer++) {
                 link(node, peer, LinkState.GOOD);
             }
@@ -55,6 +55,14 @@ final class HealthChoiceTest {
         assertThat(health.isHealthy(0)).isTrue();
         link(2, 0, LinkState.BAD);
         assertThat(health.isHealthy(0)).isFalse();
+    }
+
+    @Test
+    void aLinkFlapsOnlyIfBothEndsSaySo() {
+        link(2, 0, LinkState.FLAPPING);
+        assertThat(health.compare(1, 0)).isEqualTo(Standing.EQUAL);
+        link(0, 2, LinkState.FLAPPING);
+        assertThat(health.compare(1, 0)).isEqualTo(Standing.REACHES_MORE);
     }
 
     @Test
@@ -115,7 +123,7 @@ final class HealthChoiceTest {
         link(1, 2, LinkState.BAD);
         assertThat(List.of(choose(0), choose(5), choose(6), choose(7))).containsOnly(NOBODY);
         link(1, 2, LinkState.GOOD);
-        reports.put(2, new HealthReport(reports.get(2).links(), 0, false));
+        reports.put(2, new HealthReport(reports.get(2).links(), 0, false, false));
         assertThat(choose(8)).isEqualTo(NOBODY);
     }
 
@@ -128,6 +136,6 @@ final class HealthChoiceTest {
     }
 
     private void fsync(int node, long millis) {
-        reports.put(node, new HealthReport(reports.get(node).links(), millis * 1_000_000, true));
+        reports.put(node, new HealthReport(reports.get(node).links(), millis * 1_000_000, true, false));
     }
 }

@@ -17,7 +17,7 @@ final class LinkProbeTest {
     private long carriedBytes;
     private long bytesPerPing;
     private long queuedBytes;
-    private boolean isUplinkFull;
+    private boolean isExcused;
     private final LinkProbe probe = new LinkProbe(0, new LinkLoad(0, () -> carriedBytes, () -> queuedBytes));
 
     @BeforeEach
@@ -90,11 +90,11 @@ final class LinkProbeTest {
 
     @Test
     void aFullUplinkExcusesLatePongsButHealsNoLink() {
-        isUplinkFull = true;
+        isExcused = true;
         assertThat(after(10, 600)).isEqualTo(LinkState.GOOD);
-        isUplinkFull = false;
+        isExcused = false;
         after(3, 600);
-        isUplinkFull = true;
+        isExcused = true;
         after(20, 100);
         after(1, 600);
         assertThat(after(20, 100)).isEqualTo(LinkState.BAD);
@@ -111,7 +111,7 @@ final class LinkProbeTest {
     private LinkState after(int seconds, long roundTripMillis) {
         for (int i = 0; i < seconds; i++) {
             carriedBytes += bytesPerPing;
-            probe.onPong(now + roundTripMillis * MILLI, probe.ping(now).number(), isUplinkFull);
+            probe.onPong(now + roundTripMillis * MILLI, probe.ping(now).number(), isExcused);
             now += 1000 * MILLI;
         }
         return probe.state(now);
