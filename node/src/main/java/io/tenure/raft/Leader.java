@@ -4,7 +4,6 @@ import io.tenure.raft.lease.LeaderLease;
 import io.tenure.raft.lease.Lease;
 import io.tenure.raft.lease.OldLeaseWait;
 import io.tenure.raft.lease.Release;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -364,10 +363,8 @@ final class Leader implements RoleState {
 
     /** Returns the IDs of the followers that get pulses. */
     List<Integer> congestedFollowers() {
-        return Arrays.stream(followers.all())
-                .filter(replication::isCongested)
-                .map(follower -> follower.peer)
-                .toList();
+        return node.configuration()
+                .idsOf(member -> member.id() != node.self() && replication.isCongested(progressOf(member.id())));
     }
 
     /** Whether the follower has promised a lease within the last election timeout, if only to a pulse. */
