@@ -5,6 +5,9 @@
 #                                       asia-northeast1), gcp3us (us-east1, us-central1, us-west1), gcp5 (all of these), or
 #                                       a file like bench/src/main/resources/io/tenure/bench/measure/geo/gcp3.matrix
 #     [--with etcd]                     the same of etcd, which is installed if apt-get and the right to use it are there
+#     [--faults bulk,link]              a bulk writer on narrow links, and one cut link; give them --fault-seconds 20
+#     [--bulk-mbits N]                  the bandwidth of each link during the fault bulk; 20
+#     [--tls]                           Tenure's nodes and clients use TLS
 #     [--data DIR] [--jvm-options OPTIONS]   of the nodes
 #   bench/run-geo.sh --inventory FILE   on hosts that are reached by ssh, a node and a load client on each; FILE has a line
 #                                       a host: id region address [ssh-destination [ssh-port]] [priority=N]. Copies the jars into
@@ -140,6 +143,7 @@ while [ $# -gt 0 ]; do
       continue
       ;;
     *" --read-leases") case "${2:---}" in --*) set -- "$1" all "${@:2}" ;; esac ;;
+    *" --tls" | *" --bulk-mbits") fail "$1 needs --local" ;;
     *" --early-commit")
       early_commit=yes
       shift

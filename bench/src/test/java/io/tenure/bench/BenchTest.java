@@ -78,8 +78,12 @@ final class BenchTest {
                         + " --read-leases, --read-lease-prefix or --early-commit",
                 "geo --local gcp3 --faults holder | geo: the fault holder needs --read-leases",
                 "geo --local gcp3 --faults cuts | geo: matrix gcp3 cuts nothing; say what, with lines like: FROM > TO cut",
+                "geo --local gcp3 --bulk-mbits 0 | geo: --bulk-mbits must be at least 1",
+                "geo --local gcp3 --bulk-mbits 5 | geo: --bulk-mbits needs --faults bulk",
+                "geo --local gcp3 --tls --early-commit | geo: --tls cannot be combined with --read-leases,"
+                        + " --read-lease-prefix or --early-commit",
                 "geo --local gcp3 --faults x   | geo: there is no fault x; known are crash, silence, stop, transfer,"
-                        + " partition, cuts",
+                        + " partition, cuts, link, bulk, holder",
                 "geo --local gcp3 --leader x   | geo: --leader must be one of us-east1, europe-west1, asia-northeast1, not x",
                 "idle --profile wan            | idle: --profile must be one of [assignment, geo, lan], not wan",
                 "idle --node-jar none.jar      | idle: none.jar is missing; build it with: mvn package -DskipTests"

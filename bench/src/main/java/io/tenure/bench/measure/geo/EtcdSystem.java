@@ -195,6 +195,14 @@ final class EtcdSystem implements GeoSystem {
     }
 
     @Override
+    public long term() throws InterruptedException {
+        int id = regions.indexOf(leader());
+        return await(() -> status(id).orElse(null), "the leader's status")
+                .required("raftTerm")
+                .asLong();
+    }
+
+    @Override
     public void lead(String region) throws InterruptedException {
         await(
                 () -> {

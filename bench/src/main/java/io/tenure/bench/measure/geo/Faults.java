@@ -116,7 +116,8 @@ enum Faults implements Fault {
                     .filter(fault -> label(fault).equals(name.toLowerCase(Locale.ROOT)))
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException("there is no fault " + name + "; known are "
-                            + ALL.stream().map(Faults::label).collect(Collectors.joining(", ")))));
+                            + ALL.stream().map(Faults::label).collect(Collectors.joining(", ")) + ", "
+                            + String.join(", ", CutLink.NAME, BulkWriter.NAME, HolderCrash.NAME))));
         }
         return found;
     }

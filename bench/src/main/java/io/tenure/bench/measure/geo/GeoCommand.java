@@ -72,8 +72,18 @@ public final class GeoCommand implements Callable<Integer> {
             paramLabel = "A,B,...",
             split = ",",
             description =
-                    "of crash, silence, stop, transfer, partition, cuts; or none (all that the matrix knows). With --read-leases also holder (holder, crash)")
+                    "of crash, silence, stop, transfer, partition, cuts; or none (all that the matrix knows). With --read-leases also holder (holder, crash)."
+                            + " Only if named: link (one link is cut) and bulk (a bulk writer on narrow links)")
     private List<String> faultNames;
+
+    @Option(
+            names = "--bulk-mbits",
+            paramLabel = "N",
+            description = "Mbit/s of each link during the fault bulk (${DEFAULT-VALUE})")
+    private int bulkMegabits = 20;
+
+    @Option(names = "--tls", description = "Tenure's nodes and clients use TLS")
+    private boolean usesTls;
 
     @Option(
             names = "--fault-seconds",
@@ -122,6 +132,7 @@ public final class GeoCommand implements Callable<Integer> {
             throw usage("--leader must be one of " + String.join(", ", matrix.regions()) + ", not " + leader);
         }
         GeoPlan plan = plan(matrix);
+        checkLinkOptions(plan);
         Path target = Path.of(URI.create(GeoCommand.class
                         .getProtectionDomain()
                         .getCodeSource()
@@ -166,7 +177,7 @@ public final class GeoCommand implements Callable<Integer> {
             String home = home(matrix);
             tell("starting " + nodes.nodes() + " nodes");
             try (Wan wan = networkOf(matrix);
-                    TenureSystem system = new TenureSystem(wan, nodes, plan.holders(), plan.fastWrites())) {
+                    TenureSystem system = new TenureSystem(wan, nodes, plan.holders(), plan.fastWrites(), usesTls)) {
                 system.configure();
                 systems.add(new SystemRun(system, wan, plan, home, GeoCommand::tell).run());
             }
@@ -204,6 +215,20 @@ public final class GeoCommand implements Callable<Integer> {
         if (!goals.isEmpty()) {
             tell(goals.stream().filter(Goal::met).count() + " of " + goals.size() + " goals of " + subject
                     + " are met");
+        }
+    }
+
+    private void checkLinkOptions(GeoPlan plan) {
+        if (bulkMegabits < 1) {
+            throw usage("--bulk-mbits must be at least 1");
+        }
+        if (spec.commandLine().getParseResult().hasMatchedOption("--bulk-mbits")
+                && plan.faults().stream().noneMatch(BulkWriter.class::isInstance)) {
+            throw usage("--bulk-mbits needs --faults bulk");
+        }
+        if (usesTls && (!plan.holders().isEmpty() || plan.fastWrites().inUse())) {
+            // Their relays read each handshake to learn which node is calling.
+            throw usage("--tls cannot be combined with --read-leases, --read-lease-prefix or --early-commit");
         }
     }
 
@@ -289,14 +314,18 @@ public final class GeoCommand implements Callable<Integer> {
         if (name.equalsIgnoreCase(HolderCrash.NAME)) {
             return holderCrash(matrix);
         }
-        Fault fault = Faults.named(List.of(name)).get(0);
+        if (name.equalsIgnoreCase(BulkWriter.NAME)) {
+            return new BulkWriter(bulkMegabits);
+        }
+        boolean isLink = name.equalsIgnoreCase(CutLink.NAME);
+        Fault fault = isLink ? new CutLink() : Faults.named(List.of(name)).get(0);
         if ((!holders(matrix).isEmpty() || layout.fastWrites().inUse())
-                && (fault == Faults.PARTITION || fault == Faults.CUTS)) {
+                && (isLink || fault == Faults.PARTITION || fault == Faults.CUTS)) {
             // The client addresses in the log would lead around the cut; see TenureSystem.advertiseRelays.
             throw usage("the fault " + name
                     + " cannot be combined with --read-leases, --read-lease-prefix or --early-commit");
         }
-        if (!Faults.of(matrix).contains(fault)) {
+        if (!isLink && !Faults.of(matrix).contains(fault)) {
             throw new IllegalArgumentException(
                     "matrix " + matrix.name() + " cuts nothing; say what, with lines like: FROM > TO cut");
         }

@@ -47,6 +47,7 @@ final class GeoReport {
         results.systems().stream()
                 .filter(system -> !system.timelines().isEmpty())
                 .forEach(report::timelines);
+        report.bulkWriters();
         report.foot();
         return report.page;
     }
@@ -258,6 +259,37 @@ final class GeoReport {
             page.paragraph("What failed:");
             page.items(failures);
         }
+    }
+
+    private void bulkWriters() {
+        List<List<String>> rows = new ArrayList<>();
+        for (SystemResults system : results.systems()) {
+            system.timelines().stream()
+                    .filter(round -> round.bulk() != null)
+                    .forEach(round -> rows.add(bulkRow(system, round.bulk())));
+        }
+        if (!rows.isEmpty()) {
+            page.heading(2, "A bulk writer on narrow links");
+            page.paragraph("The rate counts acknowledged values. Each region's column is the median latency of its"
+                    + " small writes meanwhile, in milliseconds.");
+            List<String> head = new ArrayList<>(List.of("system", "MB/s", "of the link", "failed", "elections"));
+            head.addAll(trips.regions());
+            page.table(head, rows);
+        }
+    }
+
+    private List<String> bulkRow(SystemResults system, BulkWriter.Figures bulk) {
+        List<String> row = new ArrayList<>(List.of(
+                system.note().name(),
+                String.format(Locale.ROOT, "%.2f", bulk.bytesPerSecond() / 1e6),
+                Math.round(100 * bulk.linkShare()) + " %",
+                Long.toString(bulk.failed()),
+                Long.toString(bulk.elections())));
+        for (String region : trips.regions()) {
+            Double median = bulk.smallWriteMillis().get(region);
+            row.add(median == null ? "-" : millis(median));
+        }
+        return row;
     }
 
     /** Rounds of the same fault together, in the order in which they were first played. */

@@ -31,6 +31,9 @@ interface GeoSystem extends AutoCloseable {
     /** Waits until there is a leader; the region of its node. */
     String leader() throws InterruptedException;
 
+    /** Waits until there is a leader, and returns its term. */
+    long term() throws InterruptedException;
+
     /** Has the node in this region lead, and waits until it does. */
     void lead(String region) throws IOException, InterruptedException;
 

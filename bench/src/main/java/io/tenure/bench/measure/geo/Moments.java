@@ -16,7 +16,13 @@ record Moments(long begin, long strike, long struck, long mended, long end) {
     private static final double NANOS_PER_MILLI = 1e6;
 
     /** All that is told of a fault. */
-    Timeline timeline(String fault, String description, String leader, String nextLeader, List<Seen> regions) {
+    Timeline timeline(
+            String fault,
+            String description,
+            String leader,
+            String nextLeader,
+            List<Seen> regions,
+            BulkWriter.Figures bulk) {
         return new Timeline(
                 fault,
                 description,
@@ -26,7 +32,8 @@ record Moments(long begin, long strike, long struck, long mended, long end) {
                 (mended - strike) / NANOS_PER_MILLI,
                 (end - strike) / NANOS_PER_MILLI,
                 nextLeader,
-                regions);
+                regions,
+                bulk);
     }
 
     /**

@@ -42,6 +42,6 @@ record PlayedFault(String fault, String leader, String victim, long strike, long
         String description = fault.equals(HolderCrash.NAME)
                 ? new HolderCrash(victim).description()
                 : Faults.named(List.of(fault)).get(0).description();
-        return moments.timeline(fault, description, leader, next, seen);
+        return moments.timeline(fault, description, leader, next, seen, null);
     }
 }

@@ -5,6 +5,7 @@ import io.tenure.bench.load.TenureTarget;
 import io.tenure.bench.measure.geo.network.Wan;
 import io.tenure.bench.process.AllPorts;
 import io.tenure.bench.process.Await;
+import io.tenure.bench.process.ClusterCertificates;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.bench.process.ReadLeases;
@@ -57,6 +58,9 @@ final class TenureSystem implements GeoSystem {
     private final AllPorts ports;
     private final List<String> regions;
     private final ProcessCluster cluster;
+    /** Null without TLS. */
+    private final ClusterCertificates certificates;
+
     private final List<String> chosen = new ArrayList<>(SETTINGS);
     /** What clients of a region connect to. */
     private final Map<String, String> addresses = new HashMap<>();
@@ -64,7 +68,8 @@ final class TenureSystem implements GeoSystem {
     private final Map<Integer, Integer> peerRelayPorts = new HashMap<>();
 
     /** Starts the nodes. {@link #configure} gives read leases to those in the regions {@code holders}. */
-    TenureSystem(Wan wan, ClusterPlan plan, List<String> holders, FastWrites fastWrites) throws IOException {
+    TenureSystem(Wan wan, ClusterPlan plan, List<String> holders, FastWrites fastWrites, boolean usesTls)
+            throws IOException, InterruptedException {
         this.fastWrites = fastWrites;
         this.wan = wan;
         this.holders = holders;
@@ -92,7 +97,16 @@ final class TenureSystem implements GeoSystem {
         for (int id : cluster.ids()) {
             Files.writeString(hostsFile(plan, id), Wan.loopbackOf(id) + " localhost\n");
         }
+        certificates = usesTls ? new ClusterCertificates(plan) : null;
+        if (usesTls) {
+            certificates.secure(cluster);
+            chosen.add("TLS between all nodes and clients");
+        }
         cluster.startAll();
+    }
+
+    private TenureClient connectTo(String nodes) {
+        return certificates == null ? TenureClient.connect(nodes) : TenureClient.connect(nodes, certificates.root());
     }
 
     private static Path hostsFile(ClusterPlan plan, int id) {
@@ -213,8 +227,13 @@ final class TenureSystem implements GeoSystem {
     }
 
     @Override
+    public long term() throws InterruptedException {
+        return cluster.awaitLeader(PATIENCE).term();
+    }
+
+    @Override
     public void lead(String region) throws InterruptedException {
-        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
+        try (TenureClient client = connectTo(cluster.addresses())) {
             Await.await(
                     PATIENCE,
                     () -> leaderNow()
@@ -258,7 +277,7 @@ final class TenureSystem implements GeoSystem {
     }
 
     private TenureClient connectSdk(String region) throws IOException, InterruptedException {
-        TenureClient client = TenureClient.connect(ClientOptions.of(addressesFrom(region)));
+        TenureClient client = connectTo(addressesFrom(region));
         Await.await(
                 PATIENCE,
                 () -> isComplete(client.status()) ? Boolean.TRUE : null,

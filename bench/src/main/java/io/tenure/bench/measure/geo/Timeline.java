@@ -1,5 +1,6 @@
 package io.tenure.bench.measure.geo;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,6 +14,7 @@ import java.util.Optional;
  * @param endMillis until when it was watched
  * @param nextLeader region of the node that led just before it was mended; empty if none did
  * @param regions what clients of each region saw
+ * @param bulk null unless the fault was a bulk writer
  */
 record Timeline(
         String fault,
@@ -23,7 +25,8 @@ record Timeline(
         double mendedMillis,
         double endMillis,
         String nextLeader,
-        List<Seen> regions) {
+        List<Seen> regions,
+        @JsonInclude(JsonInclude.Include.NON_NULL) BulkWriter.Figures bulk) {
     /** Width of a {@link Step}. */
     static final double STEP_MILLIS = 100;
 

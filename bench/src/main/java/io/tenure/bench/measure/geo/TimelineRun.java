@@ -2,6 +2,7 @@ package io.tenure.bench.measure.geo;
 
 import io.tenure.bench.load.Latencies;
 import io.tenure.bench.load.Load;
+import io.tenure.bench.load.Median;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.measure.geo.Timeline.Seen;
 import io.tenure.bench.measure.geo.network.Wan;
@@ -11,7 +12,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** One fault, from the load before it to the whole cluster after it. */
@@ -77,12 +80,28 @@ final class TimelineRun {
                     seen.add(moments.seen(each.region, kind, each.operations, error));
                 }
             }
-            return moments.timeline(Faults.label(fault), fault.description(), leader, next, seen);
+            BulkWriter.Figures bulk =
+                    fault instanceof BulkWriter writer ? writer.figures(medianWriteMillis(moments)) : null;
+            return moments.timeline(Faults.label(fault), fault.description(), leader, next, seen, bulk);
         } finally {
             wan.restore();
             clients.forEach(each -> each.target.close());
             clients.clear();
         }
+    }
+
+    /** By region, of the successful writes that began during the fault. */
+    private Map<String, Double> medianWriteMillis(Moments moments) {
+        Map<String, Double> medians = new TreeMap<>();
+        for (Clients each : clients) {
+            double[] millis = each.operations.stream()
+                    .filter(call -> call.kind() == Operation.Kind.WRITE && call.outcome() == Operation.Outcome.OK)
+                    .filter(call -> call.invoke() >= moments.struck() && call.invoke() < moments.mended())
+                    .mapToDouble(call -> (call.returned() - call.invoke()) / 1e6)
+                    .toArray();
+            Median.of(millis).ifPresent(median -> medians.put(each.region, median));
+        }
+        return medians;
     }
 
     private static void pause(double seconds) throws InterruptedException {

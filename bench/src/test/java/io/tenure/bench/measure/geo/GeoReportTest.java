@@ -42,7 +42,7 @@ final class GeoReportTest {
             seen.add(seen(region, true, writeGap));
             seen.add(seen(region, false, 567));
         }
-        return new Timeline("crash", "it ends", "a", -2_000, 1, 6_000, 12_000, next, seen);
+        return new Timeline("crash", "it ends", "a", -2_000, 1, 6_000, 12_000, next, seen, null);
     }
 
     private GeoResults results() {
@@ -64,6 +64,15 @@ final class GeoReportTest {
                         note, "a", figures, List.of(timelines), List.of("it was late"), List.of(), FastWrites.OFF)),
                 List.of("etcd is left out"),
                 List.of());
+    }
+
+    @Test
+    void aBulkWriterGetsItsOwnTable() {
+        BulkWriter.Figures bulk = new BulkWriter.Figures(2_250_000, 0.9, 3, 1, Map.of("a", 410.0, "c", 520.0));
+        Timeline round = new Timeline("bulk", "it writes", "a", -2_000, 1, 6_000, 12_000, "a", List.of(), bulk);
+        assertThat(GeoReport.of(results(round), "geo.png").markdown())
+                .contains("| Tenure | 2.25 | 90 % | 3 | 1 | 410.0 | - | 520.0 |");
+        assertThat(GeoReport.of(results(), "geo.png").markdown()).doesNotContain("bulk writer");
     }
 
     @Test

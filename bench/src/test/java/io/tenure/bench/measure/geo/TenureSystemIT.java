@@ -21,7 +21,11 @@ final class TenureSystemIT {
                 "a a rtt=1\nb b rtt=1\nc c rtt=1\na b rtt=40\na c rtt=200\nb c rtt=40\n");
         try (Wan wan = new Wan(Matrix.of(matrix.toString()), 1);
                 TenureSystem system = new TenureSystem(
-                        wan, ClassArchive.plan(3, directory.resolve("nodes"), "geo"), List.of("c"), FastWrites.OFF)) {
+                        wan,
+                        ClassArchive.plan(3, directory.resolve("nodes"), "geo"),
+                        List.of("c"),
+                        FastWrites.OFF,
+                        false)) {
             system.configure();
             system.lead("a");
             // A client that began its search for the leader at a random address would take the detour in one of three

@@ -107,6 +107,21 @@ public final class Wan implements Surroundings, AutoCloseable {
         cut((from, to) -> to.equals(region), false);
     }
 
+    /** Nothing gets from either of these regions to the other, from nodes or from clients. */
+    public void cutBetween(String one, String other) {
+        cut((from, to) -> from.equals(one) && to.equals(other), true);
+    }
+
+    /** Limits what each node can send to each other node, until {@link #restore}. */
+    public void limitBandwidth(long bytesPerSecond) {
+        matrix.ways()
+                .forEach((way, usual) -> net.set(
+                        node(way.from()),
+                        node(way.to()),
+                        new LinkConditions(
+                                usual.delay(), usual.jitter(), bytesPerSecond, usual.meanLife(), usual.cut())));
+    }
+
     /** Nothing arrives on the ways that the matrix names for it; the ways back work. */
     public void cutOneWay() {
         for (Matrix.Way way : matrix.cuts()) {

@@ -57,6 +57,17 @@ final class WanTest {
     }
 
     @Test
+    void aCutLinkSeparatesOnlyItsTwoRegions() throws Exception {
+        try (Wan wan = new Wan(matrix, 1)) {
+            wan.cutBetween("a", "c");
+            assertArrives(port -> wan.openForNodes("a", "b", port));
+            assertArrives(port -> wan.openForClients("c", "b", port));
+            assertSilent(port -> wan.openForNodes("a", "c", port));
+            assertSilent(port -> wan.openForClients("c", "a", port));
+        }
+    }
+
+    @Test
     void aRegionCutOffWorksInside() throws Exception {
         try (Wan wan = new Wan(matrix, 1)) {
             wan.isolate("a");
