@@ -96,7 +96,8 @@ public final class ClientGateway implements Stage {
         this.queues = queues;
         this.replica = replica;
         this.ring = queues.requests();
-        this.reservations = new KeyReservations(queues, clock, limits, this::refuseAfterWaiting, this::onQueued);
+        this.reservations =
+                new KeyReservations(queues, access, clock, limits, this::refuseAfterWaiting, this::onQueued);
         this.limits = limits;
         this.validator = new RequestValidator(limits);
         this.localRead =
@@ -406,7 +407,7 @@ public final class ClientGateway implements Stage {
         if (!refuseForeignSession(
                 client, request.getId(), request.getTransaction().getSession())) {
             writes.beginFrame(leads(), confirmingNode);
-            writes.onTransaction(client, request, gate.usersVersion());
+            writes.onTransaction(client, request, gate.caller().identity(), gate.usersVersion());
         }
     }
 

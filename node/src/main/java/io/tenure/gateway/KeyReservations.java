@@ -8,6 +8,8 @@ import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.Reservation;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.security.Access;
+import io.tenure.security.Identity;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Stage;
 import io.tenure.storage.entry.KeyHash;
@@ -47,6 +49,7 @@ final class KeyReservations {
     private record Waiting(long ticket, BooleanSupplier offer) {}
 
     private final ClientQueues queues;
+    private final Access access;
     private final ClientRing ring;
     private final Clock clock;
     private final GatewayLimits limits;
@@ -70,9 +73,15 @@ final class KeyReservations {
      * whenever a transaction enters the ring.
      */
     KeyReservations(
-            ClientQueues queues, Clock clock, GatewayLimits limits, LongConsumer refuseAsBusy, LongConsumer onQueued) {
+            ClientQueues queues,
+            Access access,
+            Clock clock,
+            GatewayLimits limits,
+            LongConsumer refuseAsBusy,
+            LongConsumer onQueued) {
         this.onQueued = onQueued;
         this.queues = queues;
+        this.access = access;
         this.ring = queues.requests();
         this.clock = clock;
         this.limits = limits;
@@ -95,15 +104,16 @@ final class KeyReservations {
     }
 
     /** Queues a transaction, or delays it behind a reservation. Returns false if there is no capacity. */
-    boolean offerTransaction(long ticket, ClientRequest request, long usersVersion) {
+    boolean offerTransaction(long ticket, ClientRequest request, Identity user, long usersVersion) {
         TransactionRequest transaction = request.getTransaction();
         endAllIfWindowIsFull(transaction.getSession(), transaction.getNumber());
         if (transaction.getForScript() && transaction.hasReservation()) {
             if (active.containsKey(transaction.getReservation().getId())) {
-                return proceed(ticket, request, usersVersion);
+                return proceed(ticket, request, user, usersVersion);
             }
-            if (transaction.getReservation().getAction() == Reservation.Action.BEGIN) {
-                return begin(ticket, request, usersVersion);
+            if (transaction.getReservation().getAction() == Reservation.Action.BEGIN
+                    && transaction.getStepsList().stream().anyMatch(step -> mayReserve(user, step))) {
+                return begin(ticket, request, user, usersVersion);
             }
         }
         if (active.isEmpty() || transaction.getStepsList().stream().noneMatch(this::writesReservedKey)) {
@@ -120,22 +130,23 @@ final class KeyReservations {
         return isQueued;
     }
 
-    private boolean begin(long ticket, ClientRequest request, long usersVersion) {
+    private boolean begin(long ticket, ClientRequest request, Identity user, long usersVersion) {
         TransactionRequest read = request.getTransaction();
         if (waitingBytes > 0
                 || active.size() == RESERVATIONS_MAX
                 || read.getStepsList().stream().anyMatch(step -> isReserved(step.getKey()))) {
             return admit(read)
-                    && waitingScripts.add(new Waiting(ticket, () -> offerTransaction(ticket, request, usersVersion)));
+                    && waitingScripts.add(
+                            new Waiting(ticket, () -> offerTransaction(ticket, request, user, usersVersion)));
         }
         active.put(
                 read.getReservation().getId(),
                 new Active(read.getSession(), clock.nanoTime() + NANOS_MAX, new ArrayList<>()));
-        return proceed(ticket, request, usersVersion);
+        return proceed(ticket, request, user, usersVersion);
     }
 
     /** Queues a request of a script with a reservation, without delay so that scripts cannot deadlock. Returns false if the ring is full. */
-    private boolean proceed(long ticket, ClientRequest request, long usersVersion) {
+    private boolean proceed(long ticket, ClientRequest request, Identity user, long usersVersion) {
         if (!queue(ticket, request, usersVersion)) {
             return false;
         }
@@ -147,11 +158,16 @@ final class KeyReservations {
         List<Long> keyHashes = active.get(reservation.getId()).keyHashes();
         for (KeyStep step : request.getTransaction().getStepsList()) {
             long hash = KeyHash.of(step.getKey().toByteArray());
-            if (keyHashes.size() < Limits.KEYS_A_REQUEST_MAX && reservedKeyHashes.add(hash)) {
+            if (keyHashes.size() < Limits.KEYS_A_REQUEST_MAX && mayReserve(user, step) && reservedKeyHashes.add(hash)) {
                 keyHashes.add(hash);
             }
         }
         return true;
+    }
+
+    /** A user who may only read a key must not be able to delay its writers. */
+    private boolean mayReserve(Identity user, KeyStep step) {
+        return access.refusal(user, visitor -> visitor.writes(step.getKey())) == null;
     }
 
     private boolean writesReservedKey(KeyStep step) {

@@ -2,6 +2,7 @@ package io.tenure.gateway;
 
 import io.tenure.model.status.Published;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.security.Identity;
 
 /** Counts, traces and queues the writes that have been validated and authorized. Confined to the network thread. */
 final class WriteIntake {
@@ -56,7 +57,7 @@ final class WriteIntake {
         }
     }
 
-    void onTransaction(GatewayClient client, ClientRequest request, long usersVersion) {
+    void onTransaction(GatewayClient client, ClientRequest request, Identity user, long usersVersion) {
         if (leads) {
             client.writes++;
             meter.onTransaction(request.getTransaction());
@@ -64,7 +65,7 @@ final class WriteIntake {
         }
         long ticket = admit(client, request.getId(), usersVersion);
         if (ticket != Tickets.NONE) {
-            backpressure.afterOffer(client, ticket, reservations.offerTransaction(ticket, request, usersVersion));
+            backpressure.afterOffer(client, ticket, reservations.offerTransaction(ticket, request, user, usersVersion));
         }
     }
 

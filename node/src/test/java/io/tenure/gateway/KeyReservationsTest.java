@@ -13,6 +13,10 @@ import io.tenure.protocol.proto.Reservation.Action;
 import io.tenure.protocol.proto.SetRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.protocol.proto.UserRecord;
+import io.tenure.security.Caller;
+import io.tenure.security.SessionIds;
+import io.tenure.security.TestUsers;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -100,6 +104,40 @@ final class KeyReservationsTest {
                 .setReservation(Reservation.newBuilder().setId(2)));
         set("other", "v");
         assertThat(passed()).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void aUserWhoMayOnlyReadDelaysNoWrite() {
+        reserveAs(TestUsers.READER.toBuilder(), "app/a");
+        set("app/a", "v");
+        set("k", "v");
+        script(1, Action.END, "k");
+        assertThat(passed()).containsExactly(1L, 2L, 4L, 3L);
+    }
+
+    @Test
+    void aUserReservesOnlyTheKeysThatItMayWrite() {
+        reserveAs(TestUsers.READER.toBuilder().addWritePrefixes(ByteString.copyFromUtf8("own/")), "app/a", "own/a");
+        set("own/a", "v");
+        set("app/a", "v");
+        assertThat(passed()).containsExactly(1L, 3L);
+    }
+
+    private void reserveAs(UserRecord.Builder rights, String... keys) {
+        UserRecord user = rights.setScripts(true).build();
+        node.users = TestUsers.table(0, user);
+        TransactionRequest.Builder read = TransactionRequest.newBuilder()
+                .setSession(SessionIds.of(1, 4, 1))
+                .setNumber(1)
+                .setForScript(true)
+                .setReservation(Reservation.newBuilder().setId(2));
+        for (String key : keys) {
+            read.addSteps(transaction(StepKind.GET, key).getSteps(0));
+        }
+        Caller caller = new Caller(Caller.Port.CLIENT, "test", TestUsers.identityOf(user));
+        node.gateway.onRequest(
+                node.gateway.connect(caller, connection),
+                ClientRequest.newBuilder().setTransaction(read).build());
     }
 
     @Test

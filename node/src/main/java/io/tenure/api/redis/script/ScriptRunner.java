@@ -121,7 +121,7 @@ public final class ScriptRunner {
 
     private void route(Submission submission, boolean isStarving) {
         if (submission.mayBeHandedOver
-                && (isStarving || hotKeys.containsAny(submission.keys, clock.nowNanos()))
+                && (isStarving || (hotKeys.containsAny(submission.keys, clock.nowNanos()) && !submission.isReadOnly()))
                 && !node.cluster().leads()) {
             handOver(submission);
         } else {
@@ -137,7 +137,7 @@ public final class ScriptRunner {
                 clock.millisUntil(submission.deadlineNanos) < node.limits().timeoutMillis() / 3 * 2;
         boolean isStarving = submission.conflicts >= CONFLICTS_MAX || isShortOfTime;
         // A follower's reservation delays other writes for a round trip longer, so it is the last resort.
-        submission.reservesKeys |= isStarving || node.cluster().leads();
+        submission.reservesKeys |= isStarving || (node.cluster().leads() && !submission.isReadOnly());
         submission.mayBeHandedOver &= submission.killed.isEmpty();
         route(submission, isStarving);
     }

@@ -111,6 +111,11 @@ final class Submission {
         }
     }
 
+    /** Whether it has only scripts that cannot write, such as those of EVAL_RO. */
+    boolean isReadOnly() {
+        return request.getPartsList().stream().allMatch(part -> part.getScript().getReadOnly());
+    }
+
     boolean hasReplied() {
         return hasReplied;
     }

@@ -119,6 +119,17 @@ final class ScriptRunnerTest {
     }
 
     @Test
+    void aReadOnlyScriptReservesNothingUntilItStarves() throws Exception {
+        CompletableFuture<ScriptReply> reply = submit(Identity.ROOT, "k readonly");
+        for (int conflict = 0; conflict < ScriptRunner.CONFLICTS_MAX; conflict++) {
+            assertThat(List.of(serveRead(), serveRead())).noneMatch(TransactionRequest::hasReservation);
+            answer(next(), judged(false));
+        }
+        assertThat(serveRead().hasReservation()).isTrue();
+        assertThat(reply).isNotDone();
+    }
+
+    @Test
     void aKilledScriptDoesNotRunAgainAfterAConflict() throws Exception {
         CompletableFuture<ScriptReply> reply = submit(Identity.ROOT, "+k other kill");
         serveRead();
@@ -329,7 +340,9 @@ final class ScriptRunnerTest {
                 .addExpectedKeys(KEY)
                 .setTimeoutMillis(TIMEOUT_MILLIS)
                 .addParts(ScriptPart.newBuilder()
-                        .setScript(ScriptCall.newBuilder().setText(ByteString.copyFromUtf8(script))))
+                        .setScript(ScriptCall.newBuilder()
+                                .setText(ByteString.copyFromUtf8(script))
+                                .setReadOnly(script.endsWith("readonly"))))
                 .build();
     }
 
