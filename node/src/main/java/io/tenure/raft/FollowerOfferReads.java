@@ -17,6 +17,7 @@ final class FollowerOfferReads {
     private final OfferWaits<Long> waits;
     private OfferedEntries entries;
     private long term;
+    private boolean isParsing;
 
     FollowerOfferReads(NodeState node) {
         this.node = node;
@@ -42,8 +43,15 @@ final class FollowerOfferReads {
     /** Completes or fails the reads that need wait no longer. The log is known to match the leader's up to {@code verifiedIndex}. */
     void finishTurn(long verifiedIndex) {
         followTerm();
+        isParsing = false;
         while (!unverified.isEmpty()) {
             if (unverified.peek().offeredIndex <= Math.max(verifiedIndex, node.commitIndex())) {
+                Unverified read = unverified.peek();
+                isParsing =
+                        read.keyHash != Entry.NO_KEY && entries.publish(node.commitIndex(), read.offeredIndex, false);
+                if (isParsing) {
+                    break;
+                }
                 awaitKey(unverified.remove());
             } else if (node.now - unverifiedDeadlineNanos() >= 0) {
                 fail(unverified.remove());
@@ -59,8 +67,11 @@ final class FollowerOfferReads {
         }
     }
 
-    /** Returns when the oldest read times out. */
+    /** Returns when the oldest read times out, or requests another turn at once to go on parsing. */
     long wakeAtNanos() {
+        if (isParsing) {
+            return node.now + 1;
+        }
         return Math.min(waits.wakeAtNanos(), unverified.isEmpty() ? Long.MAX_VALUE : unverifiedDeadlineNanos());
     }
 
@@ -71,7 +82,6 @@ final class FollowerOfferReads {
     private void awaitKey(Unverified read) {
         long index = read.offeredIndex;
         if (read.keyHash != Entry.NO_KEY) {
-            entries.publish(node.commitIndex(), index);
             index = Math.min(index, entries.keys().indexOf(read.keyHash));
         }
         if (index <= node.commitIndex() && read.sinceNanos == node.now) {

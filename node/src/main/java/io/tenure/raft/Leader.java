@@ -86,6 +86,7 @@ final class Leader implements RoleState {
         long diskAt = node.durability.isIdle() ? diskCheckDueNanos : node.diskHealthyUntilNanos() + 1;
         long wakeAt = Math.min(Math.min(heartbeatDueNanos, failsAt), Math.min(wait.endsAtNanos(), diskAt));
         wakeAt = Math.min(wakeAt, Math.min(notice.dueNanos(), reads.wakeAtNanos()));
+        wakeAt = Math.min(wakeAt, offers.wakeAtNanos());
         wakeAt = Math.min(
                 wakeAt, Math.min(commitWatchdog.dueNanos(), holders.grants().wakeAtNanos()));
         for (Progress follower : followers.all()) {

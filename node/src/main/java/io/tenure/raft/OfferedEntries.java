@@ -4,8 +4,11 @@ import io.tenure.raft.lease.OfferedKeys;
 
 /** Fills {@link OfferedKeys} from the log. An instance is valid for one term, in which the recorded entries do not change. */
 final class OfferedEntries {
-    /** The most bytes of transactions that one call parses for their keys. More would delay heartbeats. */
-    private static final long PARSED_BYTES_MAX = 32 << 10;
+    /** A call ends once it has parsed so many bytes of transactions for their keys. More would delay heartbeats. */
+    private static final long STEP_BYTES = 32 << 10;
+
+    /** A longer transaction is not parsed at all. */
+    private static final long ENTRY_BYTES_MAX = 256 << 10;
 
     /** Keeps collisions rare with as many keys in flight as a lease can have in limbo. A node has 65,536 slots. */
     private static final int SLOTS_PER_KEY = 8;
@@ -21,25 +24,37 @@ final class OfferedEntries {
         return keys;
     }
 
-    /** Publishes the keys of the entries up to {@code offeredIndex}, except for those up to {@code visibleIndex}, which all reads reflect. */
-    void publish(long visibleIndex, long offeredIndex) {
+    /**
+     * Publishes the keys of the entries up to {@code offeredIndex}, except for those up to {@code visibleIndex}, which
+     * all reads reflect. {@link OfferedKeys#lastIndex} then shows how far it has come.
+     *
+     * @param mayStop whether to stop before a transaction that is too long to parse, which otherwise counts for all keys
+     * @return whether it needs another call in the next turn
+     */
+    boolean publish(long visibleIndex, long offeredIndex, boolean mayStop) {
         if (offeredIndex <= keys.lastIndex()) {
-            return;
+            return false;
         }
-        if (keys.lastIndex() == 0) {
+        if (keys.equals(OfferedKeys.NONE)) {
             keys = new OfferedKeys(SLOTS_PER_KEY * Integer.highestOneBit(node.parameters.limboKeysMax()));
         }
         long parsedBytes = 0;
-        for (long index = Math.max(visibleIndex, keys.lastIndex()) + 1; index <= offeredIndex; index++) {
+        long index = Math.max(visibleIndex, keys.lastIndex()) + 1;
+        for (; index <= offeredIndex && parsedBytes < STEP_BYTES; index++) {
             Entry entry = node.log.entry(index);
             if (entry.keyHash() == Entry.MANY_KEYS) {
+                boolean isTooLong = entry.length() > ENTRY_BYTES_MAX;
+                if (isTooLong && mayStop) {
+                    break;
+                }
                 parsedBytes += entry.length();
-                addMany(parsedBytes <= PARSED_BYTES_MAX ? entry.keyHashes() : new long[0], index);
+                addMany(isTooLong ? new long[0] : entry.keyHashes(), index);
             } else if (entry.keyHash() != Entry.NO_KEY) {
                 keys.add(entry.keyHash(), index);
             }
         }
-        keys.publish(offeredIndex);
+        keys.publish(Math.min(index - 1, offeredIndex));
+        return index <= offeredIndex && parsedBytes >= STEP_BYTES;
     }
 
     /** An entry without known keys counts for all keys. */

@@ -23,6 +23,8 @@ final class Offers {
     /** The last change of the members, the users or the format that the search has found. */
     private long administrativeIndex;
 
+    private boolean isParsing;
+
     Offers(NodeState node, Followers followers, ReadHolders holders) {
         this.node = node;
         this.followers = followers;
@@ -61,22 +63,36 @@ final class Offers {
 
     /** Sends the offers that have become possible. Called once per turn, after the entries have been sent. */
     void send() {
+        isParsing = false;
         if (wantedIndex <= node.commitIndex() || !areAllowed()) {
             return;
         }
         long syncedIndex = Math.min(wantedIndex, node.durability.durableIndex());
         long highest = 0;
         for (Progress follower : followers.all()) {
-            long index = holders.offerable(follower.peer, syncedIndex);
-            if (index > Math.max(follower.offeredIndex, node.commitIndex()) && follower.isReachable()) {
+            highest = Math.max(highest, nextOffer(follower, syncedIndex));
+        }
+        // Readers learn of the keys first, and no offer passes an entry whose keys they do not know.
+        isParsing = entries.publish(node.commitIndexForFollowers(), highest, true);
+        for (Progress follower : followers.all()) {
+            long index = nextOffer(follower, Math.min(syncedIndex, keys().lastIndex()));
+            if (index > 0) {
                 follower.offeredIndex = index;
-                highest = Math.max(highest, index);
                 node.send(follower.peer, new Message.Synced(node.term(), index, true));
                 node.earlyCommits.onOffer();
             }
         }
-        // The messages leave after this turn, so readers learn of the keys first.
-        entries.publish(node.commitIndexForFollowers(), highest);
+    }
+
+    /** Returns the new index that this follower can be offered, or 0. */
+    private long nextOffer(Progress follower, long syncedIndex) {
+        long index = holders.offerable(follower.peer, syncedIndex);
+        return index > Math.max(follower.offeredIndex, node.commitIndex()) && follower.isReachable() ? index : 0;
+    }
+
+    /** Requests another turn at once if an offer waits only for the keys of its entries. */
+    long wakeAtNanos() {
+        return isParsing ? node.now + 1 : Long.MAX_VALUE;
     }
 
     /** An offered entry that no majority can store would block the reads of its keys. */

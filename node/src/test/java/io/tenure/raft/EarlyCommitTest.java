@@ -64,15 +64,50 @@ final class EarlyCommitTest {
     }
 
     @Test
-    void aTransactionCountsForEachOfItsKeysOrIfItIsLongForAll() {
-        leader.turn(new Input.Propose(100, transaction("1")), new Input.Offer(2));
+    void longTransactionsAreOfferedInStepsAndCountOnlyForTheirKeys() {
+        Entry large = transaction("1".repeat(40_000));
+        leader.turn(new Input.Propose(100, large), new Input.Propose(101, large), new Input.Offer(3));
+        leader.advanceMillis(1);
         assertThat(List.of("a", "b", "c"))
                 .map(key -> leader.raft().offeredKeys().indexOf(KeyHash.of(key)))
-                .containsExactly(2L, 2L, 0L);
-        leader.turn(new Input.Propose(101, transaction("1".repeat(40_000))), new Input.Offer(3));
-        assertThat(List.of("a", "b", "c"))
-                .map(key -> leader.raft().offeredKeys().indexOf(KeyHash.of(key)))
-                .containsOnly(3L);
+                .containsExactly(3L, 3L, 0L);
+        assertThat(leader.sentOf(Message.Synced.class))
+                .map(Message.Synced::index)
+                .containsExactly(2L, 2L, 3L, 3L);
+    }
+
+    @Test
+    void noOfferPassesATransactionThatIsTooLongToParse() {
+        leader.turn(new Input.Applied(1), new Input.Propose(100, transaction("1".repeat(300_000))));
+        writeAndOffer("x");
+        assertThat(leader.sentOf(Message.Synced.class)).isEmpty();
+        acknowledge(2);
+        leader.turn(new Input.Applied(2));
+        assertThat(leader.sentOf(Message.Synced.class)).containsOnly(new Message.Synced(0, 3, true));
+        assertThat(leader.raft().offeredKeys().indexOf(KeyHash.of("c"))).isZero();
+    }
+
+    @Test
+    void aFollowerServesOtherKeysBehindLongTransactions() {
+        TestNode follower = followerWithAWrite(5);
+        Entry large = transaction("1".repeat(40_000));
+        follower.receive(0, Peers.append(0, new EntryId(2, 0), 1, large, large, large, Lines.set("y", "1", 0)));
+        readAt(follower, 100, "y", 6);
+        readAt(follower, 101, "c", 6);
+        follower.advanceMillis(1);
+        assertThat(follower.ready).map(Output.Ready::ticket).containsExactly(101L);
+    }
+
+    /** A leader of version 0.3.0 offers such a transaction. */
+    @Test
+    void atAFollowerATransactionThatIsTooLongToParseCountsForAllKeys() {
+        TestNode follower = followerWithAWrite(5);
+        follower.receive(0, Peers.append(0, new EntryId(2, 0), 1, transaction("1".repeat(300_000))));
+        readAt(follower, 100, "c", 3);
+        follower.advanceMillis(1);
+        assertThat(follower.ready).isEmpty();
+        follower.receive(0, Peers.append(0, new EntryId(3, 0), 3));
+        assertThat(follower.ready).containsExactly(new Output.Ready(100, 3));
     }
 
     @Test
@@ -152,7 +187,7 @@ final class EarlyCommitTest {
     }
 
     private static TestNode leaderOf(int voters) {
-        TestNode elected = Peers.elect(TestNode.of(0, Tuning.of(voters)), 1);
+        TestNode elected = Peers.elect(TestNode.of(0, Tuning.of(voters).uncommittedBytesMax(1 << 20)), 1);
         Peers.ackLast(elected, 1);
         assertThat(elected.raft().commitIndex()).isEqualTo(1);
         return elected;

@@ -91,7 +91,7 @@ final class OfferedWrites {
         parsedIndex = Math.max(parsedIndex, raft.commitIndex());
         while (parsedIndex < offeredIndex && written.size() < KEYS_MAX && bytes < PARSED_BYTES_MAX) {
             Entry entry = raft.log().entry(++parsedIndex);
-            if (entry.length() > LineParser.STEP_BYTES) {
+            if (entry.length() > PARSED_BYTES_MAX) {
                 written.add(new Written(parsedIndex, null));
                 continue;
             }

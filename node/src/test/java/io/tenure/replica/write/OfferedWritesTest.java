@@ -27,8 +27,10 @@ final class OfferedWritesTest {
     }
 
     @Test
-    void aLongEntryCountsForEveryRange() {
-        long index = leader.write("a", 40_000);
+    void onlyAVeryLongEntryCountsForEveryRange() {
+        leader.write("a", 40_000);
+        assertThat(awaitedBy("c", "d")).isZero();
+        long index = leader.write("a", 300_000);
         leader.write("b", 1);
         assertThat(awaitedBy("c", "d")).isEqualTo(index);
     }
