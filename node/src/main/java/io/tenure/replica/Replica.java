@@ -158,7 +158,7 @@ public final class Replica {
                         raft,
                         upgrade,
                         settings,
-                        storage.foundsFormat4,
+                        storage.founding,
                         published.placement,
                         dependencies.random(),
                         known::statedAddress),

@@ -99,7 +99,7 @@ final class ReplicaStorage {
     private ClusterState lastAppliedCluster = ClusterState.NONE;
 
     /** Whether the settings ask for format 4, and already did when this node founded the cluster. */
-    final boolean foundsFormat4;
+    final FoundingMark founding;
 
     final Applier applier;
     final Stage log;
@@ -139,11 +139,9 @@ final class ReplicaStorage {
         sessions = new SessionTable(limits.sessionsMax(), limits.requestWindow(), memory.requestIdsMax());
 
         Replay replay = new Replay(sessions, store, applier, dependencies.background());
-        FoundingMark mark = settings.dataFormat() < Format.FOURTH
-                ? null
-                : new FoundingMark(dependencies.disk(), settings.nodeFolder());
+        founding = new FoundingMark(dependencies.disk(), settings.nodeFolder(), settings.dataFormat() >= Format.FOURTH);
         journal = replay.openJournal(settings, dependencies);
-        foundsFormat4 = mark != null && mark.markIfNew();
+        founding.markIfNew();
         if (files.configuration().exists()) {
             files.members().learn(members.founding().founders());
         }
@@ -268,6 +266,7 @@ final class ReplicaStorage {
                         afterDisk(queues.repairs::answer),
                         formats,
                         files.formats(),
+                        founding,
                         published.members::get,
                         files.configuration()),
                 new LogAgent.Keys(queues.time, files.time(), history, afterDisk(history::answer)),

@@ -15,7 +15,11 @@ import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.protocol.proto.TransferRequest;
+import io.tenure.raft.Message;
 import io.tenure.raft.Raft;
+import io.tenure.storage.format.MembersFile;
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -104,6 +108,30 @@ final class FourthFormatTest {
         cluster.shakeHands();
         cluster.passMillis(1000);
         assertFormat(4);
+    }
+
+    @Test
+    void aLateFounderDoesNotUpgradeAClusterThatBeganWithoutIt() throws IOException {
+        for (int id = 0; id < 2; id++) {
+            Settings settings = settings(id, "");
+            cluster.disk(id).createDirectory(settings.nodeFolder());
+            new MembersFile(cluster.disk(id), settings.nodeFolder(), id)
+                    .recordEmpty(settings.memberIds(), "node.yaml", List.of(2));
+            cluster.start(settings);
+        }
+        cluster.settle();
+        cluster.filter((from, to, message) -> from == 2 || !(message instanceof Message.RequestVote));
+        for (int boot = 0; boot < 2; boot++) {
+            cluster.start(settings(2, "dataFormat: 4"));
+            cluster.shakeHands();
+            cluster.passMillis(1000);
+            cluster.ask(ClientRequest.newBuilder()
+                    .setTransfer(TransferRequest.newBuilder().setTarget(2)));
+            cluster.passMillis(5000);
+            assertThat(cluster.leader()).isEqualTo(2);
+            assertFormat(1);
+            cluster.stop(2);
+        }
     }
 
     @Test

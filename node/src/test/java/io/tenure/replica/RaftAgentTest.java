@@ -53,11 +53,13 @@ import io.tenure.replica.write.PendingRequests;
 import io.tenure.replica.write.ReplicaState;
 import io.tenure.security.SessionIds;
 import io.tenure.security.Users;
+import io.tenure.server.warmup.MemoryDisk;
 import io.tenure.stage.Inbox;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.entry.Operation;
+import io.tenure.storage.format.FoundingMark;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -408,7 +410,13 @@ final class RaftAgentTest {
                 new AdminRequests(
                         raft,
                         new MemberRequests(
-                                raft, upgrade, settings, false, published.placement, new SplittableRandom(1), id -> ""),
+                                raft,
+                                upgrade,
+                                settings,
+                                new FoundingMark(new MemoryDisk(), "data", false),
+                                published.placement,
+                                new SplittableRandom(1),
+                                id -> ""),
                         new UserRequests(raft, state.userLines(), upgrade, clock::get, true),
                         new ConsistencyCheck(
                                 settings,

@@ -20,6 +20,7 @@ import io.tenure.raft.Role;
 import io.tenure.raft.lease.KeyPrefixes;
 import io.tenure.storage.entry.ConfigurationText;
 import io.tenure.storage.entry.Format;
+import io.tenure.storage.format.FoundingMark;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +48,7 @@ public final class MemberRequests {
 
     private final boolean strictLease;
     private final int formatInSettings;
-    private final boolean foundsFormat4;
+    private final FoundingMark founding;
     private final List<Settings.Member> listed;
     private final IntFunction<String> statedAddress;
 
@@ -56,15 +57,18 @@ public final class MemberRequests {
 
     private boolean hasWarnedOfFormat;
 
+    /** The first term in which this process has had a vote on record. */
+    private long firstVoteTerm = Long.MAX_VALUE;
+
     /**
-     * Only with {@code foundsFormat4} may the settings upgrade the format.
+     * Only with a confirmed {@code founding} may the settings upgrade the format.
      * {@code random} draws the cluster UID. {@code statedAddress} returns the peer address in a member's handshake, or the empty string.
      */
     public MemberRequests(
             Raft raft,
             FormatUpgrade upgrade,
             Settings settings,
-            boolean foundsFormat4,
+            FoundingMark founding,
             PlacementState placement,
             RandomGenerator random,
             IntFunction<String> statedAddress) {
@@ -73,7 +77,7 @@ public final class MemberRequests {
         this.placement = placement;
         strictLease = settings.strictLease();
         formatInSettings = settings.dataFormat();
-        this.foundsFormat4 = foundsFormat4;
+        this.founding = founding;
         holdersInSettings = settings.members().stream()
                 .filter(Settings.Member::readLease)
                 .collect(Collectors.toMap(Settings.Member::id, Settings.Member::readLeasePrefixes));
@@ -145,14 +149,29 @@ public final class MemberRequests {
 
     /** On the leader, takes the next step toward the format and the read leases that its settings ask for. */
     public void applySettings(Consumer<Input> step) {
+        if (upgrade.appliedFormat() < formatInSettings && !founding.isConfirmed()) {
+            confirmFounding();
+        }
         if (upgrade.appliedFormat() < formatInSettings && raft.role() == Role.LEADER && obstacleToFourth() == null) {
-            if (!foundsFormat4) {
+            if (!founding.isConfirmed()) {
                 warnOfIgnoredFormat();
             } else if (upgrade.membersBehind(Format.FOURTH).isEmpty()) {
                 upgrade.beginFourth(step, "the settings");
             }
         }
         applyReadLeases(step);
+    }
+
+    /** A node whose first vote came after the term of the first entry has found a cluster that began without it. */
+    private void confirmFounding() {
+        if (raft.votedFor() >= 0) {
+            firstVoteTerm = Math.min(firstVoteTerm, raft.currentTerm());
+        }
+        if (raft.log().base().index() == 0
+                && raft.log().lastIndex() > 0
+                && firstVoteTerm <= raft.log().term(1)) {
+            founding.confirm();
+        }
     }
 
     private void warnOfIgnoredFormat() {

@@ -4,37 +4,79 @@ import io.tenure.storage.disk.Disk;
 import java.io.IOException;
 
 /**
- * An empty file that marks a data directory which a founding member created with {@code dataFormat: 4}. The upgrade must wait for all
- * members, and meanwhile the cluster may take writes and restart. Without the mark, it could then not be told from an older cluster, which a
- * setting must never upgrade. A lost mark only leaves the upgrade to the operator. The methods throw {@link StorageException} if the disk fails.
+ * An empty file that shows that this node founded its cluster with {@code dataFormat: 4}. The upgrade must wait for all
+ * members, and meanwhile the cluster may take writes and restart. Without the mark, it could then not be told from an
+ * older cluster, which a setting must never upgrade. A new directory may belong to an older cluster too, so the mark
+ * has a provisional name until the node has voted in the first election. A lost mark only leaves the upgrade to the
+ * operator. The methods throw {@link StorageException} if the disk fails.
  */
 public final class FoundingMark {
     private final Disk disk;
     private final String directory;
+    private final boolean isWanted;
     private final boolean isNewDirectory;
+    private volatile boolean isProvisional;
+    private volatile boolean isConfirmed;
 
-    /** Call it before recovery initializes the directory. A join, a rejoin or a restore has already done that. */
-    public FoundingMark(Disk disk, String directory) {
+    /**
+     * Call it before recovery initializes the directory. A join, a rejoin or a restore has already done that.
+     *
+     * @param isWanted whether the settings ask for format 4
+     */
+    public FoundingMark(Disk disk, String directory, boolean isWanted) {
         this.disk = disk;
         this.directory = directory;
+        this.isWanted = isWanted;
         try {
-            isNewDirectory = !PendingJoin.isOfMember(disk, directory);
+            isNewDirectory = isWanted && !PendingJoin.isOfMember(disk, directory);
         } catch (IOException e) {
             throw StorageException.unusable(directory, e);
         }
     }
 
-    /** Marks the directory if this start has initialized it, and returns whether it has the mark. */
-    public boolean markIfNew() {
-        String path = directory + "/founded-for-format-4";
+    /** Marks the directory provisionally if this start has initialized it, and reads the mark. */
+    public void markIfNew() {
         try {
             if (isNewDirectory) {
-                disk.open(path).close();
+                disk.open(provisionalPath()).close();
                 disk.syncDirectory(directory);
             }
-            return disk.exists(path);
+            isProvisional = isWanted && disk.exists(provisionalPath());
+            isConfirmed = isWanted && disk.exists(confirmedPath());
         } catch (IOException e) {
             throw StorageException.unusable(directory, e);
         }
+    }
+
+    /** Notes that this node has voted in the cluster's first election. Any thread may call it. */
+    public void confirm() {
+        if (isProvisional) {
+            isConfirmed = true;
+        }
+    }
+
+    /** Whether the settings may upgrade the cluster. Any thread may call it. */
+    public boolean isConfirmed() {
+        return isConfirmed;
+    }
+
+    /** Whether {@link #store} is due. */
+    public boolean isUnstored() {
+        return isProvisional && isConfirmed;
+    }
+
+    /** Makes the confirmation durable. Only the log stage may call it. */
+    public void store() throws IOException {
+        disk.rename(provisionalPath(), confirmedPath());
+        isProvisional = false;
+        disk.syncDirectory(directory);
+    }
+
+    private String provisionalPath() {
+        return directory + "/created-for-format-4";
+    }
+
+    private String confirmedPath() {
+        return directory + "/founded-for-format-4";
     }
 }

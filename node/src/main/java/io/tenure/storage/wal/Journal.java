@@ -15,6 +15,7 @@ import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.FormatUpgrades;
 import io.tenure.storage.format.FormatsFile;
+import io.tenure.storage.format.FoundingMark;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.LogStart;
 import io.tenure.storage.format.Metadata;
@@ -234,6 +235,16 @@ public final class Journal implements AutoCloseable {
         if (!allowed.equals(file.stored())) {
             writeUnlessFull("record the formats of the peers", () -> {
                 file.write(allowed);
+                return metadata;
+            });
+        }
+    }
+
+    /** Records that this node has founded the cluster. If the disk is full, the next call tries again. */
+    void recordFounding(FoundingMark mark) {
+        if (mark.isUnstored()) {
+            writeUnlessFull("record the founding of the cluster", () -> {
+                mark.store();
                 return metadata;
             });
         }

@@ -19,6 +19,7 @@ import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
 import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.FormatsFile;
+import io.tenure.storage.format.FoundingMark;
 import io.tenure.storage.format.StateFiles;
 import io.tenure.storage.format.TimeFile;
 import java.util.ArrayList;
@@ -140,6 +141,7 @@ public final class LogAgent implements Stage {
             Consumer<PeerRepairs.Answer> answered,
             MemberFormats formats,
             FormatsFile formatsFile,
+            FoundingMark founding,
             Supplier<MemberView> members,
             ConfigurationFile configurationFile) {}
 
@@ -213,6 +215,7 @@ public final class LogAgent implements Stage {
     }
 
     private void recordPeers() {
+        journal.recordFounding(peers.founding());
         journal.recordFormats(peers.formatsFile(), peers.formats().ofPeers());
         List<KnownPeer> known = peers.known().get();
         if (!known.equals(journal.storedPeers())) {

@@ -34,6 +34,7 @@ import io.tenure.storage.entry.IndexRecord;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.FormatsFile;
+import io.tenure.storage.format.FoundingMark;
 import io.tenure.storage.format.TimeFile;
 import io.tenure.storage.snapshot.SnapshotFileTest;
 import java.io.IOException;
@@ -76,6 +77,7 @@ final class DiskFullTest {
                         answer -> {},
                         new MemberFormats(2, Map.of(), () -> {}),
                         new FormatsFile(disk, DIRECTORY),
+                        new FoundingMark(disk, DIRECTORY, false),
                         () -> MemberView.of(Configuration.ofVoters(List.of(0))),
                         ConfigurationFile.read(disk, DIRECTORY)),
                 new LogAgent.Keys(
