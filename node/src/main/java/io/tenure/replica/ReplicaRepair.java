@@ -57,7 +57,8 @@ public final class ReplicaRepair {
                         forgotten,
                         members.othersLead(),
                         members.othersMayLead(),
-                        lastIndex));
+                        isAlone ? 0 : lastIndex,
+                        !isAlone && !members.othersLead()));
         if (isAlone && !repair.isDone() && !repair.isWaitingForSpace()) {
             repair.close();
             throw new StorageException("Corrupt data: " + repair.problems().get(0)

@@ -56,6 +56,12 @@ final class AnswersFitTheLog extends Invariant {
     void onJudged(TransactionRequest request, WriteId name, long askedFloor, long index, TransactionReply told) {
         judged++;
         require(index <= committed.lastIndex(), "an answer at {}, which nobody has committed", index);
+        // Only a response about keys may trail. A range deletion spares whatever is newer than an empty transaction.
+        require(
+                index >= askedFloor || request.getStepsCount() + request.getConditionsCount() > 0,
+                "an empty transaction has index {}, but entry {} was acknowledged before it",
+                index,
+                askedFloor);
         if (!told.getChanged()) {
             withoutEffect.add(name);
             explain(

@@ -3,6 +3,7 @@ package io.tenure.sim;
 import static io.tenure.sim.ScriptedCluster.check;
 
 import com.google.protobuf.ByteString;
+import io.tenure.client.logic.Result;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
@@ -13,6 +14,7 @@ import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
 import io.tenure.raft.Role;
@@ -204,6 +206,26 @@ final class EarlyCommitScripts {
         ownWrite.getGetBuilder().setLeastIndex(script.index);
         script.expectFresh(0, ownWrite);
         script.checkFreshReads();
+    }
+
+    /** A range deletion begins with an empty transaction, whose index must cover what a client has seen at node 1. */
+    static void emptyTransaction(World world) {
+        EarlyCommitScripts script = new EarlyCommitScripts(world, 0);
+        SimTransactions client = world.clients().get(1).transactions();
+        SimTransactions.Open upgrade = client.send(TransactionRequest.getDefaultInstance());
+        script.cluster.await("the format is upgraded", () -> upgrade.result instanceof Result.Evaluated);
+        script.settle();
+        script.commitEarly();
+        world.witness()
+                .answers()
+                .onWritten(
+                        0,
+                        script.index,
+                        Map.of(WRITTEN, world.witness().committed().model().at(WRITTEN, script.index)));
+        SimTransactions.Open empty = client.send(TransactionRequest.getDefaultInstance());
+        script.cluster.pass(20);
+        script.heal();
+        script.cluster.await("the empty transaction is done", () -> empty.result instanceof Result.Evaluated);
     }
 
     /** The offer for one write also commits the write before it, and one that the leader has committed but not applied. */

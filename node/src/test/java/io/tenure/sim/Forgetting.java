@@ -153,6 +153,14 @@ final class Forgetting {
         new BitRot(node, random).turnBitsOfMetadata();
     }
 
+    /** A node loses power, and its logs.txt is emptied. */
+    void emptyLog(int id, long downNanos) {
+        SimNode node = world.nodes().get(id);
+        lose(node, null, Stage.REJOINING, downNanos, "loses the text of its log");
+        world.witness().forgot(node);
+        node.disk.inode(node.folder + "/logs.txt").cutShort(0);
+    }
+
     /** Nobody could refuse a node that goes back to a time when it was the only voter. */
     private boolean mayLeadAlone(SimNode node) {
         return world.witness().committed().rosters().all().stream()

@@ -223,6 +223,52 @@ final class MemberTrapScripts {
         cluster.await("node 1 has rejoined", () -> !world.forgetting().isUnderWay());
     }
 
+    /** Nodes 0 and 1 have a write. Node 1 loses it with its log, and must not form a majority with node 2. */
+    static void logEmptiedWithAnOutdatedConfiguration(World world, boolean isJoint) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 2);
+        SimNode node = cluster.node(1);
+        cluster.change(List.of(1), List.of());
+        if (isJoint) {
+            cluster.appendJoint(List.of(2), List.of(), List.of(1, 2));
+        }
+        cluster.pass(20);
+        byte[] outdated = node.disk.copyFolder(node.folder).get("configuration.txt");
+        world.post().limitEntries((from, to) -> Long.MAX_VALUE);
+        if (!isJoint) {
+            cluster.change(List.of(2), List.of());
+        }
+        cluster.awaitVoters(0, 1, 2);
+        cluster.settle();
+        cluster.kill(2);
+        cluster.write(1);
+        cluster.kill(0);
+
+        world.forgetting().emptyLog(1, 0);
+        Map<String, byte[]> files = new HashMap<>(node.disk.copyFolder(node.folder));
+        files.put("configuration.txt", outdated);
+        node.disk.replaceFolder(node.folder, files);
+        world.start(2);
+        cluster.letAnyoneStand();
+        cluster.never("a node leads without the write", () -> Nemesis.leaderOf(world) >= 0, 5000);
+        world.start(0);
+        cluster.await("node 1 has rejoined", () -> !world.forgetting().isUnderWay());
+    }
+
+    /** The other voter shows that there is no third one, so the repair does not wait for the learner. */
+    static void logEmptiedAmongTwoVoters(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 2);
+        cluster.change(List.of(1), List.of());
+        cluster.kill(2);
+        cluster.write(1);
+        cluster.kill(0);
+        world.forgetting().emptyLog(1, 0);
+        world.start(0);
+        cluster.letAnyoneStand();
+        cluster.await("node 1 is repaired", () -> !world.forgetting().isUnderWay());
+        cluster.write(1);
+        world.start(2);
+    }
+
     /** The data outgrow the memory of a learner. Writes go on, and the learner is not promoted. */
     static void learnerWithASmallHeap(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 1);

@@ -499,6 +499,20 @@ enum Script {
     METADATA_LOST_WHILE_JOINT(
             () -> Scenario.calm(1, 2, 300, Scenario.SMALL), MemberTrapScripts::metadataLostWhileJoint),
 
+    /** A truncated log may have had the end of the change that configuration.txt shows. */
+    LOG_EMPTIED_WITH_A_JOINT_CONFIGURATION(
+            () -> Scenario.calm(1, 2, 300, Scenario.SMALL),
+            world -> MemberTrapScripts.logEmptiedWithAnOutdatedConfiguration(world, true)),
+
+    /** It may also have had all of a change. */
+    LOG_EMPTIED_WITH_TWO_VOTERS_ON_FILE(
+            () -> Scenario.calm(1, 2, 300, Scenario.SMALL),
+            world -> MemberTrapScripts.logEmptiedWithAnOutdatedConfiguration(world, false)),
+
+    /** If there really are two voters, a truncated log is restored without a rejoin. */
+    LOG_EMPTIED_AMONG_TWO_VOTERS(
+            () -> Scenario.calm(1, 2, 300, Scenario.SMALL), MemberTrapScripts::logEmptiedAmongTwoVoters),
+
     /** A learner does not limit the data. */
     LEARNER_WITH_A_SMALL_HEAP(
             () -> Scenario.calm(3, 1, 300, Scenario.SMALL).memory(3, 1500), MemberTrapScripts::learnerWithASmallHeap),
@@ -568,6 +582,9 @@ enum Script {
 
     /** Reads at the leader wait for the offered writes of their keys. */
     OFFER_AND_LEADER_READS(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::readsAtTheLeader),
+
+    /** The index of an empty transaction covers all offered writes. */
+    OFFER_AND_EMPTY_TRANSACTION(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::emptyTransaction),
 
     /** The leader publishes the keys of all unapplied entries up to an offer. */
     OFFER_OF_EARLIER_WRITES(

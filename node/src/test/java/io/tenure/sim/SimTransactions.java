@@ -104,11 +104,12 @@ final class SimTransactions {
             return;
         }
         for (int burst = 1 + random.nextInt(2); burst > 0 && open.size() < OPEN_MAX; burst--) {
-            switch (random.nextInt(10)) {
+            switch (random.nextInt(11)) {
                 case 0 -> set();
                 case 1 -> read();
                 case 2 -> scan();
                 case 3 -> start(new Open(drawExpiring()), null);
+                case 4 -> start(new Open(TransactionRequest.getDefaultInstance()), null);
                 default -> start(new Open(drawsCompareAndSet() ? drawCompareAndSet() : draw()), null);
             }
         }
@@ -155,8 +156,8 @@ final class SimTransactions {
                                 .replaceAll("\\s+", " "));
         if (result instanceof Result.Evaluated evaluated) {
             answers.onJudged(sent.request, sent.name, sent.floor, evaluated.index(), evaluated.reply());
-            KeyStep first = sent.request.getSteps(0);
             if (evaluated.reply().getChanged() && sent.request.getStepsCount() == 1) {
+                KeyStep first = sent.request.getSteps(0);
                 world.witness()
                         .expiry()
                         .onPromised(first.getKey(), evaluated.index(), sent.askedMillis + first.getMillisFromNow());

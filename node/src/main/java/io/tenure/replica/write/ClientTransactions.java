@@ -196,7 +196,11 @@ final class ClientTransactions {
     private void proposeEffects(long ticket, TransactionRequest request, TransactionEvaluator evaluator) {
         if (!evaluator.needsEntry()) {
             pending.add(ticket, evaluator.result());
-            step.accept(new Input.Confirm(ticket, evaluator.dependsOnIndex()));
+            long offeredIndex = raft.offeredKeys().lastIndex();
+            step.accept(
+                    offeredIndex > raft.commitIndex() && asksForIndex(request)
+                            ? new Input.ReadOffered(ticket, offeredIndex, false)
+                            : new Input.Confirm(ticket, evaluator.dependsOnIndex()));
             return;
         }
         if (evaluator.changes().size() > Format.SECOND_CHANGES_MAX && upgrade.needsThird()) {
@@ -224,5 +228,10 @@ final class ClientTransactions {
                 SessionTag.ofTransaction(
                         request.getSession(), evaluator.result().held()),
                 request.getNumber());
+    }
+
+    /** The index of an empty transaction covers every acknowledged write. A range deletion spares all newer keys. */
+    private static boolean asksForIndex(TransactionRequest request) {
+        return request.getStepsCount() == 0 && request.getConditionsCount() == 0;
     }
 }

@@ -194,6 +194,10 @@ final class CorruptDirectory {
         return new LogStart(last, whole.endOffset(), whole.checksum());
     }
 
+    boolean isTruncated() {
+        return !segments.isEmpty() && segments.get(segments.size() - 1).result.isTruncated();
+    }
+
     boolean isLogCorrupt() {
         return segments.stream().anyMatch(segment -> !segment.corruptEntries.isEmpty());
     }

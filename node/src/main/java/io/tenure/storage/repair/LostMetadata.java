@@ -28,9 +28,16 @@ import java.util.List;
  * @param othersMayLead whether they can, or could after a change of members whose end this node may have missed
  * @param lastIndex the last durable entry when this process found the corruption, which shows how much a truncated file
  *     has lost; 0 if unknown
+ * @param needsSurvey whether {@code othersLead} is false only according to the local files. If the log is truncated,
+ *     they may be outdated, and a {@link VoterSurvey} must decide.
  */
 public record LostMetadata(
-        long incarnation, HardState hardState, boolean othersLead, boolean othersMayLead, long lastIndex) {
+        long incarnation,
+        HardState hardState,
+        boolean othersLead,
+        boolean othersMayLead,
+        long lastIndex,
+        boolean needsSurvey) {
     private static final int CHUNK_BYTES = 1 << 16;
     private static final String NO_LEADER =
             "with fewer than three voters, the others can't elect a leader to restore it. Nothing"
@@ -39,14 +46,24 @@ public record LostMetadata(
 
     /** Clears the last index, which is stale once uncommitted entries were truncated or a snapshot has replaced the log. */
     LostMetadata withoutLastIndex() {
-        return new LostMetadata(incarnation, hardState, othersLead, othersMayLead, 0);
+        return new LostMetadata(incarnation, hardState, othersLead, othersMayLead, 0, needsSurvey);
+    }
+
+    /** The peers have shown that they are a majority without this node. */
+    LostMetadata withOthersLeading() {
+        return new LostMetadata(incarnation, hardState, true, true, lastIndex, false);
+    }
+
+    /**
+     * The peers have shown that every majority includes this node. Its log then need not reach its former end, which
+     * they may lack and cannot replace alone. It must reach the committed members, or earlier ones would be in force.
+     */
+    LostMetadata withOthersDependent(long membersIndex) {
+        return new LostMetadata(incarnation, hardState, false, othersMayLead, membersIndex, false);
     }
 
     /** Scans a directory, with substitute metadata if both copies are lost. The substitute is written now only if no rejoin is needed. */
     CorruptDirectory scan(Disk disk, LogDirectory directory, DirectoryIdentity identity) throws IOException {
-        // With two members, do not insist on the last index: the peer may lack an uncommitted entry, and cannot commit
-        // a replacement without this node.
-        long lastKnown = othersLead ? lastIndex : 0;
         MetadataFiles copies = new MetadataFiles(disk, directory.path());
         Metadata metadata = null;
         boolean areLost;
@@ -60,7 +77,7 @@ public record LostMetadata(
         if (metadata != null) {
             directory.finishSteps(metadata);
         }
-        CorruptDirectory scan = new CorruptDirectory(disk, directory, metadata, areLost, lastKnown);
+        CorruptDirectory scan = new CorruptDirectory(disk, directory, metadata, areLost, lastIndex);
         if (!areLost) {
             return scan;
         }
@@ -166,8 +183,8 @@ public record LostMetadata(
         // If the lost end was already discarded, whatever is still missing is committed, so the peers have it.
         boolean isDone =
                 scan.metadata.hardState().rejoining() && !segment.readRecord(kept.lastIndex() + 1, new IndexRecord());
-        if (segment.result.isTruncated() && (!othersLead || isDone)) {
-            return false;
+        if (segment.result.isTruncated()) {
+            return (othersLead || needsSurvey) && !isDone;
         }
         if (!othersMayLead) {
             throw new StorageException("Corrupt data: the disk can't read " + segment.text + " from byte "

@@ -55,6 +55,9 @@ public final class Repair implements AutoCloseable {
     /** Whether the node must discard its lost state and rejoin before anything else can be repaired. */
     private boolean mustRejoin;
 
+    /** False while the repair still tries what it can do without peers. */
+    private boolean asksPeers;
+
     private SnapshotFiles snapshots;
     private RepairSource source;
     private final DiskFullRetry diskFull;
@@ -86,6 +89,8 @@ public final class Repair implements AutoCloseable {
             Repair repair = new Repair(disk, files, identity, lost, lock);
             repair.takeFromCopies();
             repair.takeNoOps();
+            repair.asksPeers = true;
+            repair.needs = null;
             return repair;
         } catch (IOException e) {
             StorageException.closeAfter(e, lock);
@@ -99,7 +104,7 @@ public final class Repair implements AutoCloseable {
     /** Returns the data that is still missing, in log order. */
     public List<MissingData> needs() {
         if (needs == null) {
-            needs = mustRejoin
+            needs = mustRejoin || needsSurvey()
                     ? List.of(new MissingData.Majority(Math.max(1, scan.lastIndex())))
                     : scan.needs(replacements.indexes());
         }
@@ -266,6 +271,28 @@ public final class Repair implements AutoCloseable {
         return accepted;
     }
 
+    /** Whether the log is truncated, and only the peers can tell if they are a majority without this node. */
+    boolean needsSurvey() {
+        return asksPeers && lost.needsSurvey() && scan.isTruncated() && !isRejoining();
+    }
+
+    /** Ends the survey: the peers are a majority. */
+    void onOthersLead() {
+        lost = lost.withOthersLeading();
+        needs = null;
+    }
+
+    /** Ends the survey: the peers need this node. {@code membersIndex} is the last committed change of members. */
+    void onOthersDependent(long membersIndex) {
+        lost = lost.withOthersDependent(membersIndex);
+        diskFull.attempt("repair", () -> {
+            rescan();
+            takeFromCopies();
+            takeNoOps();
+            return true;
+        });
+    }
+
     /** Discards the lost state and marks the node as rejoining. Call it only once intact peers form a majority. */
     public void discardLostState() {
         diskFull.attempt("repair", () -> {
@@ -277,7 +304,7 @@ public final class Repair implements AutoCloseable {
     /** Drops corrupt segments that the snapshot covers, for when no peer has their entries. Returns whether there were any. */
     public boolean dropCovered() {
         return diskFull.attempt("repair", () -> {
-            LogStart start = mustRejoin ? null : scan.startAfterCoveredCorruption();
+            LogStart start = mustRejoin || needsSurvey() ? null : scan.startAfterCoveredCorruption();
             if (start != null) {
                 new MetadataFiles(disk, directory.path()).write(scan.metadata.withLogStart(start));
                 replacements.clear();

@@ -50,6 +50,20 @@ public final class RepairMembers {
         isRemoved = true;
     }
 
+    /** Like {@link #othersLead}, but a report does not count if the stored configuration is newer. */
+    boolean othersLeadByNewest() {
+        return view().current().isQuorum(id -> id != self);
+    }
+
+    VoterSurvey newSurvey() {
+        return new VoterSurvey(self, Configuration.ofVoters(stored.current().founders()));
+    }
+
+    /** Returns the index of the newest committed configuration that a peer has reported, or 0. */
+    long reportedIndex() {
+        return reported == null ? 0 : reported.position().index();
+    }
+
     void requireNotRemoved() {
         if (isRemoved) {
             throw new StorageException(

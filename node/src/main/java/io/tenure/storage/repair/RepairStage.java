@@ -51,6 +51,7 @@ public final class RepairStage implements Stage {
 
     private final Repair repair;
     private final RepairMembers members;
+    private final VoterSurvey survey;
     private final List<RepairPeer> peers = new ArrayList<>();
     private final Clock clock;
     private final PeerInbox inbox;
@@ -79,6 +80,7 @@ public final class RepairStage implements Stage {
             Repair repair, RepairMembers members, Clock clock, PeerInbox inbox, PeerSender sender, Runnable done) {
         this.repair = repair;
         this.members = members;
+        this.survey = members.newSurvey();
         members.others().forEach(id -> peers.add(new RepairPeer(id)));
         this.clock = clock;
         this.inbox = inbox;
@@ -231,7 +233,9 @@ public final class RepairStage implements Stage {
     /** Builds the next request. If no peer has the entries, it alternates between them and a snapshot, which would replace the log. */
     private RepairMessage.Request request(MissingData need) {
         if (need instanceof MissingData.Majority majority) {
-            return RepairMessage.Request.entries(peers.get(current).indexToShow(majority.lastIndex()));
+            RepairPeer peer = peers.get(current);
+            long index = peer.indexToShow(majority.lastIndex());
+            return RepairMessage.Request.entries(repair.needsSurvey() ? survey.indexToAsk(peer.id, index) : index);
         }
         boolean entriesAreDue = snapshot.equals(EntryId.NONE) && (!areGone() || rounds % 2 == 0);
         return need instanceof MissingData.Entries entries && entriesAreDue
@@ -252,7 +256,7 @@ public final class RepairStage implements Stage {
 
     private void stopIfHopeless(long now) {
         RepairFeasibility feasibility = feasibility();
-        if (!feasibility.isHopeless()) {
+        if (!feasibility.isHopeless() || (repair.needsSurvey() && survey.mayElect())) {
             hopelessSinceNanos = NEVER;
         } else if (hopelessSinceNanos == NEVER) {
             hopelessSinceNanos = now;
@@ -368,9 +372,26 @@ public final class RepairStage implements Stage {
     private void onHealthReply(RepairPeer peer, RepairMessage.Reply reply) {
         long now = clock.nanoTime();
         peer.onReply(now);
+        if (repair.needsSurvey() && members.othersLeadByNewest()) {
+            repair.onOthersLead();
+            onProgress(peer, now);
+            return;
+        }
+        boolean isSurvey = repair.needsSurvey();
+        if (isSurvey && survey.onReply(peer.id, reply)) {
+            return;
+        }
         peer.onRefusal(reply, reply.log().firstIndex(), now);
         peer.onHealthReply(reply);
-        if (members.areQuorumWithoutSelf(id -> peers.stream().anyMatch(each -> each.id == id && each.isIntact()))) {
+        boolean isMajority =
+                members.areQuorumWithoutSelf(id -> peers.stream().anyMatch(each -> each.id == id && each.isIntact()));
+        if (isSurvey && isMajority) {
+            repair.onOthersLead();
+            onProgress(peer, now);
+        } else if (isSurvey && survey.areOthersDependent(members.view().current())) {
+            repair.onOthersDependent(members.reportedIndex());
+            onProgress(peer, now);
+        } else if (isMajority) {
             LOGGER.warn(
                     "a majority of the members is intact, so this node discards what it has lost ({}) and rejoins",
                     problems());

@@ -38,7 +38,7 @@ final class LostMetadataTest {
     private static final long RESTORED = 1_800_000_000_000_000L;
 
     private static final JournalLimits THREE_PER_SEGMENT = new JournalLimits(50, 1 << 20);
-    private static final LostMetadata ALONE = new LostMetadata(77, HardState.INITIAL, false, false, 0);
+    private static final LostMetadata ALONE = new LostMetadata(77, HardState.INITIAL, false, false, 0, false);
 
     private final CrashDisk disk = new CrashDisk();
 

@@ -170,7 +170,7 @@ final class OperatorMistakeTest {
     }
 
     private static LostMetadata knowing(long lastIndex) {
-        return new LostMetadata(77, HardState.forgotten(3000), true, true, lastIndex);
+        return new LostMetadata(77, HardState.forgotten(3000), true, true, lastIndex, false);
     }
 
     private void assertOpensIntact(CrashDisk disk) {

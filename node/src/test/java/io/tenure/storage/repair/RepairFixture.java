@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 final class RepairFixture {
-    static final LostMetadata LOST = new LostMetadata(77, HardState.forgotten(3000), true, true, 0);
+    static final LostMetadata LOST = new LostMetadata(77, HardState.forgotten(3000), true, true, 0, false);
 
     private RepairFixture() {}
 

@@ -112,7 +112,7 @@ final class RepairTailTest {
     void withTwoMembersATruncatedLogIsRepaired() {
         CrashDisk left = writtenInPairs();
         left.setContent(JournalFixture.TEXT, Arrays.copyOf(left.content(JournalFixture.TEXT), 20));
-        LostMetadata oneOfTwo = new LostMetadata(77, HardState.forgotten(3000), false, false, 0);
+        LostMetadata oneOfTwo = new LostMetadata(77, HardState.forgotten(3000), false, false, 0, false);
         try (Repair repair = Repair.open(left, DIRECTORY, JournalFixture.IDENTITY, oneOfTwo)) {
             assertThat(repair.needs()).containsExactly(new MissingData.Entries(2, LAST - 2));
             assertThat(repair.offer(RepairFixture.ofPeer(entries, 2, LAST), LAST))

@@ -199,7 +199,7 @@ final class UnreadableBlocksTest {
         Map<String, String> before = files.contents();
         BadBlocksDisk left = new BadBlocksDisk(files);
         left.spoil(TEXT, disk.content(TEXT).length / BLOCK);
-        LostMetadata alone = new LostMetadata(77, HardState.INITIAL, false, false, 0);
+        LostMetadata alone = new LostMetadata(77, HardState.INITIAL, false, false, 0, false);
         assertThatThrownBy(() -> Repair.open(left, DIRECTORY, JournalFixture.IDENTITY, alone))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("the disk can't read " + TEXT + " from byte ")
@@ -212,7 +212,7 @@ final class UnreadableBlocksTest {
         CrashDisk files = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
         BadBlocksDisk left = new BadBlocksDisk(files);
         left.spoil(TEXT, disk.content(TEXT).length / BLOCK);
-        LostMetadata whileJoint = new LostMetadata(77, HardState.forgotten(3000), false, true, 0);
+        LostMetadata whileJoint = new LostMetadata(77, HardState.forgotten(3000), false, true, 0, false);
         try (Repair repair = Repair.open(left, DIRECTORY, JournalFixture.IDENTITY, whileJoint)) {
             assertThat(repair.needs()).singleElement().isInstanceOf(MissingData.Majority.class);
         }
@@ -226,7 +226,7 @@ final class UnreadableBlocksTest {
         files.setContent(DIRECTORY + '/' + MetadataFiles.NAME, new byte[100]);
         files.setContent(DIRECTORY + '/' + MetadataFiles.COPY_NAME, new byte[100]);
         Map<String, String> before = files.contents();
-        LostMetadata oneOfTwo = new LostMetadata(77, HardState.forgotten(3000), false, false, 0);
+        LostMetadata oneOfTwo = new LostMetadata(77, HardState.forgotten(3000), false, false, 0, false);
         assertThatThrownBy(() -> Repair.open(files, DIRECTORY, JournalFixture.IDENTITY, oneOfTwo))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("both copies of the metadata")
