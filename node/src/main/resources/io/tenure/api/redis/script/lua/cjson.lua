@@ -1,5 +1,5 @@
 -- The cjson library of Redis, whose original is written in C. Returns the library, and a function that restores its default settings.
-local null = ...
+local null, contents_of_views = ...
 
 local byte, char, find, format, gsub, match, sub = string.byte, string.char, string.find, string.format, string.gsub, string.match, string.sub
 local floor, huge, concat = math.floor, math.huge, table.concat
@@ -76,7 +76,7 @@ end
 -- Returns 0 for a table that is encoded as an object.
 local function array_length(value)
   local last, count = 0, 0
-  for key in next, value do
+  for key in next, contents_of_views[value] or value do
     if type(key) ~= "number" or key < 1 or floor(key) ~= key then
       return 0
     end
@@ -110,7 +110,7 @@ local function encode(value, depth)
     end
     return "[" .. concat(parts, ",") .. "]"
   end
-  for key, item in next, value do
+  for key, item in next, contents_of_views[value] or value do
     if type(key) ~= "string" and type(key) ~= "number" then
       fail("Cannot serialise " .. type(key) .. ": table key must be a number or string")
     end

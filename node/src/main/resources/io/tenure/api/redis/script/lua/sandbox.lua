@@ -4,6 +4,7 @@ local host, make_cjson, make_guards = ...
 loadstring, unpack = make_guards()
 
 local READ_ONLY = "Attempt to modify a readonly table"
+-- The contents of each read-only view. They must never reach a script.
 local protected = {}
 
 local function refuse_change()
@@ -12,11 +13,11 @@ end
 
 -- The view is empty, so every assignment to it reaches __newindex.
 local hidden_metatable = setmetatable({}, {__newindex = refuse_change, __metatable = false})
-protected[hidden_metatable] = true
+protected[hidden_metatable] = {}
 
 local function read_only(contents)
   local view = setmetatable({}, {__index = contents, __newindex = refuse_change, __metatable = hidden_metatable})
-  protected[view] = true
+  protected[view] = contents
   return view
 end
 
@@ -148,13 +149,12 @@ local function unwrap(succeeded, ...)
 end
 
 string.dump = nil
-getmetatable("").__metatable = hidden_metatable
 table.insert = unless_protected(table.insert)
 
-for name in string.gmatch("assert error gcinfo getmetatable ipairs next pairs rawequal rawget select tonumber tostring type unpack xpcall _VERSION", "%S+") do
+for name in string.gmatch("assert error gcinfo ipairs rawequal select tonumber tostring type unpack xpcall _VERSION", "%S+") do
   visible[name] = _G[name]
 end
-local cjson, reset_cjson = make_cjson(host.null)
+local cjson, reset_cjson = make_cjson(host.null, protected)
 for name, library in pairs({redis = redis, cjson = cjson, string = string, table = table, math = math, coroutine = coroutine}) do
   visible[name] = read_only(library)
 end
@@ -162,6 +162,36 @@ visible._G = globals
 visible.loadstring = load_text
 visible.rawset = unless_protected(rawset)
 visible.setmetatable = unless_protected(setmetatable)
+getmetatable("").__metatable = read_only({__index = visible.string})
+
+-- These functions ignore __index, so they would find every view empty.
+local function reading_contents(name, read)
+  return function(target, ...)
+    if type(target) ~= "table" then
+      error("bad argument #1 to '" .. name .. "' (table expected, got " .. type(target) .. ")", 2)
+    end
+    return read(protected[target] or target, ...)
+  end
+end
+
+visible.next = reading_contents("next", next)
+visible.rawget = reading_contents("rawget", rawget)
+table.foreach = reading_contents("foreach", table.foreach)
+
+function visible.pairs(target)
+  if type(target) ~= "table" then
+    error("bad argument #1 to 'pairs' (table expected, got " .. type(target) .. ")", 2)
+  end
+  return protected[target] and visible.next or next, target, nil
+end
+
+function visible.getmetatable(...)
+  local target = ...
+  if protected[target] and target ~= globals then
+    return nil
+  end
+  return getmetatable(...)
+end
 
 function visible.pcall(...)
   return unwrap(pcall(...))
