@@ -7,6 +7,7 @@ import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.terminal.Startup;
 import io.tenure.command.CommandOutput;
 import io.tenure.command.CommandProcess;
+import io.tenure.command.JvmLimits;
 import io.tenure.protocol.TenureVersion;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -88,6 +89,9 @@ public final class Kv extends Invocation implements Callable<Integer> {
         Kv kv = new Kv(environment, in, out, err);
         try {
             return kv.execute(args);
+        } catch (OutOfMemoryError e) {
+            err.println("kv: " + JvmLimits.outOfMemory(e));
+            return ExitCode.UNKNOWN;
         } finally {
             kv.connection.close();
         }

@@ -143,6 +143,13 @@ final class SecuredListenerTest {
                 .contains("belongs to realm other");
         assertThat(dialServerWith(new TestCertificates(folder.resolve("other"), "test").node()))
                 .contains("not signed by a CA that this node trusts");
+        assertThat(dialServerWith(port.certificates.nodeUnderNameConstraints()))
+                .contains("a CA in that chain has name constraints");
+        assertThat(dialServerWith(port.certificates.issue(
+                        "c",
+                        "urn:tenure:test:node",
+                        node -> TestCertificates.forLoopback(node).addExtensionUtf8String("1.2.3.4", true, "x"))))
+                .contains("Java refuses its certificate chain", "critical extension");
     }
 
     private String dialServerWith(TlsFiles files) throws Exception {

@@ -34,7 +34,17 @@ public final class CommandProcess {
             err.println(name + ": " + e.getMessage());
             return refused;
         }
-        int code = command.run(out, err, typed);
+        int code;
+        try {
+            code = command.run(out, err, typed);
+        } catch (NoClassDefFoundError e) {
+            if (!String.valueOf(e.getMessage()).matches("(javax?|jdk|sun|com/sun)/.*")) {
+                throw e;
+            }
+            err.println(name + ": "
+                    + JvmLimits.lacks("the module with " + e.getMessage().replace('/', '.')));
+            return refused;
+        }
         if (code == 0 && out.failure().isPresent()) {
             err.println(name + ": can't write to standard output: "
                     + out.failure().get().getMessage());

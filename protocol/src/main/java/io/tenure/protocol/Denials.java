@@ -50,7 +50,9 @@ final class Denials {
         }
         if (find(failure, CertPathBuilderException.class) != null
                 || find(failure, CertPathValidatorException.class) != null) {
-            return "its certificate is not from a CA that this client trusts; use the ca.pem of this cluster (TENURE_CA)";
+            return ChainRefusal.of(failure)
+                    .orElse("its certificate is not from a CA that this client trusts;"
+                            + " use the ca.pem of this cluster (TENURE_CA)");
         }
         String message = OneLine.of(String.valueOf(failure.getMessage()), Limits.REASON_CHARS_MAX);
         if (message.startsWith("No subject alternative") || message.startsWith("No name matching")) {

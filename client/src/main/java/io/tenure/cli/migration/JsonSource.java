@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.google.protobuf.ByteString;
+import io.tenure.command.JvmLimits;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
 import java.io.IOException;
@@ -78,6 +79,8 @@ public final class JsonSource implements Source {
                             + ": the JSON is too long or too deeply nested; a value" + " can have at most "
                             + Limits.VALUE_BYTES_MAX_HIGHEST + " bytes",
                     e);
+        } catch (OutOfMemoryError e) {
+            throw new IOException("line " + json.currentLocation().getLineNr() + ": " + JvmLimits.outOfMemory(e), e);
         } catch (JsonProcessingException e) {
             throw new InvalidInputException(syntaxError(e), e);
         }

@@ -8,7 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tenure.protocol.Limits;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
@@ -207,5 +210,25 @@ class JsonSourceTest {
         assertRefused(bytes("meta.json" + "\0".repeat(248) + "ustar", UTF_8), "consul kv export");
         assertRefused(bytes("[{`LockIndex`:0,`Key`:`a`}]", UTF_8), "consul kv export");
         assertRefused(bytes("tenure-snapshot 2\n", UTF_8), "tenure recover");
+    }
+
+    @Test
+    void aLackOfMemoryNamesTheLineAndTheRemedy() {
+        InputStream exhausted = new InputStream() {
+            @Override
+            public int read() {
+                throw new OutOfMemoryError("Java heap space");
+            }
+
+            @Override
+            public int read(byte[] bytes, int offset, int length) {
+                return read();
+            }
+        };
+        byte[] start = ("\n{\"key\":\"" + "k".repeat(100_000)).getBytes(StandardCharsets.UTF_8);
+        assertThatThrownBy(() ->
+                        new JsonSource(new SequenceInputStream(new ByteArrayInputStream(start), exhausted)).next())
+                .isInstanceOf(IOException.class)
+                .hasMessageContainingAll("line 2: out of memory", "TENURE_KV_JAVA_OPTS=-Xmx");
     }
 }

@@ -44,8 +44,9 @@ public final class CertificateDirectory {
      *
      * @param name the name of its files, without {@code .pem} or {@code .key}
      * @param holder who it stands for, in words
+     * @param hasKey whether its key is in the directory, from which the operator may have moved it
      */
-    public record Entry(Action action, String name, String holder, Instant expiry) {}
+    public record Entry(Action action, String name, String holder, Instant expiry, boolean hasKey) {}
 
     private final Path directory;
     private final Path javaHome;
@@ -105,8 +106,8 @@ public final class CertificateDirectory {
         CertifiedKey ca = existingCa.orElseGet(() -> createCa(realm, request.days()));
         Instant caExpiry = CertifiedKey.expiry(ca.certificate());
         List<Entry> entries = new ArrayList<>();
-        entries.add(
-                new Entry(existingCa.isEmpty() ? Action.CREATED : Action.KEPT, CA, "CA of realm " + realm, caExpiry));
+        entries.add(new Entry(
+                existingCa.isEmpty() ? Action.CREATED : Action.KEPT, CA, "CA of realm " + realm, caExpiry, true));
         int days = (int) Math.min(
                 request.days(), Duration.between(Instant.now(), caExpiry).toDays());
         // Each certificate has its own keytool process, so they can run in parallel.
@@ -120,7 +121,12 @@ public final class CertificateDirectory {
                 holder.files().save(issued.get(due.indexOf(holder)), request.renews());
             }
             Instant expiry = CertifiedKey.expiry(holder.existing().orElseThrow());
-            entries.add(new Entry(action, holder.files().name(), holder.inWords(), expiry));
+            entries.add(new Entry(
+                    action,
+                    holder.files().name(),
+                    holder.inWords(),
+                    expiry,
+                    holder.files().hasKey()));
         }
         return entries;
     }

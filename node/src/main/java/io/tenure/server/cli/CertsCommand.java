@@ -100,9 +100,11 @@ final class CertsCommand implements Callable<Integer> {
                 .update(new CertsRequest(realm, stripped(nodes), stripped(extraNames), stripped(users), days, renews));
         PrintWriter out = spec.commandLine().getOut();
         for (CertificateDirectory.Entry entry : entries) {
-            out.println(entry.action().name().toLowerCase(Locale.ROOT) + " " + entry.name() + ".pem and " + entry.name()
-                    + ".key: " + entry.holder() + ", valid until "
-                    + LocalDate.ofInstant(entry.expiry(), ZoneOffset.UTC));
+            String key = entry.name() + ".key";
+            out.println(entry.action().name().toLowerCase(Locale.ROOT) + " " + entry.name() + ".pem"
+                    + (entry.hasKey() ? " and " + key : "") + ": " + entry.holder() + ", valid until "
+                    + LocalDate.ofInstant(entry.expiry(), ZoneOffset.UTC)
+                    + (entry.hasKey() ? "" : "; " + key + " is missing. If it is lost, add --renew"));
         }
         out.flush();
         return CommandLine.ExitCode.OK;

@@ -2,6 +2,7 @@ package io.tenure.server.cli;
 
 import ch.qos.logback.classic.Level;
 import io.tenure.command.CommandProcess;
+import io.tenure.command.JvmLimits;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
 import io.tenure.protocol.TenureVersion;
@@ -155,7 +156,24 @@ final class Main implements Callable<Integer> {
         line.setCommandName(System.getProperty(DemoCommand.LAUNCHER_PROPERTY, "java -jar node.jar"));
         line.setParameterExceptionHandler(Main::refuseUsage);
         line.setExecutionExceptionHandler(Main::report);
+        line.setExecutionStrategy(Main::runIfRuntimeSuffices);
         return line;
+    }
+
+    /** A node needs the module on several threads, and must not join a cluster in which it cannot run. */
+    private static int runIfRuntimeSuffices(CommandLine.ParseResult parsed) {
+        boolean runsNode = parsed.hasSubcommand()
+                ? Set.of("join", "demo")
+                        .contains(parsed.subcommand().commandSpec().name())
+                : parsed.hasMatchedOption("--conf");
+        if (runsNode && ModuleLayer.boot().findModule("jdk.management").isEmpty()) {
+            parsed.commandSpec()
+                    .commandLine()
+                    .getErr()
+                    .println(programName() + ": " + JvmLimits.lacks("the module jdk.management"));
+            return REFUSED;
+        }
+        return new CommandLine.RunLast().execute(parsed);
     }
 
     @Override

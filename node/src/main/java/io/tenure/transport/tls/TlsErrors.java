@@ -1,6 +1,7 @@
 package io.tenure.transport.tls;
 
 import io.netty.handler.ssl.NotSslRecordException;
+import io.tenure.protocol.ChainRefusal;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
 import java.security.cert.CertPathBuilderException;
@@ -62,7 +63,8 @@ final class TlsErrors {
         if (causes.stream()
                 .anyMatch(cause ->
                         cause instanceof CertPathBuilderException || cause instanceof CertPathValidatorException)) {
-            return "its certificate is not signed by a CA that this node trusts (security.ca)";
+            return ChainRefusal.of(failure)
+                    .orElse("its certificate is not signed by a CA that this node trusts (security.ca)");
         }
         if (causes.stream().anyMatch(NotSslRecordException.class::isInstance)) {
             return "it has sent bytes that are not TLS";

@@ -38,6 +38,13 @@ final class RestrictedMachineTest {
                 .contains("transport: nio", "cannot load the library for epoll", "killed for lack of memory");
     }
 
+    @Test
+    void aMissingModuleIsNamed() throws Exception {
+        assertThat(start("--limit-modules=java.se,jdk.unsupported"))
+                .contains("lacks the module jdk.management")
+                .doesNotContain("NoClassDefFoundError");
+    }
+
     private static long machineBytes() {
         return ManagementFactory.getPlatformMXBean(com.sun.management.OperatingSystemMXBean.class)
                 .getTotalMemorySize();

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
@@ -92,6 +93,27 @@ public final class TestCertificates {
             throw new AssertionError(e);
         }
         return files;
+    }
+
+    /** Issues a node's certificate through an intermediate CA whose name constraints permit only example.com. */
+    public TlsFiles nodeUnderNameConstraints() throws Exception {
+        X509Bundle intermediate = validToday()
+                .subject("CN=intermediate")
+                .setIsCertificateAuthority(true)
+                .setKeyUsage(true, CertificateBuilder.KeyUsage.keyCertSign)
+                .addExtensionOctetString(
+                        "2.5.29.30", true, HexFormat.of().parseHex("3011a00f300d820b6578616d706c652e636f6d"))
+                .buildIssuedBy(authority);
+        X509Bundle issued = forLoopback(validToday())
+                .subject("CN=node")
+                .addSanUriName(uriOf(CertificateName.Role.NODE, ""))
+                .buildIssuedBy(intermediate);
+        return new TlsFiles(
+                ca(),
+                Files.writeString(
+                        directory.resolve("constrained.pem"),
+                        issued.getCertificatePEM() + intermediate.getCertificatePEM()),
+                Files.writeString(directory.resolve("constrained.key"), issued.getPrivateKeyPEM()));
     }
 
     private TlsFiles client(CertificateName.Role role) {

@@ -1,0 +1,33 @@
+package io.tenure.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.protocol.tls.TestCertificates;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+final class CertsCommandTest {
+    @Test
+    void aMissingKeyIsNotReportedAsKept(@TempDir Path directory) throws IOException {
+        TestCertificates certificates = new TestCertificates(directory, "test");
+        Files.writeString(directory.resolve("ca.key"), certificates.caKey());
+        certificates.monitor();
+        Files.delete(certificates.root().key());
+        StringWriter out = new StringWriter();
+        assertThat(new CommandLine(new CertsCommand())
+                        .setOut(new PrintWriter(out))
+                        .execute("--out", directory.toString()))
+                .isZero();
+        assertThat(out.toString())
+                .contains(
+                        "kept root.pem: ",
+                        "root.key is missing. If it is lost, add --renew",
+                        "kept monitor.pem and monitor.key: ");
+    }
+}
