@@ -83,7 +83,7 @@ class CommandProcessTest {
                 printf 1 > a
                 run a "$PWD/a"
                 """;
-        assertThat(said(script)).isEqualTo("a: 1\n" + folder + "/\u00e9/a: 1\n");
+        assertThat(said(script)).isEqualTo("a: 1\n" + folder.toRealPath() + "/\u00e9/a: 1\n");
     }
 
     @Test
