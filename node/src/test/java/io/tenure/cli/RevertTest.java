@@ -12,6 +12,7 @@ import io.tenure.client.Transaction;
 import io.tenure.manual.Repository;
 import io.tenure.server.ClusterWithPorts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -174,6 +176,72 @@ final class RevertTest {
                 .isInstanceOfSatisfying(
                         HistoryUnavailableException.class,
                         e -> assertThat(e.laterRevision().orElseThrow()).isGreaterThan(to));
+    }
+
+    @Test
+    void aRevertOfAllChangesNeedsOnlyTheTwoStates() throws IOException {
+        start(1, "limits: {segmentBytes: 64KiB}\nsnapshots: {everyLogBytes: 1MiB, keepLogBytes: 0KiB}");
+        kv(0, "mset a/1 good a/2 good a/3 good b/1 good b/2 good");
+        String revert = "revert --to " + now();
+        kv(0, "mset a/1 bad a/2 bad");
+        String beforeGap = revert + " a/ --until " + client.delete("a/3").index();
+        writeIntoGap("mset a/2 theirs b/1 bad b/2 bad");
+        String acrossGap = revert + " b/ --until " + now();
+        client.set("b/2", "theirs");
+
+        assertThat(kv(1, beforeGap + " --only-deleted --yes").err()).contains("nothing was reverted");
+        assertThat(kv(0, beforeGap).out()).contains("hold      a/1", "conflict  a/2", "create    a/3");
+        assertThat(kv(6, beforeGap + " --yes").err()).contains("gap after --until");
+        assertThat(kv(0, "scan a/").out()).isEqualTo("a/1\tbad\na/2\ttheirs\na/3\tgood\n");
+        assertThat(kv(6, acrossGap + " --yes").out()).contains("hold      b/1");
+        kv(6, acrossGap + " --yes --per-key");
+        assertThat(kv(0, "scan b/").out()).isEqualTo("b/1\tgood\nb/2\ttheirs\n");
+    }
+
+    /** Runs a command, and removes its log segment from the history. */
+    private void writeIntoGap(String command) throws IOException {
+        Path history = cluster.directory(0).resolve("history");
+        compactLog();
+        List<Path> older = filesIn(history);
+        kv(0, command);
+        compactLog();
+        cluster.stopAll();
+        for (Path file : filesIn(history)) {
+            if (!older.contains(file)) {
+                Files.delete(file);
+            }
+        }
+        cluster.startAll();
+    }
+
+    /** Writes until the log so far has moved to the history. */
+    private void compactLog() {
+        String mark = "mark" + now();
+        client.set(mark, "");
+        client.delete(mark);
+        ClusterWithPorts.await("the log to be compacted", () -> {
+            client.set("filler", "x".repeat(300_000));
+            return historyContains(mark);
+        });
+    }
+
+    private boolean historyContains(String text) {
+        try {
+            for (Path file : filesIn(cluster.directory(0).resolve("history"))) {
+                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static List<Path> filesIn(Path folder) throws IOException {
+        try (Stream<Path> files = Files.exists(folder) ? Files.list(folder) : Stream.empty()) {
+            return files.toList();
+        }
     }
 
     @Test

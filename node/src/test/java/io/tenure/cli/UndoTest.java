@@ -212,6 +212,33 @@ final class UndoTest {
     }
 
     @Test
+    void undoingANewerCommandDoesNotHideTheWritesBeforeIt() {
+        mset("gone 1");
+        String wipe = printed(kv(0, "delete-prefix gone"));
+        kv(0, wipe);
+        input = line("same", "1") + line("twice", "1");
+        String first = printed(kv(0, "import -"));
+        client.delete("gone");
+        long to = client.set("same", "1").index();
+        mset("gone 2 same 2 twice 2");
+        mset("twice 3");
+        kv(0, "revert --yes --to " + to);
+        List.of(first, wipe).forEach(undo -> run(Words.of(undo)));
+        assertState("same=1");
+    }
+
+    @Test
+    void eachUndoRestoresTheTtlOfTheImportBefore() {
+        client.setExpiring("k", "v", Duration.ofDays(2));
+        input = "{\"key\":\"k\",\"value\":\"v\",\"ttlMillis\":3600000}\n";
+        String first = printed(kv(0, "import -"));
+        kv(0, printed(kv(0, "import -")));
+        kv(0, first);
+        assertThat(client.timeToLive("k").orElseThrow()).isGreaterThan(Duration.ofDays(1));
+        assertThat(kv(0, first).out()).contains("already reverted: 1 key");
+    }
+
+    @Test
     void aRepeatedRevertKeepsALaterDeletion() {
         mset("a 1 b 1");
         String undo = printed(kv(0, "delete-prefix --all ''"));

@@ -30,8 +30,7 @@ final class ChangeOrigins {
     private final KeyNumbers numbers = new KeyNumbers();
     private final BitSet selected = new BitSet();
     private final BitSet written = new BitSet();
-    private final BitSet undone = new BitSet();
-    private final BitSet expired = new BitSet();
+    private LaterChanges later;
 
     /** The changes of the log entry that is being read. */
     private final List<KeyChange> entry = new ArrayList<>();
@@ -97,25 +96,35 @@ final class ChangeOrigins {
     void readSince(long until, long now) {
         KeyHistory since = history.after(until).until(now);
         try {
-            read(since.withOrigins(List.of()), this::addLater);
+            readLater(since.withOrigins(List.of()).withValueBytesMax(LaterChanges.COMPARED_BYTES));
         } catch (InvalidRequestException | NotDoneException onlyOldNodesMayHaveThem) {
             // An undo then counts as any other write, which only causes more conflicts. Other failures recur.
-            read(since, this::addLater);
+            readLater(since);
         }
     }
 
-    private void addLater(KeyChange change) {
-        int key = numbers.find(change.keyBytes());
-        if (key == KeyNumbers.NONE || undone.get(key)) {
-            return;
+    private void readLater(KeyHistory query) {
+        later = new LaterChanges(numbers.count());
+        read(query, change -> {
+            int key = numbers.find(change.keyBytes());
+            if (key != KeyNumbers.NONE) {
+                later.add(key, change);
+            }
+        });
+    }
+
+    /** Selects a key that may have changed in a gap of the history. All such keys count as one transaction. */
+    void selectUnlisted(byte[] key) {
+        int number = numbers.findOrAdd(key);
+        selected.set(number);
+        if (!scope.isPerKey) {
+            groups.join(List.of(0, number));
         }
-        if (change.kind() == KeyChange.Kind.EXPIRED) {
-            expired.set(key);
-        } else if (change.isUndo() && !expired.get(key)) {
-            undone.set(key);
-        } else {
-            written.set(key);
-        }
+    }
+
+    /** Records a later write that only the key's current state shows. */
+    void addUnlistedWrite(int key) {
+        written.set(key);
     }
 
     private void read(KeyHistory query, Consumer<KeyChange> newestFirst) {
@@ -145,9 +154,10 @@ final class ChangeOrigins {
     }
 
     Other otherChangeOf(int key) {
-        if (written.get(key)) {
-            return Other.WRITE;
-        }
-        return undone.get(key) ? Other.UNDO : expired.get(key) ? Other.EXPIRY : Other.NOTHING;
+        return written.get(key) ? Other.WRITE : later.of(key);
+    }
+
+    boolean hasSpareUndo(int key) {
+        return later.hasSpareUndo(key);
     }
 }

@@ -32,6 +32,10 @@ final class KeyNumbers {
         return slots[slotOf(hash.getLong(), hash.getInt())] - 1;
     }
 
+    int count() {
+        return count;
+    }
+
     int findOrAdd(byte[] key) {
         if (count == highBits.length) {
             grow();

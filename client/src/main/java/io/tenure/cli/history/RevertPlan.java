@@ -39,6 +39,11 @@ final class RevertPlan implements AutoCloseable {
 
     private byte[] lastKey;
 
+    /** Whether the history lacks changes between the two states, and after the later one. */
+    private boolean hasGapBetween;
+
+    private boolean hasGapSince;
+
     /** One of the keys that had no revision, because the later state precedes the format upgrade; null if there is none. */
     private byte[] keyWithoutRevision;
 
@@ -62,13 +67,8 @@ final class RevertPlan implements AutoCloseable {
 
     /** Adds the writes, and reports the keys that need none or must not get one. */
     void build(PastView to, PastView until, boolean isPreview, RevertWrites writes) throws IOException {
-        try {
-            changed.readBetween(to.revision(), until.revision());
-        } catch (HistoryUnavailableException e) {
-            to.scan(Scan.of(range).withLimit(1)); // Its error names the nearest readable states.
-            throw e;
-        }
-        if (changed.isEmpty()) {
+        readBetween(to, until);
+        if (changed.isEmpty() && !hasGapBetween) {
             return;
         }
         PastView later = scope.hasSessions() ? client.at(changed.last()) : until;
@@ -80,8 +80,35 @@ final class RevertPlan implements AutoCloseable {
             client.execute(Transaction.of()); // It triggers the format upgrade, which gives all keys one revision.
         }
         long now = client.currentRevision(range);
-        changed.readSince(later.revision(), now);
+        readSince(later, now);
         addWrites(now, writes);
+    }
+
+    private void readBetween(PastView to, PastView until) {
+        try {
+            changed.readBetween(to.revision(), until.revision());
+        } catch (HistoryUnavailableException e) {
+            to.scan(Scan.of(range).withLimit(1)); // Its error names the nearest readable states.
+            if (!scope.selectsAll()) {
+                throw e;
+            }
+            hasGapBetween = true;
+            if (!scope.isPerKey) {
+                report.warn("the history has a gap after --to, so all changes count as one transaction");
+            }
+        }
+    }
+
+    private void readSince(PastView later, long now) {
+        try {
+            changed.readSince(later.revision(), now);
+        } catch (HistoryUnavailableException e) {
+            if (!scope.selectsAll() || keyWithoutRevision != null) {
+                throw e;
+            }
+            hasGapSince = true;
+            report.warn("the history has a gap after --until, so a key that was deleted again since may come back");
+        }
     }
 
     /** Reads the states one after the other, so that a node caches only one of them at a time. */
@@ -131,6 +158,9 @@ final class RevertPlan implements AutoCloseable {
         RevertWrite write = new RevertWrite(before, after);
         // If an import wrote a value that the key already had, only another write shows that this was undone.
         boolean isNeeded = !write.changesNothing() || (scope.hasSessions() && before.isPermanent());
+        if (isNeeded && hasGapBetween) {
+            changed.selectUnlisted(write.key());
+        }
         if (!isNeeded
                 || (scope.isDeletedOnly && before.value() == null)
                 || changed.numberOf(write.key()) == KeyNumbers.NONE) {
@@ -158,6 +188,9 @@ final class RevertPlan implements AutoCloseable {
         while (differences.remaining() > 0) {
             RevertWrite write = RevertWrite.readFrom(differences);
             int key = changed.numberOf(write.key());
+            if (hasGapSince && !write.mayReplace(current.get(write.key()))) {
+                changed.addUnlistedWrite(key);
+            }
             if (changed.otherChangeOf(key) != Other.NOTHING) {
                 write = afterOtherChange(write, key, current.get(write.key()), now);
             } else if (write.expected().revision() == Versioned.NO_REVISION) {
@@ -179,7 +212,9 @@ final class RevertPlan implements AutoCloseable {
         boolean isPutBack = other == Other.UNDO
                 && write.expected().matches(current)
                 && (current == null || current.revision() <= now);
-        if (!isReverted && (isPutBack || (other == Other.EXPIRY && current == null))) {
+        // Both states can have the same value, and then only the history shows whether this write is still due.
+        boolean isDue = !isReverted || (isPutBack && !changed.hasSpareUndo(key));
+        if (isDue && (isPutBack || (other == Other.EXPIRY && current == null))) {
             return write.expecting(current);
         }
         // An account that has spent a transfer has its old balance again, but that has not undone the transfer.

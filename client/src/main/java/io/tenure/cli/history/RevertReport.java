@@ -111,10 +111,13 @@ final class RevertReport {
 
     void warnOfExpiringKeys() {
         if (expiring > 0) {
-            kv.err()
-                    .println("kv: warning: " + keys(expiring)
-                            + " got a TTL and will expire; --with-ttl undoes that too");
+            warn(keys(expiring) + " got a TTL and will expire; --with-ttl undoes that too");
         }
+    }
+
+    void warn(String warning) {
+        progress.erase();
+        kv.err().println("kv: warning: " + warning);
     }
 
     long count(Action action) {

@@ -43,6 +43,11 @@ final class RevertScope {
         return !sessions.isEmpty();
     }
 
+    /** Whether every change is undone, so that the two states show what to write. */
+    boolean selectsAll() {
+        return !hasSessions() && !isDeletedOnly;
+    }
+
     boolean selects(KeyChange change) {
         return (!hasSessions() || change.isInSession()) && (!isDeletedOnly || change.kind() == KeyChange.Kind.DELETED);
     }
