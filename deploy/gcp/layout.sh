@@ -17,7 +17,8 @@ choose_layout() {
   fi
   if [ "$data_format" = default ]; then
     # A restored cluster has the format of its backup.
-    [[ -z "$(setting dataFormat)$restore" && "$(setting formatMax)" != [123] ]] || data_format=auto
+    [[ -z "$restore" || "$deployed" = yes ]] || data_format=auto
+    [[ -z "$(setting dataFormat)" && "$(setting formatMax)" != [123] ]] || data_format=auto
   fi
   layout=()
   [ "$early_commit" = no ] || layout+=(--early-commit)

@@ -153,7 +153,7 @@ marks_in_project() {
     printf '%s\n' "$all_networks" "$all_firewalls" "$all_subnets" \
       | sed -nE "s/^($name|$name-cluster,.*|$name-ssh,.*|[^,]*,$name,.*,10[.]70[.].*),tenure_id=([0-9a-f]+)\$/\2/p"
     printf '%s\n' "$all_instances" "$all_disks" \
-      | awk -F, -v name="$name" '$2 == name && $1 ~ "^" name "-[0-9]+(-data)?$" { print $NF == "" ? "none" : $NF }'
+      | awk -F, -v name="$name" '$2 == name && $1 ~ "^" name "-[0-9]+(-data)?$" { print ($NF == "" ? "none" : $NF) }'
   } | sort -u
 }
 

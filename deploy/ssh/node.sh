@@ -219,7 +219,7 @@ warn_of_slow_tcp() {
   local tcp="$prefix/proc/sys/net/ipv4/tcp"
   if grep -qsw bbr "${tcp}_allowed_congestion_control" && grep -qsx 0 "${tcp}_slow_start_after_idle"; then return 0; fi
   warn "$(hostname) does not allow BBR, or has slow start after idle, so large writes across regions may be slow." \
-    "See docs/deployment.md#tcp-settings"
+    "See docs/regions.md#plan-the-bandwidth"
 }
 
 restore_node() { # ID CHECKSUM

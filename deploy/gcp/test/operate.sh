@@ -2,7 +2,7 @@
 # Operates a secured cluster from its creation to the restore of its backup. GcpClusterIT runs it in sandbox.sh.
 set -euo pipefail
 [ -d /mnt/cloud/hosts ] || { echo "operate.sh: run it with sandbox.sh" >&2 && exit 1; }
-trap 'echo "operate.sh: line $LINENO failed. The last output was:"; cat said' ERR
+trap '[ $? -eq 0 ] || { echo "operate.sh: $BASH_COMMAND failed. The last output was:" && cat said; }' EXIT
 
 gcp() {
   echo "$SECONDS s: $*" >&2
@@ -19,7 +19,7 @@ from_manual() { # PAGE TEXT: runs the command with this text on node 0
 [ "$(sed -n '/run by a test/,/^```$/s|^deploy/gcp/cluster.sh ||p' deploy/gcp/README.md | paste -sd,)" \
   = "make --dry-run,make,deploy --secure,check,delete" ]
 gcp make --dry-run
-gcp make --jvm '-Xmx128m -XX:+UseSerialGC'
+gcp make --jvm -Xmx128m
 gcp deploy --secure
 said "The cluster is secured"
 on 1 '! ls /var/lib/tenure && ! cat /etc/tenure/node1.tls/node.key'
@@ -55,7 +55,7 @@ echo yes | gcp delete
 [ ! -s /mnt/cloud/things ]
 [ ! -e tenure-gcp ]
 
-gcp make --regions us-east1,europe-west1 --jvm '-Xmx128m -XX:+UseSerialGC'
+gcp make --regions us-east1,europe-west1 --jvm -Xmx128m
 gcp deploy --secure --restore "my backup"
 said "^1 +VOTER "
 refused deploy --restore "my backup"

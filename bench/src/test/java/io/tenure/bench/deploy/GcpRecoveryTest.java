@@ -180,15 +180,26 @@ final class GcpRecoveryTest {
     void onlyANewClusterGetsTheFastLayoutAndTheChoiceIsRemembered() throws Exception {
         good(MAKE + ",us-west1; cp tenure-gcp/cluster new");
         Map<String, String> layouts = Map.of(
-                "gcp deploy", " --early-commit --data-format 4",
-                "gcp deploy --no-early-commit --data-format auto", "",
-                "gcp deploy --profile assignment", " --data-format 4",
-                "echo 'strictLease: true' > s; gcp deploy --settings s", " --data-format 4",
-                "echo 'formatMax: 3' > s; gcp deploy --settings s", " --early-commit",
-                "printf 'earlyCommit: false\\ndataFormat: auto' > s; gcp deploy --settings s", "",
-                "edit s/us-west1-b/us-east1-c/ tenure-gcp/cluster; gcp deploy", " --data-format 4",
-                "as_of_030; gcp deploy", "",
-                "as_of_030; gcp deploy --early-commit", " --early-commit");
+                "gcp deploy",
+                " --early-commit --data-format 4",
+                "gcp deploy --no-early-commit --data-format auto",
+                "",
+                "gcp deploy --profile assignment",
+                " --data-format 4",
+                "echo 'strictLease: true' > s; gcp deploy --settings s",
+                " --data-format 4",
+                "echo 'formatMax: 3' > s; gcp deploy --settings s",
+                " --early-commit",
+                "printf 'earlyCommit: false\\ndataFormat: auto' > s; gcp deploy --settings s",
+                "",
+                "edit s/us-west1-b/us-east1-c/ tenure-gcp/cluster; gcp deploy",
+                " --data-format 4",
+                "gcp deploy > /dev/null; echo tenure-backup 1 old > b; gcp deploy --restore b",
+                " --early-commit --data-format 4",
+                "as_of_030; gcp deploy",
+                "",
+                "as_of_030; gcp deploy --early-commit",
+                " --early-commit");
         for (Map.Entry<String, String> layout : layouts.entrySet()) {
             assertThat(good("cp new tenure-gcp/cluster; " + layout.getKey() + " > /dev/null; gcp deploy"))
                     .as(layout.getKey())
