@@ -132,7 +132,7 @@ final class HealthScripts {
         HealthScripts script = new HealthScripts(world);
         world.network().queue(0, 1).limit(150_000);
         world.network().queue(0, 2).limit(150_000);
-        for (int second = 0; second < 15; second++) {
+        for (int second = 0; second < 20; second++) {
             world.clients().get(0).write(0, 140_000);
             script.stays(1);
             world.network().moveAway(0, 175 * MILLI);
@@ -175,9 +175,11 @@ final class HealthScripts {
         }
     }
 
+    /** Requires that the leader does not even try to hand over, because clients would wait meanwhile. */
     private void stays(int seconds) {
         int leader = Nemesis.leaderOf(world);
-        if (world.runUntil(() -> !Script.leads(world, leader), seconds * SECOND)) {
+        if (world.runUntil(
+                () -> !Script.leads(world, leader) || cluster.node(leader).raft.holdsRequests(), seconds * SECOND)) {
             throw new Violation("LeadershipDoesNotFlap", "node " + leader + " did not lead for " + seconds + " s");
         }
     }

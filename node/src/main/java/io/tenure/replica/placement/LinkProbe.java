@@ -7,7 +7,7 @@ import java.util.Collections;
 
 /**
  * Times the pings to one peer, and derives the distance and the state of the link. TCP hides packet loss, but a
- * retransmission takes at least 200 ms, so loss shows as late pongs. This class has no clock.
+ * retransmission often takes 200 ms, so loss shows as late pongs. This class has no clock.
  */
 final class LinkProbe {
     /** A link without a pong for this long is cut. */

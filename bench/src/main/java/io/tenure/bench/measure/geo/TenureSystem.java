@@ -15,6 +15,7 @@ import io.tenure.client.ClusterStatus;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.TenureClient;
 import io.tenure.client.members.MemberChange;
+import io.tenure.protocol.HealthFindings;
 import io.tenure.protocol.TenureVersion;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -234,6 +235,11 @@ final class TenureSystem implements GeoSystem {
     @Override
     public void lead(String region) throws InterruptedException {
         try (TenureClient client = connectTo(cluster.addresses())) {
+            // After two faults in a row, leadership would leave this region again in the middle of the measurement.
+            Await.await(
+                    PATIENCE,
+                    () -> hasFlappingLink(client.status()) ? null : region,
+                    () -> "steady links. " + cluster.describe());
             Await.await(
                     PATIENCE,
                     () -> leaderNow()
@@ -242,6 +248,16 @@ final class TenureSystem implements GeoSystem {
                             .orElse(null),
                     () -> "a leader in " + region + ". " + cluster.describe());
         }
+    }
+
+    private static boolean hasFlappingLink(ClusterStatus status) {
+        Map<Integer, Map<String, Long>> numbers = new HashMap<>();
+        status.nodes()
+                .forEach(node ->
+                        node.report().ifPresent(report -> numbers.put(node.id().orElseThrow(), report.numbers())));
+        return new HealthFindings(numbers)
+                .among(numbers.keySet()).stream()
+                        .anyMatch(finding -> finding.code().equals("link_flapping"));
     }
 
     private Optional<String> handOver(TenureClient client, String region) {
