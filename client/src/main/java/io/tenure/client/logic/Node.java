@@ -80,7 +80,7 @@ final class Node {
     /** The number of the unanswered request of {@link Delivery#askForStatus}, or 0. */
     long questionId;
 
-    WritesInFlight writes = new WritesInFlight();
+    WritesInFlight writes = new WritesInFlight(this);
 
     /** The highest recent latency, or 0 before the first reply on this connection. */
     private long latencyNanos;
@@ -362,7 +362,7 @@ final class Node {
         lastError = reason;
         retryAtNanos = newRetryAtNanos;
         attempts.clear();
-        writes = new WritesInFlight();
+        writes = new WritesInFlight(this);
         questionId = 0;
         polls = 0;
         waiting.clear();

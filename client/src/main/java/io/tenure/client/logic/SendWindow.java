@@ -9,6 +9,9 @@ import java.util.ArrayDeque;
 final class SendWindow {
     static final int BYTES_MIN = 256 << 10;
 
+    /** The average of so many periods counts too, so that the window survives the pause after a lost packet. */
+    private static final int AVERAGED_PERIODS = 4;
+
     /** Completions within this time share one record. */
     private static final long SLICE_NANOS = 10_000_000;
 
@@ -21,35 +24,50 @@ final class SendWindow {
         }
     }
 
-    private final ArrayDeque<Slice> completed = new ArrayDeque<>();
-    private long completedBytes;
+    /** A sum of bytes over a sliding time. */
+    private static final class Completions {
+        private final ArrayDeque<Slice> slices = new ArrayDeque<>();
+        private long bytes;
+
+        void add(long now, int addedBytes, long keptNanos) {
+            if (slices.isEmpty() || now - slices.getLast().startNanos >= SLICE_NANOS) {
+                forgetBefore(now - keptNanos);
+                slices.add(new Slice(now));
+            }
+            slices.getLast().bytes += addedBytes;
+            bytes += addedBytes;
+        }
+
+        long bytesSince(long sinceNanos) {
+            forgetBefore(sinceNanos);
+            return bytes;
+        }
+
+        private void forgetBefore(long sinceNanos) {
+            while (!slices.isEmpty() && slices.getFirst().startNanos < sinceNanos) {
+                bytes -= slices.remove().bytes;
+            }
+        }
+    }
+
+    private final Completions latest = new Completions();
+    private final Completions averaged = new Completions();
     private long inFlightBytes;
 
-    /** Whether another write may start, whatever its size. It counts what was completed since the given time. */
-    boolean isOpen(long sinceNanos) {
-        if (inFlightBytes < BYTES_MIN) {
-            return true;
-        }
-        forgetBefore(sinceNanos);
-        return inFlightBytes < BYTES_MIN + completedBytes;
+    /** Whether another write may start, whatever its size. */
+    boolean isOpen(long now, long periodNanos) {
+        long excessBytes = inFlightBytes - BYTES_MIN;
+        return excessBytes < 0
+                || excessBytes < latest.bytesSince(now - periodNanos)
+                || excessBytes < averaged.bytesSince(now - AVERAGED_PERIODS * periodNanos) / AVERAGED_PERIODS;
     }
 
     void addInFlight(int bytes) {
         inFlightBytes += bytes;
     }
 
-    void onCompleted(long now, int bytes, long sinceNanos) {
-        if (completed.isEmpty() || now - completed.getLast().startNanos >= SLICE_NANOS) {
-            forgetBefore(sinceNanos);
-            completed.add(new Slice(now));
-        }
-        completed.getLast().bytes += bytes;
-        completedBytes += bytes;
-    }
-
-    private void forgetBefore(long sinceNanos) {
-        while (!completed.isEmpty() && completed.getFirst().startNanos < sinceNanos) {
-            completedBytes -= completed.remove().bytes;
-        }
+    void onCompleted(long now, int bytes, long periodNanos) {
+        latest.add(now, bytes, periodNanos);
+        averaged.add(now, bytes, AVERAGED_PERIODS * periodNanos);
     }
 }

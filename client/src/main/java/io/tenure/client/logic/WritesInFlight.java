@@ -11,15 +11,19 @@ final class WritesInFlight {
     /** The delay that a writer may add to a commit by filling a link. */
     private static final long QUEUE_NANOS = 200_000_000;
 
+    /** The writes of a distant client cross a second long link, which needs a queue of its own to stay busy. */
+    private static final long SECOND_QUEUE_NANOS_MAX = 150_000_000;
+
     private static final long PERIOD_NANOS_MIN = 300_000_000;
     private static final long PERIOD_NANOS_MAX = 2_000_000_000;
     private static final long ABANDONED_NANOS_MAX = 30_000_000_000L;
-    /** A slow write on an idle connection raises {@link #commitNanos} by 1/8 of the difference. */
-    private static final int COMMIT_MEMORY = 8;
+    /** A sample moves an average by 1/16 of the difference. */
+    private static final int COMMIT_MEMORY = 16;
 
     /** A write whose operation has ended. Its bytes still occupy the links. */
     private record Abandoned(Lane lane, int bytes, long untilNanos) {}
 
+    private final Node node;
     private final Map<Lane, SendWindow> windows = Lane.each(SendWindow::new);
     /** By request number, oldest first. The windows limit its size. */
     private final Map<Long, Abandoned> abandoned = new LinkedHashMap<>();
@@ -32,14 +36,20 @@ final class WritesInFlight {
     /** How long a commit takes without a queue, or 0 before the first. */
     private long commitNanos;
 
-    private long lastCommitNanos;
+    /** The moving average of how long commits take, with their queues. */
+    private long recentCommitNanos;
 
-    boolean admits(long now, Lane lane) {
-        return lane == Lane.RESERVED || windows.get(lane).isOpen(periodStartNanos(now));
+    WritesInFlight(Node node) {
+        this.node = node;
     }
 
-    private long periodStartNanos(long now) {
-        return now - Math.max(PERIOD_NANOS_MIN, Math.min(commitNanos + QUEUE_NANOS, PERIOD_NANOS_MAX));
+    boolean admits(long now, Lane lane) {
+        return lane == Lane.RESERVED || windows.get(lane).isOpen(now, periodNanos());
+    }
+
+    private long periodNanos() {
+        long queueNanos = QUEUE_NANOS + Math.min(node.roundTripNanos() / 2, SECOND_QUEUE_NANOS_MAX);
+        return Math.max(PERIOD_NANOS_MIN, Math.min(commitNanos + queueNanos, PERIOD_NANOS_MAX));
     }
 
     /**
@@ -49,7 +59,7 @@ final class WritesInFlight {
     boolean isTooLateFor(long now, Operation write) {
         long leftNanos = write.deadlineNanos - now;
         return bytes >= SendWindow.BYTES_MIN
-                && leftNanos < lastCommitNanos + lastCommitNanos / 2
+                && leftNanos < recentCommitNanos + recentCommitNanos / 4
                 && leftNanos < (now - write.startedAtNanos) / 2;
     }
 
@@ -69,11 +79,12 @@ final class WritesInFlight {
         transactions -= write.transaction == null ? 0 : 1;
         if (isSuccess(reply)
                 && (!reply.hasTransaction() || reply.getTransaction().getSettled())) {
-            lastCommitNanos = Math.max(1, now - attempt.sentAtNanos());
-            if (commitNanos == 0 || lastCommitNanos < commitNanos) {
-                commitNanos = lastCommitNanos;
+            long nanos = Math.max(1, now - attempt.sentAtNanos());
+            recentCommitNanos += (nanos - recentCommitNanos) / COMMIT_MEMORY;
+            if (commitNanos == 0 || nanos < commitNanos) {
+                commitNanos = nanos;
             } else if (attempt.requestId() == loneRequestId) {
-                commitNanos += (lastCommitNanos - commitNanos) / COMMIT_MEMORY;
+                commitNanos += (nanos - commitNanos) / COMMIT_MEMORY;
             }
         }
         release(now, write.lane, write.bytes, reply);
@@ -97,7 +108,7 @@ final class WritesInFlight {
         progressAtNanos = now;
         add(lane, -releasedBytes);
         if (isSuccess(reply)) {
-            windows.get(lane).onCompleted(now, releasedBytes, periodStartNanos(now));
+            windows.get(lane).onCompleted(now, releasedBytes, periodNanos());
         }
     }
 

@@ -53,6 +53,29 @@ class SlowLinksTest {
     }
 
     @Test
+    void theWindowOfADistantClientCountsOlderCompletions() {
+        script.status(leader);
+        script.pass(300);
+        answerStatus(script.next(), leader, TERM);
+        set(3, LARGE, 10_000);
+        takeWrites().forEach(script::done);
+        script.pass(340);
+        set(10, LARGE, 10_000);
+        assertThat(takeWrites()).hasSize(6);
+    }
+
+    @Test
+    void theWindowSurvivesAPauseOfTheCommits() {
+        for (int i = 0; i < 20; i++) {
+            script.set("a", LARGE);
+            script.done(script.next());
+        }
+        script.pass(600);
+        set(20, LARGE, 10_000);
+        assertThat(takeWrites()).hasSize(3 + 20 / 4);
+    }
+
+    @Test
     void renewalsAndReservedCommitsPassFullWindows() {
         set(10, LARGE, 10_000);
         set(100, "x".repeat(4000), 10_000);
