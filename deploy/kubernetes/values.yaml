@@ -34,6 +34,7 @@ javaOptions: ""
 
 # The heap is 40% of the memory limit, and 1Gi leaves about 235 MiB for keys and values.
 # The minimum is 768Mi, which has room for the Lua worker, or 512Mi with settings.redis.scripts: false.
+# Use at least 1152Mi if users without any write right run Lua scripts, because they get a second worker.
 # Set no CPU limit, because a throttled leader loses its lease.
 resources:
   requests: {cpu: 500m, memory: 1Gi}

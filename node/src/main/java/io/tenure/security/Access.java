@@ -39,6 +39,12 @@ public final class Access {
         return user == null ? identity.toString() : identity + "#" + user.number();
     }
 
+    /** Whether this is a user who may write no key at all. */
+    public boolean isReadOnlyUser(Identity identity) {
+        User user = identity.kind() == Identity.Kind.USER ? users.get().of(identity) : null;
+        return user != null && !user.record().getAdmin() && user.record().getWritePrefixesCount() == 0;
+    }
+
     public Audit audit() {
         return audit;
     }

@@ -12,6 +12,7 @@ import io.tenure.api.redis.script.LoadedScripts;
 import io.tenure.api.redis.script.ScriptCluster;
 import io.tenure.api.redis.script.ScriptLimits;
 import io.tenure.api.redis.script.ScriptRunner;
+import io.tenure.api.redis.script.ScriptRunners;
 import io.tenure.api.redis.script.lua.LuaEngine;
 import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.Membership;
@@ -75,8 +76,8 @@ final class Listeners {
     /** Null unless the node compresses what it sends to other regions. */
     private ExecutorService compressor;
 
-    /** Null unless the node runs scripts. */
-    private LuaEngine lua;
+    /** Empty unless the node runs scripts. */
+    private final List<LuaEngine> luaEngines = new ArrayList<>();
 
     /** Null until it listens. Any thread may read it. */
     private volatile ClientServer clients;
@@ -143,7 +144,8 @@ final class Listeners {
                         redis.scripts()
                                         && (redis.bind().isPresent()
                                                 || redis.clusterBind().isPresent())
-                                ? newScriptRunner(replica, forwarder, broker, limits)
+                                ? newScriptRunners(
+                                        replica, ScriptCluster.of(forwarder, replica.gateway(), broker), limits)
                                 : null));
         peers.announce(new RedisAddresses(
                 redis.bind()
@@ -177,16 +179,27 @@ final class Listeners {
                 settings.redis().keyspaceNotifications() ? Broker.changesFrom(replica.gateway()) : null));
     }
 
+    private ScriptRunners newScriptRunners(Replica replica, ScriptCluster cluster, ClientServerLimits limits) {
+        Runnable checkMemory = () -> ScriptWarnings.ofSecondWorker(settings, ScriptWarnings::outsideHeapBytes)
+                .ifPresent(LOGGER::warn);
+        return new ScriptRunners(
+                replica.access(),
+                newScriptRunner(replica, cluster, limits, () -> {}),
+                newScriptRunner(replica, cluster, limits, checkMemory));
+    }
+
     private ScriptRunner newScriptRunner(
-            Replica replica, Forwarder forwarder, Broker broker, ClientServerLimits limits) {
+            Replica replica, ScriptCluster cluster, ClientServerLimits limits, Runnable onFirstUse) {
         SettingsRedis redis = settings.redis();
-        lua = new LuaEngine(
+        LuaEngine lua = new LuaEngine(
                 redis.scriptMillisMax(),
                 redis.scriptMemoryBytesMax(),
-                List.of(System.getProperty("java.io.tmpdir"), settings.nodeFolder()));
+                List.of(System.getProperty("java.io.tmpdir"), settings.nodeFolder()),
+                onFirstUse);
+        luaEngines.add(lua);
         return new ScriptRunner(new ScriptRunner.Node(
                 network,
-                ScriptCluster.of(forwarder, replica.gateway(), broker),
+                cluster,
                 replica.access(),
                 new ScriptLimits(limits.keyBytesMax(), limits.valueBytesMax(), redis.timeoutMillis()),
                 lua,
@@ -261,9 +274,7 @@ final class Listeners {
 
     void close() {
         redisPorts.forEach(RedisPort::close);
-        if (lua != null) {
-            lua.close();
-        }
+        luaEngines.forEach(LuaEngine::close);
         if (clients != null) {
             clients.close();
         }

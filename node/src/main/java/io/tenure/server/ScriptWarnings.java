@@ -12,18 +12,23 @@ import java.util.function.LongSupplier;
 
 /** What an operator must know at the start of a node that runs Lua scripts, which are on by default. */
 final class ScriptWarnings {
-    /** What the node uses outside its heap, and what the worker's JVM uses at worst (docs/production-checklist.md). */
-    private static final long OVERHEAD_BYTES = (140 + 200L) << 20;
+    /** What the node uses outside its heap (docs/production-checklist.md). */
+    private static final long NODE_BYTES = 140L << 20;
+
+    /** What a worker's JVM uses at worst. */
+    private static final long WORKER_BYTES = 200L << 20;
 
     private ScriptWarnings() {}
 
     /** Returns the warnings for this process. */
     static List<String> of(Settings settings) {
-        return of(
-                settings,
-                () -> ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
-                        ? system.getTotalMemorySize() - Runtime.getRuntime().maxMemory()
-                        : Long.MAX_VALUE);
+        return of(settings, ScriptWarnings::outsideHeapBytes);
+    }
+
+    static long outsideHeapBytes() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+                ? system.getTotalMemorySize() - Runtime.getRuntime().maxMemory()
+                : Long.MAX_VALUE;
     }
 
     /** {@code outsideHeapBytes} is the memory of the machine or container that the heap leaves. */
@@ -42,16 +47,26 @@ final class ScriptWarnings {
                     "anyone who can reach this node can run Lua scripts. Lua 5.1 is no longer maintained, and a bug in it could"
                             + " let a script run any code as this node's user (SECURITY.md). Set redis.scripts: false, or secure the cluster");
         }
-        long neededBytes = OVERHEAD_BYTES + settings.redis().scriptMemoryBytesMax();
-        long availableBytes = Math.max(0, outsideHeapBytes.getAsLong());
-        if (availableBytes < neededBytes) {
-            warnings.add(
-                    "a Lua script could get this node killed for lack of memory: the node and its Lua worker may need "
-                            + (neededBytes >> 20) + " MiB besides the heap, but the machine or container has "
-                            + (availableBytes >> 20)
-                            + " MiB. Add memory, lower -Xmx, or set redis.scripts: false");
-        }
+        ofMemory(settings, 1, outsideHeapBytes).ifPresent(warnings::add);
         return warnings;
+    }
+
+    /** Few nodes ever start the worker for read-only users, so this warning waits until then. */
+    static Optional<String> ofSecondWorker(Settings settings, LongSupplier outsideHeapBytes) {
+        return ofMemory(settings, 2, outsideHeapBytes);
+    }
+
+    private static Optional<String> ofMemory(Settings settings, int workers, LongSupplier outsideHeapBytes) {
+        long neededBytes =
+                NODE_BYTES + workers * (WORKER_BYTES + settings.redis().scriptMemoryBytesMax());
+        long availableBytes = Math.max(0, outsideHeapBytes.getAsLong());
+        if (availableBytes >= neededBytes) {
+            return Optional.empty();
+        }
+        return Optional.of("a Lua script could get this node killed for lack of memory: the node and its "
+                + (workers == 1 ? "Lua worker" : "two Lua workers (one is for read-only users)") + " may need "
+                + (neededBytes >> 20) + " MiB besides the heap, but the machine or container has "
+                + (availableBytes >> 20) + " MiB. Add memory, lower -Xmx, or set redis.scripts: false");
     }
 
     private static boolean isLoopback(HostPort address) {

@@ -46,13 +46,27 @@ final class ScriptWarningsTest {
         assertThat(warnings(LOCAL, 512 * 6 / 10)).singleElement().asString().contains("404 MiB", "has 307 MiB");
     }
 
+    @Test
+    void theMemoryThatTheManualNamesHasRoomForTwoWorkers() throws IOException {
+        Settings settings = settings(LOCAL);
+        assertThat(ScriptWarnings.ofSecondWorker(settings, () -> (1152L << 20) * 6 / 10))
+                .isEmpty();
+        assertThat(ScriptWarnings.ofSecondWorker(settings, () -> (1024L << 20) * 6 / 10)
+                        .orElseThrow())
+                .contains("read-only users", "668 MiB", "has 614 MiB");
+    }
+
     private List<String> warnings(String more, long outsideHeapMib) throws IOException {
+        return ScriptWarnings.of(settings(more), () -> outsideHeapMib << 20);
+    }
+
+    private Settings settings(String more) throws IOException {
         Path file = Files.writeString(directory.resolve("node.yaml"), """
                 nodeId: 0
                 clusterId: test
                 dataDir: data
                 members: [{id: 0, peer: '127.0.0.1:7100', client: '127.0.0.1:7200'}]
                 """ + more);
-        return ScriptWarnings.of(Settings.load(file.toString()), () -> outsideHeapMib << 20);
+        return Settings.load(file.toString());
     }
 }

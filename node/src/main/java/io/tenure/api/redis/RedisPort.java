@@ -57,7 +57,7 @@ public final class RedisPort {
 
     /** Lets other nodes hand scripts to this one, if it runs scripts. Call it on one port, before the client port opens. */
     public void acceptScriptsOfOtherNodes(Wakeable gatewayStage) {
-        if (state.node().scripting().runner() != null) {
+        if (state.node().scripting().runners() != null) {
             state.node().gateway().runScriptsWith((caller, request, onReply) -> {
                 scriptsOfOtherNodes++;
                 state.runForOtherNode(caller, request, reply -> {

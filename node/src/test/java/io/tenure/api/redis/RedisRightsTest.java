@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.api.SecuredPorts;
 import io.tenure.api.SecuredPorts.Need;
 import io.tenure.api.SecuredPorts.Visitor;
+import io.tenure.client.security.Rights;
 import io.tenure.protocol.HostPort;
 import io.tenure.security.TestUsers;
 import io.tenure.server.SecuredCluster;
@@ -480,6 +481,25 @@ final class RedisRightsTest {
             assertThat(call(reader, "eval \"return math.random(1000000)\" 0"))
                     .as("users share no Lua state")
                     .isEqualTo(first);
+        }
+    }
+
+    @Test
+    void anEndlessScriptOfAReadOnlyUserLeavesTheWorkerOfWritersAlone() throws IOException {
+        String token = secured.addUser("analyst");
+        secured.root().users().setRights("analyst", Rights.NONE.withRead("app/").withScripts());
+        int port = secured.cluster().redisPort(leader);
+        try (RespClient reader = connect(Visitor.NOBODY, port);
+                RespClient writer = connect(Visitor.WRITER, port)) {
+            assertThat(reader.call("auth", token)).isEqualTo("+OK");
+            String seeded = writer.call("eval", "math.randomseed(7) return math.random(1000000)", "0");
+            writer.call("eval", "math.randomseed(7)", "0");
+            assertThat(reader.call("eval_ro", "while true do end", "1", "app/k"))
+                    .contains("ran for more than");
+            assertThat(writer.call("eval", "return math.random(1000000)", "0"))
+                    .as("a worker that was killed would have lost the seed")
+                    .startsWith(":")
+                    .isEqualTo(seeded);
         }
     }
 

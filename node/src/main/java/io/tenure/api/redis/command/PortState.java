@@ -3,7 +3,7 @@ package io.tenure.api.redis.command;
 import io.tenure.api.forward.CatchUp;
 import io.tenure.api.redis.script.LoadedScripts;
 import io.tenure.api.redis.script.ScriptCommands;
-import io.tenure.api.redis.script.ScriptRunner;
+import io.tenure.api.redis.script.ScriptRunners;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ScriptReply;
@@ -79,13 +79,13 @@ public final class PortState {
     }
 
     /** Returns null if Lua scripts are turned off. */
-    ScriptRunner scriptRunner() {
-        return node.scripting().runner();
+    ScriptRunners scriptRunners() {
+        return node.scripting().runners();
     }
 
     /** Runs a script that another node has handed over. */
     public void runForOtherNode(Caller caller, ScriptRequest request, Consumer<ScriptReply> onReply) {
-        node.scripting().runner().runForOtherNode(caller, request, scriptCommands(), onReply);
+        node.scripting().runners().of(caller).runForOtherNode(caller, request, scriptCommands(), onReply);
     }
 
     /** The commands that scripts call. */

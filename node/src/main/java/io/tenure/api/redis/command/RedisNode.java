@@ -5,7 +5,7 @@ import io.tenure.api.redis.keys.Databases;
 import io.tenure.api.redis.pubsub.Broker;
 import io.tenure.api.redis.pubsub.OtherNodes;
 import io.tenure.api.redis.script.LoadedScripts;
-import io.tenure.api.redis.script.ScriptRunner;
+import io.tenure.api.redis.script.ScriptRunners;
 import io.tenure.cluster.ClusterView;
 import io.tenure.cluster.RedisAddresses;
 import io.tenure.gateway.ClientGateway;
@@ -36,6 +36,6 @@ public record RedisNode(
 
     public record PubSub(Broker broker, OtherNodes otherNodes) {}
 
-    /** {@code runner} is null if Lua scripts are turned off. */
-    public record Scripting(LoadedScripts loaded, ScriptRunner runner) {}
+    /** {@code runners} is null if Lua scripts are turned off. */
+    public record Scripting(LoadedScripts loaded, ScriptRunners runners) {}
 }

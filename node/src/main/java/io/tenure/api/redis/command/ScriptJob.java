@@ -66,7 +66,8 @@ final class ScriptJob implements Task.Job {
         // An older leader would ignore the messages of ordinary commands.
         boolean mayBeHandedOver = messages.isEmpty();
         session.port()
-                .scriptRunner()
+                .scriptRunners()
+                .of(session.caller())
                 .run(
                         session.caller(),
                         request.build(),

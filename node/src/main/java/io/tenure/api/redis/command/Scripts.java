@@ -10,7 +10,7 @@ import io.tenure.api.redis.resp.Request;
 import io.tenure.api.redis.script.LockScript;
 import io.tenure.api.redis.script.Script;
 import io.tenure.api.redis.script.ScriptEngine;
-import io.tenure.api.redis.script.ScriptRunner;
+import io.tenure.api.redis.script.ScriptRunners;
 import io.tenure.api.redis.script.Sha1;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyStep;
@@ -105,7 +105,8 @@ final class Scripts {
             script = Script.of(text);
             // A caller who may not run it must not push the scripts of others out of the cache.
             if (script.lock() != null
-                    || (session.port().scriptRunner() != null && session.login().may(Needs.of(Privilege.SCRIPTS)))) {
+                    || (session.port().scriptRunners() != null
+                            && session.login().may(Needs.of(Privilege.SCRIPTS)))) {
                 session.state.scripts.put(session.login().owner(), digest, script, isScriptLoad);
             }
         }
@@ -113,7 +114,7 @@ final class Scripts {
     }
 
     private static Task inLua(Session session, Loaded loaded, ScriptCall.Builder call) {
-        if (session.port().scriptRunner() == null) {
+        if (session.port().scriptRunners() == null) {
             throw new CommandException(TURNED_OFF);
         }
         call.setDatabase(session.state.database.number()).setKeyPrefix(session.state.database.prefix());
@@ -160,8 +161,8 @@ final class Scripts {
     }
 
     private static Reply kill(Session session) {
-        ScriptRunner runner = session.port().scriptRunner();
-        return runner != null && runner.kill(session.login().owner())
+        ScriptRunners runners = session.port().scriptRunners();
+        return runners != null && runners.kill(session.login().owner())
                 ? Reply.OK
                 : new Reply.Failure("NOTBUSY No scripts in execution right now.");
     }

@@ -158,8 +158,8 @@ final class ServerCommands {
         List<String> lines = new ArrayList<>(List.of(
                 "total_connections_received:" + port.connectionsTaken,
                 "total_commands_processed:" + port.commandsRead));
-        if (port.scriptRunner() != null) {
-            lines.addAll(port.scriptRunner().statistics());
+        if (port.scriptRunners() != null) {
+            lines.addAll(port.scriptRunners().statistics());
         }
         return lines;
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Admits the scripts of one node, and decides whether each runs here or at the leader. Confined to the network thread.
+ * Admits scripts, and decides whether each runs here or at the leader. Confined to the network thread.
  *
  * <p>A commit from here has a request ID, so the next leader can tell its outcome. The outcome of a script that was handed over is lost
  * with its leader. So a script is handed over only if it is starving here, or if its key is hot.
@@ -87,16 +87,16 @@ public final class ScriptRunner {
     }
 
     /** For SCRIPT KILL. Returns whether a script of this owner was running. */
-    public boolean kill(String owner) {
+    boolean kill(String owner) {
         return node.engine().kill(owner);
     }
 
-    /** The counters for INFO, each as {@code name:value}. */
-    public List<String> statistics() {
+    /** The sums of the counters of both runners, each as {@code name:value}. */
+    List<String> statisticsWith(ScriptRunner other) {
         return List.of(
-                "script_commits:" + rounds.commits,
-                "script_conflicts:" + rounds.conflicts,
-                "scripts_sent_to_leader:" + handedOver);
+                "script_commits:" + (rounds.commits + other.rounds.commits),
+                "script_conflicts:" + (rounds.conflicts + other.rounds.conflicts),
+                "scripts_sent_to_leader:" + (handedOver + other.handedOver));
     }
 
     /** Returns null if it has refused the request. */

@@ -21,9 +21,12 @@ import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.protocol.proto.UserRecord;
 import io.tenure.security.Access;
+import io.tenure.security.Audit;
 import io.tenure.security.Caller;
 import io.tenure.security.Identity;
+import io.tenure.security.TestUsers;
 import io.tenure.transport.Network;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +34,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -67,13 +71,7 @@ final class ScriptRunnerTest {
     private final ExecutorService scriptThread = Executors.newSingleThreadExecutor();
     private final BlockingQueue<Sent> sent = new LinkedBlockingQueue<>();
     private final AtomicInteger runs = new AtomicInteger();
-    private final ScriptRunner runner = new ScriptRunner(new ScriptRunner.Node(
-            network,
-            new Cluster(),
-            Access.WITHOUT_USERS,
-            new ScriptLimits(100, 1000, TIMEOUT_MILLIS),
-            new Engine(),
-            scriptThread));
+    private final ScriptRunner runner = newRunner(Access.WITHOUT_USERS, scriptThread);
     private volatile boolean leads = true;
     private volatile boolean predicts;
 
@@ -325,6 +323,49 @@ final class ScriptRunnerTest {
         assertThat(outcomeOf(reader)).isEqualTo(Outcome.DONE);
     }
 
+    @Test
+    void aSlowScriptOfAReadOnlyUserDelaysNoWriterOfItsKey() throws Exception {
+        UserRecord user = TestUsers.READER.toBuilder()
+                .addReadPrefixes(KEY)
+                .setScripts(true)
+                .build();
+        Identity reader = TestUsers.identityOf(user);
+        Access access = new Access(() -> TestUsers.table(0, user), Audit.NONE);
+        BlockingQueue<Runnable> stalled = new LinkedBlockingQueue<>();
+        ScriptRunners runners =
+                new ScriptRunners(access, newRunner(access, scriptThread), newRunner(access, stalled::add));
+        CompletableFuture<ScriptReply> slow = submit(runners.of(callerOf(reader)), reader, "k");
+        serveRead();
+
+        CompletableFuture<ScriptReply> write = submit(runners.of(callerOf(Identity.ROOT)), Identity.ROOT, "+k");
+        serveRead();
+        answer(next(), judged(true));
+        assertThat(valueOf(write)).isEqualTo(Reply.of(11));
+        assertThat(slow).isNotDone();
+        stalled.remove().run();
+        assertThat(outcomeOf(slow)).isEqualTo(Outcome.DONE);
+    }
+
+    @Test
+    void usersWithAnyWriteRightDoNotWaitAmongTheReaders() {
+        for (UserRecord user : List.of(
+                TestUsers.READER.toBuilder().addWritePrefixes(KEY).build(),
+                TestUsers.READER.toBuilder().setAdmin(true).build())) {
+            Access access = new Access(() -> TestUsers.table(0, user), Audit.NONE);
+            ScriptRunners runners = new ScriptRunners(access, runner, newRunner(access, scriptThread));
+            assertThat(runners.of(callerOf(TestUsers.identityOf(user)))).isSameAs(runner);
+        }
+    }
+
+    private ScriptRunner newRunner(Access access, Executor thread) {
+        return new ScriptRunner(new ScriptRunner.Node(
+                network, new Cluster(), access, new ScriptLimits(100, 1000, TIMEOUT_MILLIS), new Engine(), thread));
+    }
+
+    private static Caller callerOf(Identity identity) {
+        return new Caller(Caller.Port.REDIS, "test", identity);
+    }
+
     private CompletableFuture<ScriptReply> conflictAtFollower(int times) throws InterruptedException {
         leads = false;
         CompletableFuture<ScriptReply> reply = submit(Identity.ROOT, "+k");
@@ -347,14 +388,14 @@ final class ScriptRunnerTest {
     }
 
     private CompletableFuture<ScriptReply> submit(Identity identity, String script) {
+        return submit(runner, identity, script);
+    }
+
+    private CompletableFuture<ScriptReply> submit(ScriptRunner target, Identity identity, String script) {
         CompletableFuture<ScriptReply> reply = new CompletableFuture<>();
         network.loop()
-                .execute(() -> runner.run(
-                        new Caller(Caller.Port.REDIS, "test", identity),
-                        request(script),
-                        (caller, call) -> new Commands(),
-                        true,
-                        reply::complete));
+                .execute(() -> target.run(
+                        callerOf(identity), request(script), (caller, call) -> new Commands(), true, reply::complete));
         return reply;
     }
 

@@ -38,6 +38,7 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
     private final int millisMax;
     private final int memoryBytesMax;
     private final List<String> directories;
+    private final Runnable onFirstUse;
     private final ThreadPoolExecutor scriptThread = new ThreadPoolExecutor(
             1,
             1,
@@ -67,11 +68,13 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
      *
      * @param directories where the worker may unpack its native library. It tries them in order, because one may be read-only or forbid
      *     executable files
+     * @param onFirstUse runs on the script thread before the first worker starts
      */
-    public LuaEngine(int millisMax, int memoryBytesMax, List<String> directories) {
+    public LuaEngine(int millisMax, int memoryBytesMax, List<String> directories, Runnable onFirstUse) {
         this.millisMax = millisMax;
         this.memoryBytesMax = memoryBytesMax;
         this.directories = directories;
+        this.onFirstUse = onFirstUse;
     }
 
     private static ThreadFactory daemon(String name) {
@@ -172,6 +175,9 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
         }
         long start = System.nanoTime();
         if (start - nextStartNanos >= 0) {
+            if (worker == null) {
+                onFirstUse.run();
+            }
             boolean hasStarted = directories.stream().anyMatch(this::start);
             startupNanos.addAndGet(System.nanoTime() - start);
             if (hasStarted) {

@@ -47,7 +47,7 @@ final class LuaEngineTest {
 
     private static LuaEngine engine(Path... directories) {
         return new LuaEngine(
-                60_000, 8 << 20, Stream.of(directories).map(Path::toString).toList());
+                60_000, 8 << 20, Stream.of(directories).map(Path::toString).toList(), () -> {});
     }
 
     private static Reply run(LuaEngine engine, String script, Runnable onCall) throws ScriptAbortedException {
