@@ -15,21 +15,26 @@ final class MistakeScripts {
 
     /** The log of all three, as a rotation does that knows of no open files. */
     static void rotatedLogs(World world) {
-        empty(world, 3, "logs.txt");
+        empty(world, 3, 3, "logs.txt");
     }
 
     /** Of a majority: the third node alone can't know what the two had acknowledged. */
     static void rotatedLogsOfAMajority(World world) {
-        empty(world, 2, "logs.txt");
+        empty(world, 2, 2, "logs.txt");
+    }
+
+    /** Both of two voters stop. One intact copy is enough, because the other node restores its log from it. */
+    static void rotatedLogsOfTwoVoters(World world) {
+        empty(world, 2, 1, "logs.txt");
     }
 
     /** All that can be read, as who is short of room does. */
     static void allTextFiles(World world) {
-        empty(world, 3, "logs.txt", "metadata.txt", "metadata.copy.txt");
+        empty(world, 3, 3, "logs.txt", "metadata.txt", "metadata.copy.txt");
     }
 
     /** Nobody changes anything, as nobody could know what was acknowledged. With the copies back all go on. */
-    private static void empty(World world, int nodes, String... files) {
+    private static void empty(World world, int nodes, int restored, String... files) {
         RepairScripts.startAndWrite(world, 6, 0);
         world.runUntil(() -> false, 2 * SECOND);
         for (SimNode node : world.nodes()) {
@@ -53,7 +58,8 @@ final class MistakeScripts {
         RepairScripts.check(world.rot().hopeless().size() == nodes, "not all have stopped");
         for (String message : world.rot().hopeless()) {
             RepairScripts.check(
-                    message.contains("Nothing was truncated. To recover: restore an intact copy of the corrupt file"),
+                    message.contains("Nothing was truncated. To recover: restore an intact copy of the corrupt file")
+                            && message.contains("restore a backup"),
                     "not clear: " + message);
         }
         for (SimNode node : world.nodes().subList(0, nodes)) {
@@ -61,7 +67,12 @@ final class MistakeScripts {
             emptied.get(node.id)
                     .forEach((name, bytes) -> RepairScripts.check(
                             name.startsWith("dump") || Arrays.equals(bytes, now.get(name)), node + " changed " + name));
-            world.rot().replaceByHand(node, copies.get(node.id));
+            if (node.id < restored) {
+                world.rot().replaceByHand(node, copies.get(node.id));
+            } else {
+                // Its last entries may return only after the repair, from the next leader.
+                world.witness().forgot(node);
+            }
             world.start(node.id);
         }
         RepairScripts.awaitAll(world);

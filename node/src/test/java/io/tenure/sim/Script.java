@@ -237,6 +237,10 @@ enum Script {
             () -> Scenario.calm(3, 100, "keyBytesMax: 64, valueBytesMax: 2048"),
             MistakeScripts::rotatedLogsOfAMajority),
 
+    ROTATED_LOGS_OF_TWO_VOTERS(
+            () -> Scenario.calm(2, 100, "keyBytesMax: 64, valueBytesMax: 2048"),
+            MistakeScripts::rotatedLogsOfTwoVoters),
+
     EMPTIED_TEXT_FILES(
             () -> Scenario.calm(3, 100, "keyBytesMax: 64, valueBytesMax: 2048"), MistakeScripts::allTextFiles),
 
