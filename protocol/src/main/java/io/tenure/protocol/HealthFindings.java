@@ -63,8 +63,9 @@ public final class HealthFindings {
     }
 
     /**
-     * The state of a link, or empty if it is unknown or one end seems to be down. If both ends report, a fault needs
-     * both, because one that only a single end sees is usually a pause or a restart of the other.
+     * The state of a link, or empty if it is unknown or one end seems to be down. If both ends report, a cut needs
+     * both, because one that only a single end sees is usually a pause or a restart of the other. One end is enough
+     * for a bad link, as it is for moving leadership.
      */
     public Optional<LinkState> between(int one, int other) {
         List<LinkState> ends = Stream.concat(seenBy(one, other).stream(), seenBy(other, one).stream())
@@ -72,6 +73,9 @@ public final class HealthFindings {
                 .toList();
         if (ends.isEmpty() || !isRunning(one, other) || !isRunning(other, one)) {
             return Optional.empty();
+        }
+        if (ends.contains(LinkState.BAD)) {
+            return Optional.of(LinkState.BAD);
         }
         return Optional.of(ends.contains(LinkState.SATURATED) ? LinkState.SATURATED : ends.get(0));
     }

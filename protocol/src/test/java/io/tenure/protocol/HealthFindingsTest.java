@@ -24,10 +24,14 @@ final class HealthFindingsTest {
         report(0, "linkTo2", 4);
         report(2, "linkTo1", 0);
         assertThat(findings()).isEmpty();
-        report(0, "linkTo2", 2);
         report(2, "linkTo0", 0);
         assertThat(findings()).isEmpty();
-        report(2, "linkTo0", 2);
+    }
+
+    @Test
+    void aBadLinkThatCanMoveLeadershipIsShownEvenIfOnlyOneEndSeesIt() {
+        report(0, "linkTo2", 2);
+        report(2, "linkTo0", 1);
         assertThat(findings()).singleElement().asString().startsWith("the link between nodes 0 and 2 is bad");
     }
 
