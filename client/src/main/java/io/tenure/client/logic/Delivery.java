@@ -35,7 +35,7 @@ final class Delivery {
     private final Backoff retry;
     private final Backoff reconnect;
     private final Timers timers = new Timers();
-    /** Operations other than writes that wait for a leader, oldest first. */
+    /** Operations that wait for a leader and are not paced, oldest first. */
     private final OperationQueue ready = new OperationQueue();
     /** Reads that any node may answer. */
     private final OperationQueue readyForAnyNode = new OperationQueue();
@@ -93,7 +93,7 @@ final class Delivery {
         operation.current = null;
         operation.state = State.READY;
         timers.set(operation, operation.deadlineNanos);
-        if (operation.isWrite) {
+        if (operation.isPaced()) {
             writes.add(operation);
         } else {
             (operation.isLocal() ? readyForAnyNode : ready).add(operation);
@@ -149,15 +149,16 @@ final class Delivery {
 
     void giveUp(long now, Operation operation) {
         giveUp(
+                now,
                 operation,
                 "gave up after " + Outcomes.millis(now - operation.startedAtNanos) + silence.pauseSuffix(operation));
     }
 
-    private void giveUp(Operation operation, String because) {
+    private void giveUp(long now, Operation operation, String because) {
         if (operation.lastCause == null && operation.state == State.UNNUMBERED && opening != null) {
             operation.recordCause(opening.lastNode, opening.lastTerm, opening.lastCause);
-        } else if (operation.isWrite) {
-            explainWait(operation);
+        } else if (operation.isWrite || operation.isUnrepeatable) {
+            explainWait(now, operation);
         }
         String denied = operation.kind == OperationCase.STATUS || operation.lastCause == null ? "" : denials.explain();
         if (!denied.isEmpty()) {
@@ -168,20 +169,29 @@ final class Delivery {
     }
 
     /** Records what a write was waiting for, if no timeout or refusal of its own says so. */
-    private void explainWait(Operation write) {
-        Node leader = named.connected();
-        if (write.lastCause != null) {
+    private void explainWait(long now, Operation write) {
+        if (write.lastCause != null && !write.hasNoAttemptTimeout()) {
             return;
         }
-        if (write.state == State.IN_FLIGHT) {
+        Node leader = named.connected();
+        String earlier = write.lastCause == null ? "" : "; before that, " + write.lastCause;
+        Outcome refusal = write.lastRefusal;
+        if (write.attempts.contains(write.current)) {
             Node node = write.current.node();
-            write.recordCause(node.id, write.lastTerm, node.name() + " did not respond in time");
-        } else if (leader != null && leader.writes.bytes() >= SendWindow.BYTES_MIN) {
+            String cause = write.deadlineNanos <= now ? " did not respond in time" : " has not responded yet";
+            write.recordCause(node.id, write.lastTerm, node.name() + cause + earlier);
+        } else if (write.isPaced()
+                && (write.queue != null || write.lastCause == null)
+                && leader != null
+                && leader.writes.bytes() >= SendWindow.BYTES_MIN) {
             String cause = " has not completed earlier writes yet; the cluster or a link to it may be overloaded";
-            write.recordCause(leader.id, write.lastTerm, leader.name() + cause);
+            write.recordCause(leader.id, write.lastTerm, leader.name() + cause + earlier);
             write.lastRefusal = Outcome.BUSY;
-        } else if (leader == null && numbers.hasSession()) {
+        } else if (write.lastCause == null && leader == null && numbers.hasSession()) {
             write.recordCause(-1, write.lastTerm, "found no leader");
+        }
+        if (refusal == Outcome.DISK_FULL) {
+            write.lastRefusal = refusal; // A full disk outlasts a retry, and callers have an error of its own for it.
         }
     }
 
@@ -317,7 +327,7 @@ final class Delivery {
         namedDueAtNanos = RequestLogic.NEVER;
         refresh.stop();
         for (Operation each = timers.first(); each != null; each = timers.first()) {
-            giveUp(each, because);
+            giveUp(now, each, because);
         }
         for (Node node : search.nodes()) {
             if (node.state != Node.State.IDLE) {
@@ -636,9 +646,10 @@ final class Delivery {
                 return;
             }
             Node node = write.isLarge() ? leader : target;
-            if (write.writeId == null && (node.writes.isTooLateFor(now, write) || !numbers.assign(write))) {
+            if (write.writeId == null
+                    && (node.writes.isTooLateFor(now, write) || (write.isWrite && !numbers.assign(write)))) {
                 giveUp(now, write);
-            } else if (numbers.needsNewRequestId(write)) {
+            } else if (write.isWrite && numbers.needsNewRequestId(write)) {
                 submitUnnumbered(write);
             } else {
                 send(now, node, write);

@@ -36,7 +36,9 @@ final class NamedLeader {
     /** The node itself has responded as the leader of this term. */
     void onLeads(Node node, long itsTerm) {
         boolean isBetterAddress = leader != null && node.id == leader.id && node.isGiven && !leader.isGiven;
-        if (itsTerm > term || connected() == null || isBetterAddress) {
+        // A restored cluster may have a lower term, which counts once the named leader has failed.
+        boolean isVacant = leader == null || leader.isRetired;
+        if (itsTerm > term || isVacant || (itsTerm == term && (connected() == null || isBetterAddress))) {
             follow(node, itsTerm);
         }
     }

@@ -219,7 +219,7 @@ final class Node {
             replaceAtNanos = attempt.sentAtNanos() + Math.max(SILENCE_NANOS_MIN, SILENCE_LATENCIES * usual);
         }
         attempts.put(attempt.requestId(), attempt);
-        if (attempt.operation().isWrite) {
+        if (attempt.operation().isPaced()) {
             writes.onSent(attempt);
         }
         listen(attempt.sentAtNanos());
@@ -303,7 +303,7 @@ final class Node {
     void forget(long now, Attempt attempt) {
         Attempt removed = attempts.remove(attempt.requestId());
         polls -= pollsIn(removed);
-        if (removed != null && attempt.operation().isWrite) {
+        if (removed != null && attempt.operation().isPaced()) {
             writes.onAbandoned(now, attempt);
         }
     }
@@ -326,7 +326,7 @@ final class Node {
         onBytes(now, silenceNanosMax);
         if (attempt == null) {
             writes.onLateReply(now, requestId, reply);
-        } else if (attempt.operation().isWrite) {
+        } else if (attempt.operation().isPaced()) {
             writes.onAnswered(now, attempt, reply);
         }
         polls -= pollsIn(attempt);

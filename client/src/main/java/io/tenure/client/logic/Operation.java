@@ -37,7 +37,7 @@ final class Operation {
     static final int SMALL_BYTES_MAX = 4 << 10;
 
     /** About what a log entry needs besides its keys and values. */
-    private static final int ENTRY_BYTES = 64;
+    static final int ENTRY_BYTES = 64;
 
     final long id;
     final OperationCase kind;
@@ -56,10 +56,10 @@ final class Operation {
     /** Whether the operation needs a request ID: a write, or any transaction, even one that only reads. */
     boolean isWrite;
 
-    /** Null unless this is a write. */
-    Lane lane;
+    /** Null unless this is a write, or a large script or message. */
+    WriteClass writeClass;
 
-    /** About how much a write adds to the traffic of a link; 0 for other operations. */
+    /** About how much a write, script or message adds to the traffic of a link; 0 for other operations. */
     int bytes;
 
     /** Whether the user is retrying a write of unknown outcome, with its original request ID. */
@@ -174,14 +174,40 @@ final class Operation {
         this.deadlineNanos = deadlineNanos;
     }
 
-    /** Sets the size and the lane of a write whose request is complete. */
+    /** Sets the size and the class, once the request is complete. */
     void classify() {
-        int payloadBytes = transaction == null ? key.size() + value.size() : transaction.getSerializedSize();
-        bytes = ENTRY_BYTES + (publish == null ? payloadBytes : publish.getSerializedSize());
-        lane = Lane.of(this);
+        if (!isWrite && !isUnrepeatable) {
+            return;
+        }
+        int payloadBytes = payloadBytes();
+        bytes = ENTRY_BYTES + payloadBytes;
+        if (isWrite) {
+            writeClass = WriteClass.of(transaction, publish != null, payloadBytes);
+        } else if (isLarge()) {
+            writeClass = WriteClass.LARGE_WITHOUT_ID;
+        }
     }
 
-    /** Whether this is a write that is too large to be tried on one node after another. */
+    private int payloadBytes() {
+        if (script != null) {
+            return script.getSerializedSize();
+        }
+        if (publish != null) {
+            return publish.getSerializedSize();
+        }
+        return transaction == null ? key.size() + value.size() : transaction.getSerializedSize();
+    }
+
+    /** Whether it waits in {@link WriteQueues} and counts in a {@link SendWindow}. */
+    boolean isPaced() {
+        return writeClass != null;
+    }
+
+    boolean needsRequestId() {
+        return isWrite && writeId == null;
+    }
+
+    /** Whether this is a write, script or message that is too large to be tried on one node after another. */
     boolean isLarge() {
         return bytes > SMALL_BYTES_MAX;
     }

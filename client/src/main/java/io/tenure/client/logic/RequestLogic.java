@@ -287,9 +287,7 @@ public final class RequestLogic {
         operation.awaitsLeader = awaitsLeader;
         operation.forwardedFor = forwardedFor;
         if (admit(operation)) {
-            if (operation.isWrite) {
-                operation.classify();
-            }
+            operation.classify();
             if (operation.mayChangeRequestId()) {
                 delivery.submitUnnumbered(operation);
             } else {

@@ -5,30 +5,32 @@ import java.util.Map;
 
 /**
  * The writes that wait for a leader, a request ID or their {@link SendWindow}. A write may overtake those of another
- * {@link Lane}, because concurrent calls have no order.
+ * {@link WriteClass}, because concurrent calls have no order.
  */
 final class WriteQueues {
     private static final class Queues {
-        private final OperationQueue retries = new OperationQueue();
+        /** Retries, and requests that need no ID. */
+        private final OperationQueue ready = new OperationQueue();
+
         private final OperationQueue unnumbered = new OperationQueue();
 
         Operation first(boolean hasFreeId) {
-            return retries.isEmpty() && hasFreeId ? unnumbered.first() : retries.first();
+            return ready.isEmpty() && hasFreeId ? unnumbered.first() : ready.first();
         }
     }
 
-    private final Map<Lane, Queues> byLane = Lane.each(Queues::new);
+    private final Map<WriteClass, Queues> byClass = WriteClass.each(Queues::new);
     /** The same in an array, because each write loops over them. */
-    private final Queues[] lanes = byLane.values().toArray(Queues[]::new);
+    private final Queues[] classes = byClass.values().toArray(Queues[]::new);
 
     void add(Operation write) {
-        Queues lane = byLane.get(write.lane);
-        (write.writeId == null ? lane.unnumbered : lane.retries).add(write);
+        Queues queues = byClass.get(write.writeClass);
+        (write.needsRequestId() ? queues.unnumbered : queues.ready).add(write);
     }
 
     boolean hasUnnumbered() {
-        for (Queues lane : lanes) {
-            if (!lane.unnumbered.isEmpty()) {
+        for (Queues queues : classes) {
+            if (!queues.unnumbered.isEmpty()) {
                 return true;
             }
         }
@@ -36,15 +38,15 @@ final class WriteQueues {
     }
 
     List<Operation> unnumbered() {
-        return byLane.values().stream()
-                .flatMap(lane -> lane.unnumbered.copy().stream())
+        return byClass.values().stream()
+                .flatMap(queues -> queues.unnumbered.copy().stream())
                 .toList();
     }
 
-    /** Whether a large write, or else a small one, is first in its lane and lacks no request ID. */
+    /** Whether the next write of some class has this size and does not have to wait for a request ID. */
     boolean hasFirst(boolean isLarge, boolean hasFreeId) {
-        for (Queues lane : lanes) {
-            Operation write = lane.first(hasFreeId);
+        for (Queues queues : classes) {
+            Operation write = queues.first(hasFreeId);
             if (write != null && write.isLarge() == isLarge) {
                 return true;
             }
@@ -60,10 +62,10 @@ final class WriteQueues {
      */
     Operation take(long now, Node target, Node leader, boolean hasFreeId) {
         Operation next = null;
-        for (Queues lane : lanes) {
-            Operation write = lane.first(hasFreeId);
+        for (Queues queues : classes) {
+            Operation write = queues.first(hasFreeId);
             if (write != null
-                    && (next == null || (!next.lane.isUrgent() && write.id < next.id))
+                    && (next == null || (!next.writeClass.isUrgent() && write.id < next.id))
                     && mayStart(now, write, write.isLarge() ? leader : target)) {
                 next = write;
             }
@@ -75,6 +77,6 @@ final class WriteQueues {
     }
 
     private static boolean mayStart(long now, Operation write, Node node) {
-        return node != null && (node.writes.admits(now, write.lane) || write.attemptAt(node) != null);
+        return node != null && (node.writes.admits(now, write.writeClass) || write.attemptAt(node) != null);
     }
 }

@@ -21,10 +21,10 @@ final class WritesInFlight {
     private static final int COMMIT_MEMORY = 16;
 
     /** A write whose operation has ended. Its bytes still occupy the links. */
-    private record Abandoned(Lane lane, int bytes, long untilNanos) {}
+    private record Abandoned(WriteClass writeClass, int bytes, long untilNanos) {}
 
     private final Node node;
-    private final Map<Lane, SendWindow> windows = Lane.each(SendWindow::new);
+    private final Map<WriteClass, SendWindow> windows = WriteClass.each(SendWindow::new);
     /** By request number, oldest first. The windows limit its size. */
     private final Map<Long, Abandoned> abandoned = new LinkedHashMap<>();
 
@@ -43,8 +43,8 @@ final class WritesInFlight {
         this.node = node;
     }
 
-    boolean admits(long now, Lane lane) {
-        return lane == Lane.RESERVED || windows.get(lane).isOpen(now, periodNanos());
+    boolean admits(long now, WriteClass writeClass) {
+        return writeClass == WriteClass.RESERVED || windows.get(writeClass).isOpen(now, periodNanos());
     }
 
     private long periodNanos() {
@@ -70,7 +70,7 @@ final class WritesInFlight {
         }
         Operation write = attempt.operation();
         transactions += write.transaction == null ? 0 : 1;
-        add(write.lane, write.bytes);
+        add(write.writeClass, write.bytes);
     }
 
     /** Handles the final response to a write, or a provisional one that a follower has confirmed. */
@@ -81,34 +81,35 @@ final class WritesInFlight {
                 && (!reply.hasTransaction() || reply.getTransaction().getSettled())) {
             long nanos = Math.max(1, now - attempt.sentAtNanos());
             recentCommitNanos += (nanos - recentCommitNanos) / COMMIT_MEMORY;
-            if (commitNanos == 0 || nanos < commitNanos) {
+            // A script or a message may be answered without a commit.
+            if (write.isWrite && (commitNanos == 0 || nanos < commitNanos)) {
                 commitNanos = nanos;
-            } else if (attempt.requestId() == loneRequestId) {
+            } else if (write.isWrite && attempt.requestId() == loneRequestId) {
                 commitNanos += (nanos - commitNanos) / COMMIT_MEMORY;
             }
         }
-        release(now, write.lane, write.bytes, reply);
+        release(now, write.writeClass, write.bytes, reply);
     }
 
     void onAbandoned(long now, Attempt attempt) {
         Operation write = attempt.operation();
         transactions -= write.transaction == null ? 0 : 1;
-        abandoned.put(attempt.requestId(), new Abandoned(write.lane, write.bytes, now + ABANDONED_NANOS_MAX));
+        abandoned.put(attempt.requestId(), new Abandoned(write.writeClass, write.bytes, now + ABANDONED_NANOS_MAX));
     }
 
     /** Handles a response for which no operation waits. */
     void onLateReply(long now, long requestId, ClientReply reply) {
         Abandoned write = abandoned.remove(requestId);
         if (write != null) {
-            release(now, write.lane(), write.bytes(), reply);
+            release(now, write.writeClass(), write.bytes(), reply);
         }
     }
 
-    private void release(long now, Lane lane, int releasedBytes, ClientReply reply) {
+    private void release(long now, WriteClass writeClass, int releasedBytes, ClientReply reply) {
         progressAtNanos = now;
-        add(lane, -releasedBytes);
+        add(writeClass, -releasedBytes);
         if (isSuccess(reply)) {
-            windows.get(lane).onCompleted(now, releasedBytes, periodNanos());
+            windows.get(writeClass).onCompleted(now, releasedBytes, periodNanos());
         }
     }
 
@@ -116,9 +117,9 @@ final class WritesInFlight {
         return reply.getOutcome() == Outcome.DONE || reply.getOutcome() == Outcome.PROVISIONAL;
     }
 
-    private void add(Lane lane, int addedBytes) {
+    private void add(WriteClass writeClass, int addedBytes) {
         bytes += addedBytes;
-        windows.get(lane).addInFlight(addedBytes);
+        windows.get(writeClass).addInFlight(addedBytes);
     }
 
     /** When {@link #expire} is due. */
@@ -134,7 +135,7 @@ final class WritesInFlight {
             Iterator<Abandoned> oldest = abandoned.values().iterator();
             Abandoned write = oldest.next();
             oldest.remove();
-            add(write.lane(), -write.bytes());
+            add(write.writeClass(), -write.bytes());
         }
     }
 

@@ -13,6 +13,7 @@ import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.Reservation;
+import io.tenure.protocol.proto.ScriptRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import java.util.ArrayList;
@@ -34,7 +35,10 @@ class SlowLinksTest {
 
     @BeforeEach
     void findLeader() {
-        script.capabilities = HelloReply.newBuilder().setOrdersMessages(true).build();
+        script.capabilities = HelloReply.newBuilder()
+                .setOrdersMessages(true)
+                .setRunsScripts(true)
+                .build();
         script.set("a", "1");
         leader = script.openSession(REQUEST_IDS).node();
         follower = (leader + 1) % 3;
@@ -223,6 +227,102 @@ class SlowLinksTest {
         assertThat(script.closed).containsExactly(follower);
     }
 
+    @Test
+    void largeScriptsAndMessagesWaitInOrderAndWritesPassThem() {
+        for (int i = 0; i < 3; i++) {
+            handOver(LARGE);
+            publish(LARGE);
+        }
+        List<Sent> first = takeWrites();
+        assertThat(first).extracting(sent -> sent.request().hasScript()).containsExactly(true, false, true);
+        transact(step(StepKind.EXPIRE));
+        script.set("a", LARGE);
+        handOver("small");
+        publish("small");
+        assertThat(takeWrites()).hasSize(4);
+        first.forEach(sent -> script.answer(sent, reply(leader, Outcome.DONE).setLeaderId(leader)));
+        assertThat(takeWrites()).extracting(sent -> sent.request().hasScript()).containsExactly(false, true, false);
+    }
+
+    @Test
+    void aNewLeaderGetsOnlyTheLargeScriptsAndMessagesThatWereRefusedOrNeverSent() {
+        publish(LARGE);
+        List<Long> uncertain = List.of(handOver(LARGE), publish(LARGE));
+        handOver(LARGE);
+        script.leadsNow(takeWrites().get(0), follower, TERM + 1);
+        script.disconnect(leader);
+        assertThat(passWithLeader(500, follower, TERM + 1))
+                .extracting(Sent::node)
+                .containsExactly(follower, follower);
+        assertThat(uncertain)
+                .allSatisfy(id -> assertThat(script.failed(id).reason())
+                        .contains("outcome unknown", "connection reset")
+                        .doesNotContain("respond"));
+    }
+
+    @Test
+    void aLowerTermDoesNotReplaceALeaderThatIsStillConnecting() {
+        nameLeaderThatIsConnecting();
+        assertThat(passWithLeader(100, leader, TERM)).isEmpty();
+        script.welcome(follower);
+        assertThat(takeWrites()).extracting(Sent::node).containsExactly(follower);
+    }
+
+    @Test
+    void theLowerTermOfARestoredClusterCountsOnceTheNamedLeaderHasFailed() {
+        nameLeaderThatIsConnecting();
+        script.disconnect(follower);
+        assertThat(passWithLeader(500, leader, 1)).extracting(Sent::node).containsExactly(leader);
+    }
+
+    @Test
+    void aLargeWriteThatTimesOutReportsWhatItWaitedForLast() {
+        long inFlight = set(1, LARGE.repeat(2), 500).get(0);
+        set(1, "x".repeat(50 << 10), 500);
+        long queued = set(1, LARGE, 400).get(0);
+        List<Sent> first = takeWrites();
+        script.answer(first.get(2), reply(leader, Outcome.NO_LEASE));
+        script.leadsNow(first.get(0), follower, TERM + 1);
+        set(1, LARGE, 500);
+        script.pass(500);
+        assertThat(script.failed(inFlight).reason())
+                .contains(LogicScript.ADDRESSES.get(follower) + " did not respond in time");
+        assertThat(script.failed(queued).reason()).contains("earlier writes");
+    }
+
+    @Test
+    void closingDoesNotCallANodeLate() {
+        long write = script.set("a", "1");
+        script.logic.close(script.now, "the client was closed");
+        script.absorb();
+        assertThat(script.failed(write).reason()).endsWith("has not responded yet");
+    }
+
+    private void nameLeaderThatIsConnecting() {
+        script.accepting(false);
+        if (script.connections.containsKey(follower)) {
+            script.disconnect(follower);
+        }
+        script.set("a", LARGE);
+        script.leadsNow(script.next(), follower, TERM + 1);
+    }
+
+    private long handOver(String key) {
+        ScriptRequest request =
+                ScriptRequest.newBuilder().addExpectedKeys(utf8(key)).build();
+        long operation = script.logic.script(script.now, request, script.now + 10_000 * MILLIS);
+        script.absorb();
+        return operation;
+    }
+
+    private long publish(String channel) {
+        PublishRequest.Builder request = PublishRequest.newBuilder();
+        request.addMessagesBuilder().setChannel(utf8(channel));
+        long operation = script.logic.publish(script.now, request.build(), script.now + 10_000 * MILLIS);
+        script.absorb();
+        return operation;
+    }
+
     private List<Long> set(int count, String value, long timeoutMillis) {
         List<Long> writes = Stream.generate(() -> script.startSet("k", value, timeoutMillis))
                 .limit(count)
@@ -268,6 +368,7 @@ class SlowLinksTest {
     }
 
     private List<Sent> takeWrites() {
+        script.sent.removeIf(sent -> sent.request().getPublish().getMore()); // A message counts by its last part.
         return take(sent -> !sent.request().hasStatus());
     }
 

@@ -4,14 +4,11 @@ import java.util.ArrayDeque;
 
 /**
  * Bounds the requests that a {@link Forwarder} holds. A request stays until it ends, even if its client has gone, so the client's
- * memory account does not cover it. Large requests also wait for each other, because after a change of leader all that is in flight is
+ * memory account does not cover it. Bulk writes also wait for each other, because after a change of leader all that is in flight is
  * sent again in one turn. Confined to the network thread.
  */
 final class Admission {
     static final long IN_FLIGHT_BYTES_MAX = 8 << 20;
-
-    /** A smaller request never waits. */
-    private static final int SMALL_BYTES_MAX = 4 << 10;
 
     private record Waiting(long bytes, Runnable start) {}
 
@@ -26,11 +23,11 @@ final class Admission {
     }
 
     /** Starts a request now or later, and {@link #onEnded} has to follow. Returns false, and does nothing, if there is no memory for it. */
-    boolean offer(long bytes, Runnable start) {
+    boolean offer(long bytes, boolean isBulk, Runnable start) {
         if (inFlightBytes + waitingBytes >= bytesMax) {
             return false;
         }
-        if (bytes <= SMALL_BYTES_MAX || (waiting.isEmpty() && inFlightBytes < IN_FLIGHT_BYTES_MAX)) {
+        if (!isBulk || (waiting.isEmpty() && inFlightBytes < IN_FLIGHT_BYTES_MAX)) {
             inFlightBytes += bytes;
             start.run();
         } else {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.client.driver.RequestDriver;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
+import io.tenure.client.logic.WriteClass;
 import io.tenure.cluster.ClusterView;
 import io.tenure.gateway.ClientGateway;
 import io.tenure.protocol.HostPort;
@@ -144,6 +145,7 @@ public final class Forwarder implements Stage {
                     "SET",
                     visitor -> visitor.writes(key),
                     key.size() + value.size(),
+                    isBulk(null, false, key.size() + value.size()),
                     timeoutMillis,
                     (now, deadline) -> logic.write(now, ClientRequest.OperationCase.SET, key, value, deadline, null));
         }
@@ -155,6 +157,7 @@ public final class Forwarder implements Stage {
                     "TRANSACTION",
                     Needs.of(transaction),
                     bytes,
+                    isBulk(transaction, false, transaction.getSerializedSize()),
                     timeoutMillis,
                     (now, deadline) -> logic.transact(now, transaction, null, deadline, null));
         }
@@ -189,6 +192,7 @@ public final class Forwarder implements Stage {
                     PublishParts.bytesOf(request.getMessagesList())
                             + transaction.getSerializedSize()
                             + (long) KEY_BYTES * transaction.getStepsCount(),
+                    isBulk(transaction, true, request.getSerializedSize()),
                     timeoutMillis,
                     (now, deadline) -> logic.publish(now, request, deadline));
         }
@@ -199,6 +203,7 @@ public final class Forwarder implements Stage {
                     "SCRIPT",
                     Needs.of(Privilege.SCRIPTS),
                     script.getSerializedSize(),
+                    isBulk(null, false, script.getSerializedSize()),
                     timeoutMillis,
                     (now, deadline) -> logic.script(now, script, deadline));
         }
@@ -246,13 +251,18 @@ public final class Forwarder implements Stage {
 
         private CompletableFuture<Result> submit(
                 String action, Needs needs, long bytes, int timeoutMillis, Start start) {
+            return submit(action, needs, bytes, false, timeoutMillis, start);
+        }
+
+        private CompletableFuture<Result> submit(
+                String action, Needs needs, long bytes, boolean isBulk, int timeoutMillis, Start start) {
             Refusal refusal = gateway.admit(caller, action, needs);
             if (refusal != null) {
                 return refused(Result.Failure.INVALID, Outcome.DENIED, refusal.reason());
             }
             Pending request = new Pending(new CompletableFuture<>(), REQUEST_BYTES + bytes);
             long deadline = now() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-            if (!admission.offer(request.bytes(), () -> start(request, this, start, deadline))) {
+            if (!admission.offer(request.bytes(), isBulk, () -> start(request, this, start, deadline))) {
                 gateway.reports().onFailed(1);
                 return refused(
                         Result.Failure.NOT_DONE,
@@ -265,6 +275,11 @@ public final class Forwarder implements Stage {
             }
             return request.result();
         }
+    }
+
+    /** Only large writes wait for each other. A renewal or the commit of a script with reserved keys must not. */
+    private static boolean isBulk(TransactionRequest transaction, boolean publishes, int payloadBytes) {
+        return WriteClass.of(transaction, publishes, payloadBytes) == WriteClass.LARGE;
     }
 
     private CompletableFuture<Result> refused(Result.Failure failure, Outcome outcome, String reason) {

@@ -13,7 +13,7 @@ final class AdmissionTest {
     private final List<String> started = new ArrayList<>();
 
     private boolean offer(String name, long bytes) {
-        return admission.offer(bytes, () -> started.add(name));
+        return admission.offer(bytes, bytes == LARGE_BYTES, () -> started.add(name));
     }
 
     @Test

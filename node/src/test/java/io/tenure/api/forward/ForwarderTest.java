@@ -14,6 +14,7 @@ import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.Reservation;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
@@ -32,11 +33,13 @@ import io.tenure.transport.Network;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -153,6 +156,26 @@ final class ForwarderTest {
                         .reason())
                 .contains("memory limit");
         assertThat(admitted).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void readsAndReservedCommitsDoNotWaitBehindBulkWrites() throws Exception {
+        ByteString large = ByteString.copyFromUtf8("v".repeat(128 << 10));
+        List<CompletableFuture<Result>> bulk = Stream.generate(
+                        () -> submit(() -> forwarder.set(KEY, large, PATIENCE_MILLIS)))
+                .limit(Admission.IN_FLIGHT_BYTES_MAX / large.size() + 1)
+                .toList();
+        TransactionRequest commit = TransactionRequest.newBuilder()
+                .addSteps(KeyStep.newBuilder().setKind(StepKind.SET).setKey(KEY).setValue(large))
+                .setReservation(Reservation.newBuilder().setAction(Reservation.Action.END))
+                .build();
+        // Only a request that has started can time out.
+        for (CompletableFuture<Result> result : List.of(
+                submit(() -> forwarder.transact(commit, 1)),
+                submit(() -> forwarder.read(Collections.nCopies(100, KEY), 1)))) {
+            assertThat(failure(result.orTimeout(10, TimeUnit.SECONDS)).reason()).contains("gave up");
+        }
+        assertThat(bulk).noneMatch(CompletableFuture::isDone);
     }
 
     @Test

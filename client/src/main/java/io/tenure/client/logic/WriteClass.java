@@ -8,34 +8,41 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /** A class of writes with its own queue and its own {@link SendWindow}, so that it does not wait for the others. */
-enum Lane {
+public enum WriteClass {
     /** Requests of a script that has reserved keys. They ignore their window, because other writes wait for them. */
     RESERVED,
     /** Writes that only change TTLs, which keep locks alive. */
     RENEWAL,
     SMALL,
-    LARGE;
+    LARGE,
+    /** Large scripts and published messages, which fill a link as writes do, but need no request ID. */
+    LARGE_WITHOUT_ID;
 
-    static <T> Map<Lane, T> each(Supplier<T> factory) {
-        Map<Lane, T> byLane = new EnumMap<>(Lane.class);
-        for (Lane lane : values()) {
-            byLane.put(lane, factory.get());
+    static <T> Map<WriteClass, T> each(Supplier<T> factory) {
+        Map<WriteClass, T> byClass = new EnumMap<>(WriteClass.class);
+        for (WriteClass writeClass : values()) {
+            byClass.put(writeClass, factory.get());
         }
-        return byLane;
+        return byClass;
     }
 
-    static Lane of(Operation write) {
-        TransactionRequest transaction = write.transaction;
+    /**
+     * Returns the class of a write.
+     *
+     * @param transaction null for a plain SET
+     * @param payloadBytes the encoded size of the request
+     */
+    public static WriteClass of(TransactionRequest transaction, boolean publishes, int payloadBytes) {
         if (transaction != null && transaction.getReservation().getAction() != Reservation.Action.BEGIN) {
             return RESERVED;
         }
-        if (transaction != null && write.publish == null && onlyChangesTtls(transaction)) {
+        if (transaction != null && !publishes && onlyChangesTtls(transaction)) {
             return RENEWAL;
         }
-        return write.isLarge() ? LARGE : SMALL;
+        return Operation.ENTRY_BYTES + payloadBytes > Operation.SMALL_BYTES_MAX ? LARGE : SMALL;
     }
 
-    /** Whether its writes get request IDs before older writes of later lanes. */
+    /** Whether its writes get request IDs before older writes of later classes. */
     boolean isUrgent() {
         return this == RESERVED || this == RENEWAL;
     }
