@@ -52,6 +52,9 @@ final class Delivery {
     private long lastRequest;
     private int lastConnection;
     private int failureCount;
+    /** The node that last responded as the leader, until a read is late. It may be null. */
+    private Node servesReads;
+
     /** The pending request to open a session, or null. */
     private Operation opening;
 
@@ -123,6 +126,7 @@ final class Delivery {
 
     /** Retries a failed attempt without delay, unless the operation must not be repeated. */
     void retrySoon(long now, Operation operation) {
+        onLate(operation);
         if (operation.mustNotRetry()) {
             giveUp(now, operation);
         } else {
@@ -315,6 +319,7 @@ final class Delivery {
     void onLeads(Node node, long term) {
         search.leads(node, term);
         named.onLeads(node, term);
+        servesReads = node;
     }
 
     /** Records a reply that the node does not lead. */
@@ -546,6 +551,7 @@ final class Delivery {
             return;
         }
         if (operation.deadlineNanos <= now) {
+            onLate(operation);
             giveUp(now, operation);
             return;
         }
@@ -595,8 +601,28 @@ final class Delivery {
         }
     }
 
+    private void onLate(Operation operation) {
+        if (operation.isRead()) {
+            servesReads = null;
+        }
+    }
+
+    /** Late writes start a search for another leader. But a leader with slow links still serves reads at once. */
+    private void dispatchReadsDuringSearch(long now) {
+        if (ready.isEmpty() || search.hasFoundLeader() || servesReads == null || servesReads != named.connected()) {
+            return;
+        }
+        for (Operation operation : ready.copy()) {
+            if (operation.isRead() && operation.sends == 0) {
+                OperationQueue.remove(operation);
+                send(now, servesReads, operation);
+            }
+        }
+    }
+
     private void dispatch(long now) {
         dispatchToNearest(now);
+        dispatchReadsDuringSearch(now);
         do {
             prepareSession(now);
             Node target = needsTarget() ? connectedTarget(now) : null;

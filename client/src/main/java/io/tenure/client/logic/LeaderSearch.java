@@ -75,6 +75,10 @@ final class LeaderSearch {
         return proven && node.availableAtNanos() <= now;
     }
 
+    boolean hasFoundLeader() {
+        return proven;
+    }
+
     boolean isTarget(Node node) {
         return target == node.position;
     }

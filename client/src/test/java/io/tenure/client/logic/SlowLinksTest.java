@@ -57,6 +57,21 @@ class SlowLinksTest {
     }
 
     @Test
+    void readsStayWithALeaderWhoseWritesAreSlowUntilOneOfThemIsSlowToo() {
+        script.set("a", "2");
+        script.pass(300);
+        assertThat(takeWrites()).as("the write tries another node").anyMatch(sent -> sent.node() != leader);
+        script.get("a");
+        assertThat(take(sent -> sent.request().hasGet())).extracting(Sent::node).containsExactly(leader);
+        script.pass(300);
+        script.get("a");
+        assertThat(take(sent -> sent.request().hasGet()))
+                .extracting(Sent::node)
+                .hasSize(2)
+                .doesNotContain(leader);
+    }
+
+    @Test
     void theWindowOfADistantClientCountsOlderCompletions() {
         script.status(leader);
         script.pass(300);
