@@ -99,6 +99,11 @@ public final class SettingsKeys {
 
     /** What an operator who wrote {@code key} under {@code prefix} should do about it. */
     static String advice(String prefix, String key, List<String> known) {
+        int dot = key.indexOf('.');
+        String parent = dot < 0 ? null : nearest(key.substring(0, dot), TOP);
+        if (parent != null && GROUPS.containsKey(parent + ".")) {
+            return nestingAdvice(parent, key.substring(dot + 1));
+        }
         for (var group : GROUPS.entrySet()) {
             // Who writes "port" elsewhere more likely means that of peers or clients.
             if (group.getValue().contains(key) && !key.equals("port")) {
@@ -112,6 +117,14 @@ public final class SettingsKeys {
             return "did you mean " + prefix + nearest + "?";
         }
         return "allowed: " + String.join(", ", known);
+    }
+
+    /** Messages and the manual join names with a dot, but YAML does not. */
+    private static String nestingAdvice(String group, String key) {
+        List<String> known = GROUPS.get(group + ".");
+        String name = known.contains(key) ? key : nearest(key, known);
+        return "nest it, as in " + group
+                + (name == null ? ": {NAME: VALUE}; allowed: " + String.join(", ", known) : ": {" + name + ": VALUE}");
     }
 
     /** The known name that is most like {@code key}, or null if none is much like it. */

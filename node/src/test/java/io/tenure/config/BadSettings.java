@@ -99,6 +99,11 @@ public final class BadSettings {
         added("leaseMilis: 300", ":7: leaseMilis is not a setting; did you mean leaseMillis?");
         added("lease: 300", ":7: lease is not a setting; did you mean leaseMillis?");
         added("LeaseMillis: 300", ":7: LeaseMillis is not a setting; did you mean leaseMillis?");
+        added("links.compress: true", ":7: links.compress is not a setting; nest it, as in links: {compress: VALUE}");
+        added("link.compres: true", ":7: link.compres is not a setting; nest it, as in links: {compress: VALUE}");
+        added(
+                "links.zip: true",
+                ":7: links.zip is not a setting; nest it, as in links: {NAME: VALUE}; allowed: congestionControl, compress");
         added("datadir: x", ":7: datadir is not a setting; did you mean dataDir?");
         added("valueBytesMax: 10", ":7: valueBytesMax is not a setting; did you mean limits.valueBytesMax?");
         added("limits: {profile: lan}", ":7: limits.profile is not a setting; did you mean profile at the top level?");
