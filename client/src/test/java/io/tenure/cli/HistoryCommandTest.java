@@ -99,6 +99,19 @@ final class HistoryCommandTest {
     }
 
     @Test
+    void rowsThatShareATimeNeedRevisions() {
+        log(1, Kind.WRITTEN, "k", "first");
+        log(2, Kind.WRITTEN, "k", "good");
+        log(2, Kind.WRITTEN, "other", "in the same transaction");
+        rows(0, "history");
+        assertThat(err.toString()).isEmpty();
+        log(3, Kind.WRITTEN, "k", "bad");
+        newestFirst.push(newestFirst.pop().toBuilder().setTimeMillis(2).build());
+        rows(0, "history");
+        assertThat(err.toString()).containsOnlyOnce("share a time").contains("BEFORE");
+    }
+
+    @Test
     void aBareUnixTimeIsExplained() {
         for (String command : List.of("history --until", "history --since", "get k --at")) {
             rows(1, command + " 1772375400");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.cli.shell.Words;
+import io.tenure.client.ClusterStatus;
 import io.tenure.client.HistoryUnavailableException;
 import io.tenure.client.KeyRange;
 import io.tenure.client.Step;
@@ -19,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -198,17 +200,42 @@ final class RevertTest {
         assertThat(kv(0, "scan b/").out()).isEqualTo("b/1\tgood\nb/2\ttheirs\n");
     }
 
+    @Test
+    void whileANodeIsDownARevertCrossesAGapAndHealthWarns() throws IOException {
+        start(3, "profile: lan\nlimits: {segmentBytes: 64KiB}\nsnapshots: {everyLogBytes: 1MiB, keepLogBytes: 0KiB}");
+        kv(0, "mset a good b good");
+        String revert = "revert --yes --to " + now();
+        String beforeGap = revert + " a --until " + client.delete("a").index();
+        writeIntoGap("set b bad");
+        int down = cluster.follower();
+        cluster.stop(down);
+
+        assertThat(kv(2, beforeGap + " --only-deleted").err()).contains("nothing was reverted");
+        assertThat(kv(0, beforeGap).err()).contains("gap after --until", "nodes that respond");
+        assertThat(kv(0, revert + " b").err()).contains("gap after --to", "nodes that respond");
+        assertThat(kv(0, "scan --limit 2").out()).isEqualTo("a\tgood\nb\tgood\n");
+        assertThat(kv(0, "health").err()).containsPattern("warning: node " + down + " at \\S+ does not respond");
+        ClusterWithPorts.await(
+                "the leader to miss the node", () -> kv(0, "health").err().contains("or to the leader"));
+    }
+
     /** Runs a command, and removes its log segment from the history. */
     private void writeIntoGap(String command) throws IOException {
-        Path history = cluster.directory(0).resolve("history");
+        List<Path> histories =
+                cluster.running().keySet().stream().map(this::historyOf).toList();
         compactLog();
-        List<Path> older = filesIn(history);
+        List<Path> older = new ArrayList<>();
+        for (Path history : histories) {
+            older.addAll(filesIn(history));
+        }
         kv(0, command);
         compactLog();
         cluster.stopAll();
-        for (Path file : filesIn(history)) {
-            if (!older.contains(file)) {
-                Files.delete(file);
+        for (Path history : histories) {
+            for (Path file : filesIn(history)) {
+                if (!older.contains(file)) {
+                    Files.delete(file);
+                }
             }
         }
         cluster.startAll();
@@ -220,14 +247,26 @@ final class RevertTest {
         client.set(mark, "");
         client.delete(mark);
         ClusterWithPorts.await("the log to be compacted", () -> {
+            // A node that lags would get a snapshot instead of the log.
+            if (client.status().nodes().stream()
+                            .map(node -> node.report().map(ClusterStatus.Report::lastIndex))
+                            .distinct()
+                            .count()
+                    > 1) {
+                return false;
+            }
             client.set("filler", "x".repeat(300_000));
-            return historyContains(mark);
+            return cluster.running().keySet().stream().allMatch(node -> historyContains(node, mark));
         });
     }
 
-    private boolean historyContains(String text) {
+    private Path historyOf(int node) {
+        return cluster.directory(node).resolve("history");
+    }
+
+    private boolean historyContains(int node, String text) {
         try {
-            for (Path file : filesIn(cluster.directory(0).resolve("history"))) {
+            for (Path file : filesIn(historyOf(node))) {
                 if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
                     return true;
                 }

@@ -259,6 +259,7 @@ final class UndoTest {
         mset("q 0 shop 100");
         KvRun reverted = kv(6, revert);
         assertThat(reverted.out()).contains("conflict  c", "hold      a", "held back: 3 keys", "--per-key");
+        assertThat(reverted.out()).contains("splits the transaction").containsOnlyOnce("'kv get KEY --at " + to + "'");
         assertThat(printed(reverted)).doesNotContain("--per-key");
         assertState("a=0 b=50 c=51 p=0 q=0 shop=100 x=100 y=0");
         kv(6, revert + " --per-key");
@@ -303,7 +304,11 @@ final class UndoTest {
                 + client.expire("expired", Duration.ofMillis(50)).index();
         client.expire("renewed", hour.plus(hour));
         ClusterWithPorts.await("the expiry", () -> client.get("expired").isEmpty());
-        assertThat(kv(0, revert).err()).contains("4 keys got a TTL", "--with-ttl");
+        KvRun skipped = kv(0, revert);
+        assertThat(skipped.out())
+                .contains("restores those that got or lost a TTL")
+                .doesNotContain("kv get");
+        assertThat(skipped.err()).contains("4 keys got a TTL", "--with-ttl");
         assertThat(kv(6, revert + " --with-ttl").out()).contains("conflict  renewed");
         assertState("expired=1 expiring=1 persisted=1 renewed=1 replaced=1");
         assertThat(state().keySet())
@@ -325,7 +330,9 @@ final class UndoTest {
         assertThat(preview.err())
                 .contains("--to means revision " + to + ", the state at "
                         + client.at(asked).time().orElseThrow())
-                .doesNotContain("whole store");
+                .doesNotContain("whole store", "use a revision");
+        assertThat(kv(0, "revert --key untouched --yes --to " + asked).err()).contains("use a revision");
+        assertThat(kv(0, "revert --key untouched --yes --to " + to).err()).isEmpty();
         assertThat(kv(0, "revert --help").out()).contains("30s");
     }
 

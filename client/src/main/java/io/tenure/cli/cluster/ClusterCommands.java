@@ -47,7 +47,8 @@ public final class ClusterCommands {
                 "Check that the cluster can serve a linearizable read.",
                 "The exit code is 0 if a leader confirms the read with a majority within the timeout, and 2 otherwise."
                         + " It is also 2 if the addresses lead to different clusters. The check writes nothing.",
-                "It warns of cut, bad or saturated links and of slow disks, without changing the exit code."
+                "It warns of members that do not respond, of cut, bad or saturated links and of slow disks,"
+                        + " without changing the exit code."
             },
             footerHeading = Subcommand.EXAMPLES,
             footer = {"  kv health", "  kv health --timeout 60s && ./start-app.sh"})
@@ -79,6 +80,7 @@ public final class ClusterCommands {
             }
             ClusterAnswers.printHealthy(kv.out(), kv.format(), leader);
             status.map(CheckStatus::warnings).ifPresent(this::warn);
+            status.map(Diagnosis::ofSilentMembers).ifPresent(this::warn);
             status.map(Diagnosis::ofVotersWithoutVote).ifPresent(this::warn);
             status.map(Diagnosis::ofLinksAndDisks).ifPresent(this::warn);
             return ExitCode.DONE;

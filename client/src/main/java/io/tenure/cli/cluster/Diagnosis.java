@@ -3,6 +3,7 @@ package io.tenure.cli.cluster;
 import io.tenure.client.ClusterStatus;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.HealthFindings;
+import io.tenure.protocol.LinkState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,25 @@ public final class Diagnosis {
                 .filter(node -> node.report().isPresent())
                 .map(node -> "warning: " + describe(List.of(node)))
                 .toList();
+    }
+
+    /** Returns a warning for each member that sent no status. */
+    static List<String> ofSilentMembers(ClusterStatus status) {
+        return status.nodes().stream()
+                .filter(node -> node.id().isPresent() && node.report().isEmpty())
+                .map(node -> "warning: node " + node.id().getAsInt() + " at " + node.address()
+                        + " does not respond to this client"
+                        + (isCutFromLeader(status, node.id().getAsInt()) ? " or to the leader" : "") + " ("
+                        + node.error() + "). It may be down, hung or cut off")
+                .toList();
+    }
+
+    private static boolean isCutFromLeader(ClusterStatus status, int member) {
+        return status.nodes().stream()
+                .filter(node -> node.id().equals(status.leader()))
+                .flatMap(node -> node.report().stream())
+                .anyMatch(report ->
+                        report.numbers().getOrDefault(HealthFindings.stateName(member), -1L) == LinkState.CUT.number());
     }
 
     /** Returns a warning for each faulty or saturated link, and for each slow disk. */

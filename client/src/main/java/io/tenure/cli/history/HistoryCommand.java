@@ -117,6 +117,9 @@ public final class HistoryCommand extends Subcommand {
                     .println("kv: no " + (isDeletedOnly ? "deletion" : "change") + " was found "
                             + (after > 0 ? "after revision " + after + " and " : "") + "up to revision " + revision);
         }
+        if (table.hasSharedTime()) {
+            kv.err().println("kv: some rows share a time; to undo one, pass its BEFORE revision to 'kv revert --to'");
+        }
         end.ifPresent(note -> kv.err().println("kv: " + note));
         if (!listsEach) {
             for (ChangeGroup suspect : suspects) {

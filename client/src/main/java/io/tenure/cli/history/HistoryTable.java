@@ -28,6 +28,8 @@ final class HistoryTable {
     private final Spelling spelling;
     private final ValuePreviews previews;
     private String rowFormat;
+    private KeyChange previous;
+    private boolean hasSharedTime;
 
     HistoryTable(Invocation kv, Spelling spelling) {
         this.kv = kv;
@@ -40,12 +42,22 @@ final class HistoryTable {
             Answers.printJson(kv.out(), json -> write(json, row.newest));
             return;
         }
+        hasSharedTime |= previous != null
+                && previous.revision() != row.newest.revision()
+                && previous.time().isPresent()
+                && previous.time().equals(row.newest.time());
+        previous = row.newest;
         printRow(
                 row.newest.time().map(TIME::format).orElse("-"),
                 Long.toString(row.oldest.revision() - 1),
                 row.newest.revision(),
                 nameOf(row.kind()),
                 describe(row) + (row.times > 1 ? String.format(Locale.ROOT, " (%,d times)", row.times) : ""));
+    }
+
+    /** Whether the table shows one time for different revisions. */
+    boolean hasSharedTime() {
+        return hasSharedTime;
     }
 
     /** Prints a key as it was at a revision, when the write of that value is not listed. */

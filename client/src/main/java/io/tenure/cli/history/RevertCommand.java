@@ -154,6 +154,11 @@ public final class RevertCommand extends Subcommand {
 
     private void printResult(RevertReport report, long earlier, long later, String command, String undo) {
         report.warnOfExpiringKeys();
+        if (to instanceof When.Time && report.writes() == 0) {
+            kv.err()
+                    .println("kv: the state at a time includes all changes that 'kv history' lists with that time;"
+                            + " to undo one, use a revision from the BEFORE column as --to");
+        }
         if (kv.format() == Format.JSON) {
             report.printJson(earlier, later, command, undo);
             return;

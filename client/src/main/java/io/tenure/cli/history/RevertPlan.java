@@ -6,12 +6,15 @@ import io.tenure.cli.terminal.Progress;
 import io.tenure.client.HistoryUnavailableException;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
+import io.tenure.client.NotDoneException;
 import io.tenure.client.PastPage;
 import io.tenure.client.PastView;
 import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
+import io.tenure.client.TenureException;
 import io.tenure.client.Transaction;
 import io.tenure.client.Versioned;
+import io.tenure.client.logic.HistoryGaps;
 import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -87,14 +90,15 @@ final class RevertPlan implements AutoCloseable {
     private void readBetween(PastView to, PastView until) {
         try {
             changed.readBetween(to.revision(), until.revision());
-        } catch (HistoryUnavailableException e) {
+        } catch (HistoryUnavailableException | NotDoneException e) {
+            String gap = describeGapOrThrow(e);
             to.scan(Scan.of(range).withLimit(1)); // Its error names the nearest readable states.
             if (!scope.selectsAll()) {
                 throw e;
             }
             hasGapBetween = true;
             if (!scope.isPerKey) {
-                report.warn("the history has a gap after --to, so all changes count as one transaction");
+                report.warn(gap + " after --to, so all changes count as one transaction");
             }
         }
     }
@@ -102,13 +106,25 @@ final class RevertPlan implements AutoCloseable {
     private void readSince(PastView later, long now) {
         try {
             changed.readSince(later.revision(), now);
-        } catch (HistoryUnavailableException e) {
+        } catch (HistoryUnavailableException | NotDoneException e) {
+            String gap = describeGapOrThrow(e);
             if (!scope.selectsAll() || keyWithoutRevision != null) {
                 throw e;
             }
             hasGapSince = true;
-            report.warn("the history has a gap after --until, so a key that was deleted again since may come back");
+            report.warn(gap + " after --until, so a key that was deleted again since may come back");
         }
+    }
+
+    /** A mere timeout is no gap, because a retry can read the changes. */
+    private static String describeGapOrThrow(TenureException failure) {
+        if (failure instanceof HistoryUnavailableException) {
+            return "the history has a gap";
+        }
+        if (failure.getMessage().contains(HistoryGaps.ON_RESPONDING_NODES)) {
+            return "the history of the nodes that respond has a gap";
+        }
+        throw failure;
     }
 
     /** Reads the states one after the other, so that a node caches only one of them at a time. */

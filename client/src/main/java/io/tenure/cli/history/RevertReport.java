@@ -166,13 +166,20 @@ final class RevertReport {
         printUnlessZero(
                 count(Action.SKIP),
                 "skipped: ",
-                " with a TTL" + (includesTtls ? "" : "; --with-ttl re-creates deleted ones"));
+                " with a TTL"
+                        + (includesTtls
+                                ? ""
+                                : "; --with-ttl re-creates deleted keys, and restores those that got or lost a TTL"));
         printUnlessZero(count(Action.REWRITE), "unchanged: ", " already had the same value, which is written again");
-        printUnlessZero(count(Action.CONFLICT), "conflicts: ", " also changed by another write, and left alone");
+        printUnlessZero(
+                count(Action.CONFLICT),
+                "conflicts: ",
+                " also changed by another write, and left alone; 'kv get KEY --at " + to + "' reads the old value");
         printUnlessZero(
                 count(Action.HOLD),
                 "held back: ",
-                " whose transaction or batch cannot be undone as a whole; --per-key reverts such keys anyway");
+                " whose transaction or batch cannot be undone as a whole; --per-key reverts such keys anyway,"
+                        + " but that splits the transaction, and may undo only half of a transfer");
     }
 
     private void printUnlessZero(long count, String before, String after) {

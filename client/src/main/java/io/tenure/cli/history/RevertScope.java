@@ -21,7 +21,9 @@ final class RevertScope {
             description = "Undo only the writes of these client sessions. Bulk commands of kv print theirs.")
     List<Long> sessions = new ArrayList<>();
 
-    @Option(names = "--per-key", description = "Revert the other keys of a transaction even if one has a conflict.")
+    @Option(
+            names = "--per-key",
+            description = "Revert the other keys of a transaction even if one has a conflict. This splits it.")
     boolean isPerKey;
 
     @Option(

@@ -188,6 +188,6 @@ final class HistoryRouting {
         }
         return responses.gap == null
                 ? node.name() + " runs " + oldVersion(request)
-                : "not all nodes could be asked, and on the others " + HistoryGaps.explain(request, responses.gap);
+                : HistoryGaps.ON_RESPONDING_NODES + HistoryGaps.explain(request, responses.gap);
     }
 }
