@@ -1,18 +1,18 @@
 #!/usr/bin/env bash
 # Runs a script as an ordinary user, against the mock of gcloud and six machines with real users, sudo and sshd.
 #
-#   sandbox.sh EMPTY_DIRECTORY JAVA SCRIPT
+#   sandbox.sh EMPTY_DIRECTORY JDK JAVA SCRIPT
 #
 # It needs root on Linux. Everything runs in private namespaces whose only network is loopback. Each machine sees this
 # machine's files through an overlay whose changes stay in memory, and all processes end with this script.
 set -euo pipefail
-[ $# -eq 3 ] || { echo "usage: sandbox.sh EMPTY_DIRECTORY JAVA SCRIPT" >&2 && exit 1; }
+[ $# -eq 4 ] || { echo "usage: sandbox.sh EMPTY_DIRECTORY JDK JAVA SCRIPT" >&2 && exit 1; }
 if [ "${TENURE_SANDBOX:-}:$$" != inside:1 ]; then
   exec env -i TENURE_SANDBOX=inside PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
     unshare --mount --net --pid --ipc --uts --fork --kill-child --mount-proc bash "$0" "$@"
 fi
 repo="$(cd "$(dirname "$0")/../../.." && pwd)"
-work="$1" java="$2" script="$3"
+work="$1" jdk="$2" java="$3" script="$4"
 umask 022
 mount -t tmpfs -o mode=755 sandbox "$work"
 cd "$work"
@@ -20,6 +20,23 @@ ip link set lo up
 hostname localhost
 mkdir cloud
 echo p-12345 > cloud/project
+
+# The clone may be private to its owner. The class archives need the jars' times.
+mkdir repo
+(cd "$repo" && shopt -s nullglob && cp -R --parents --preserve=timestamps deploy docs node/target/node.jar \
+  client/target/kv.jar bench/target/class-archives/{node,kv}/*.jsa "$work/repo")
+chmod -R a+rX repo
+
+# JAVA names the JDK and the jars by their paths, which may be in a private directory or on another file system.
+show_at() { # MACHINE DIRECTORY PATH
+  chroot "$1" bash -es "$2" "$3" << 'END'
+mkdir -p "$2"
+for path in "$2" "$(realpath "$2")"; do
+  while [ -n "$path" ]; do chmod a+rx "$path" && path="${path%/*}" || exit; done
+done
+mount --bind "$1" "$2"
+END
+}
 
 provide() { # MACHINE COMMAND BODY
   rm -f "$1/usr/local/bin/$2" # it may be a link that leads out of the overlay
@@ -33,16 +50,19 @@ create_machine() { # NAME
   mount -t overlay -o "lowerdir=/,upperdir=$1.changes,workdir=$1.work" overlay "$1"
   for each in dev run home mnt; do mount -t tmpfs -o mode=755 empty "$1/$each"; done
   mount -t proc proc "$1/proc"
-  mkdir "$1"/mnt/{repo,cloud}
+  mkdir "$1"/mnt/{repo,jdk,cloud}
   mkdir -m 1777 "$1/dev/shm"
   for each in null zero random urandom tty; do touch "$1/dev/$each" && mount --bind "/dev/$each" "$1/dev/$each"; done
   ln -s /proc/self/fd "$1/dev/fd"
-  mount -o bind,ro "$repo" "$1/mnt/repo"
+  mount --bind repo "$1/mnt/repo"
+  mount -o bind,ro "$jdk" "$1/mnt/jdk"
   mount --bind cloud "$1/mnt/cloud"
   provide "$1" java "$(cat "$java")"
   chroot "$1" sh -ec 'echo 127.0.0.1 localhost > /etc/hosts; chmod 1777 /tmp
     rm -rf /opt/tenure /etc/tenure /var/lib/tenure
     useradd --create-home --shell /bin/bash --password "*" tenure-admin; chmod 700 /home/tenure-admin'
+  [ "$repo" = /opt/tenure ] || show_at "$1" /mnt/repo "$repo"
+  show_at "$1" /mnt/jdk "$jdk"
 }
 
 start_host() { # NUMBER

@@ -42,6 +42,7 @@ final class GcpClusterIT {
                         "12m",
                         scripts.resolve("sandbox.sh").toString(),
                         Files.createDirectory(scratch.resolve("machines")).toString(),
+                        System.getProperty("java.home"),
                         java.toString(),
                         scripts.resolve("operate.sh").toString()))
                 .redirectErrorStream(true)
