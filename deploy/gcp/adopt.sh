@@ -4,6 +4,7 @@
 
 adopt_resources() {
   local marks
+  was_given --network || network="" # an outdated state directory may name another one
   find_all
   marks="$(marks_in_project | paste -sd ' ' -)"
   [[ -n "$marks" || "$command" = delete || "$dry_run" = yes ]] || fail "project $project has no cluster $name to adopt"

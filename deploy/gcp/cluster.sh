@@ -65,14 +65,15 @@ These commands change the members of a running cluster, and are safe to repeat. 
   --data-format 4|auto format 4 is faster for binary values, but version 0.2.0 cannot read it (default: 4 for a new cluster)
                        Later deployments remember both choices.
   --read-lease-prefix PREFIX
-                       give every node a read lease for the keys with this prefix; needs format 4, and may be repeated
+                       for deploy, add-node and replace-node: give the nodes a read lease for the keys with this prefix;
+                       needs format 4, and may be repeated
   --settings FILE      additional settings for every node, such as leader placement; see deploy/local/node0.yaml
   --jvm OPTIONS        JVM options that replace those of deploy/jvm.options
   --wait SECONDS       how long to wait for the machines to become ready (default: 600), and for a healthy cluster at
                        each step (default: 90)
   --without ID         for upgrade and renew-certs: leave out this node, whose machine is lost; may be repeated
   --yes                do not ask for confirmation
-  --dry-run            print the commands without running them
+  --dry-run            print the commands without running them; the commands that change members need an existing cluster
 END
 }
 
@@ -108,7 +109,7 @@ case "$here$PWD$state" in *[,%=\"]*) fail "the paths of this script and of the -
 if [ -f "$state/cluster" ]; then
   recall "$state/cluster"
   check_options
-  adopt=no # this is the repeat of an interrupted command
+  [ "$command" = delete ] || adopt=no # this is the repeat of an interrupted make
 else
   begin_state
 fi
@@ -212,9 +213,12 @@ subnet_in() { # REGION
   say "$found"
 }
 
+# In an existing network, other people's machines may have the cluster's name as a tag.
+network_tag() { say "$name${network:+-$mark}"; }
+
 make_firewall() { # NAME OPTION...
   gc compute firewall-rules create "$1" "--network=${network:-$name}" --direction=INGRESS --action=ALLOW "${@:2}" \
-    "--target-tags=$name" "--description=tenure_id=$mark"
+    "--target-tags=$(network_tag)" "--description=tenure_id=$mark"
 }
 
 # A custom network refuses all incoming traffic that no rule allows. This rule admits only machines that have the cluster's tag.
@@ -228,7 +232,7 @@ open_ports() {
     gc compute firewall-rules update "$name-cluster" "--allow=$rules"
   else
     remember_only mark
-    make_firewall "$name-cluster" "--rules=$rules" "--source-tags=$name"
+    make_firewall "$name-cluster" "--rules=$rules" "--source-tags=$(network_tag)"
   fi
 }
 
@@ -289,7 +293,7 @@ make_machine() { # ID ZONE
   # TERMINATE: a live migration would stop the monotonic clock while other nodes keep running, which leases do not allow.
   gc compute instances create "$own" "--zone=$2" "--machine-type=$machine_type" "--subnet=$(subnet_in "${2%-*}")" \
     --no-address "$(image_option)" "--image-project=$image_project" --boot-disk-type=pd-balanced \
-    "--disk=name=$own-data,device-name=tenure-data,mode=rw,boot=no,auto-delete=no" "--tags=$name" "$labels" \
+    "--disk=name=$own-data,device-name=tenure-data,mode=rw,boot=no,auto-delete=no" "--tags=$(network_tag)" "$labels" \
     --metadata=enable-oslogin=FALSE,block-project-ssh-keys=TRUE \
     "--metadata-from-file=startup-script=$state/startup-script,ssh-keys=$state/ssh-keys" \
     --maintenance-policy=TERMINATE --restart-on-failure --no-service-account --no-scopes
@@ -318,6 +322,7 @@ write_inventory() {
   mv "$state/inventory.new" "$state/inventory"
   write_ssh_config
   cat "$state/inventory"
+  say "The firewall admits clients on machines that have the network tag $(network_tag)."
   if [ "$adopt" = yes ]; then
     say "The cluster is adopted. Before you deploy, see deploy/gcp/README.md#if-the-state-directory-is-lost"
     return 0
@@ -419,7 +424,11 @@ over_ssh() { # COMMAND [ARGUMENT...]
     set_up_ssh "$state/inventory" ""
     ready "${adding:-${ids[*]}}"
   fi
-  [ "$1" != deploy ] || remember_layout
+  [ "$1" != deploy ] || announce_layout
+  if [[ "$1" = deploy && "$dry_run" = no ]]; then
+    trap 'remember_layout $?' EXIT
+    trap 'exit 130' HUP INT TERM # otherwise, the other trap could see the exit code 0
+  fi
   [ "$1" != kv ] || arguments+=(-- ${kv_arguments[@]+"${kv_arguments[@]}"})
   "$here/../ssh/cluster.sh" "${arguments[@]}"
 }
@@ -479,6 +488,8 @@ delete() {
     say "The network $name remains, because this script did not create:$foreign"
   fi
   [ -n "$all" ] || say "project $project has no resources of cluster $name that were created from $state"
+  [[ -n "$all" || -z "$(marks_in_project)" ]] \
+    || say "$me: warning: another cluster $name remains in the project. To delete that one, add --adopt." >&2
   forget_state
 }
 

@@ -26,12 +26,31 @@ choose_layout() {
   for option in ${prefix_options[@]+"${prefix_options[@]}"}; do layout+=(--read-lease-prefix "${option#*=}"); done
 }
 
-# Runs before the nodes are changed, so that the repeat of an interrupted deployment has the same choice.
-remember_layout() {
-  if [ "$deployed" = no ]; then
-    [ "$data_format" != default ] || say "This new cluster gets data format 4, which version 0.2.0 cannot read."
-    [ "$early_commit" != default ] || say "This new cluster gets early commit. --no-early-commit turns it off."
-  fi
+announce_layout() {
+  [ "$deployed" = no ] || return 0
+  [ "$data_format" != default ] || say "This new cluster gets data format 4, which version 0.2.0 cannot read."
+  [ "$early_commit" != default ] || say "This new cluster gets early commit. --no-early-commit turns it off."
+}
+
+# The choice of a deployment that failed or was interrupted counts only if a machine has accepted it.
+remember_layout() { # EXIT_CODE
+  [ "$1" -eq 0 ] || is_layout_installed || return 0
   deployed=yes
   remember_only early_commit data_format deployed cluster_id
+}
+
+is_layout_installed() {
+  local i installed early=true format=4
+  [ "$early_commit" != no ] || early=""
+  [ "$data_format" != auto ] || format=""
+  for ((i = 0; i < ${#ids[@]}; i++)); do
+    installed="$(on_host "$i" cat "tenure/node${ids[i]}.yaml" 2> /dev/null)" || continue
+    has_setting "$installed" clusterId "${cluster_id:-$name}" && has_setting "$installed" earlyCommit "$early" \
+      && has_setting "$installed" dataFormat "$format" && return 0
+  done
+  return 1
+}
+
+has_setting() { # TEXT KEY VALUE: any value will do for a key that --settings decides
+  [[ -n "$(setting "$2")" || "$(LC_ALL=C sed -n "s/^$2: //p" <<< "$1")" = "$3" ]]
 }

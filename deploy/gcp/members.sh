@@ -12,6 +12,7 @@ change_machines() {
   [ -z "$adding" ] || make_new_machines
   # shellcheck disable=SC2086 # one word per ID
   over_ssh "$command" $removing $adding --yes
+  remember_only profile jvm
   [ -z "$removing" ] || delete_old_machines
 }
 

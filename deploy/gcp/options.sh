@@ -189,15 +189,20 @@ remember_only() { # KEY...
   mv "$state/cluster.new" "$state/cluster"
 }
 
+# The nodes may yet refuse some options, so those keep their saved values.
 remember() {
-  local key
+  local key kept="cluster_id early_commit data_format"
+  case "$command" in make | delete) kept="" ;; *-node) kept+=" profile jvm" ;; esac
+  [ -f "$state/cluster" ] || kept=""
   [ "$dry_run" = no ] || return 0
   mkdir -p "$state"
   chmod 700 "$state"
   zones="$(IFS=, && printf '%s' "${zone_list[*]}")"
   machine_ids="$(IFS=, && printf '%s' "${id_list[*]}")"
   subnet_regions="$(IFS=, && printf '%s' "${region_list[*]}")"
-  for key in $remembered; do printf '%s %s\n' "$key" "${!key}"; done > "$state/cluster.new"
+  for key in $remembered; do
+    if has_id "$kept" "$key"; then sed -n "/^$key /p" "$state/cluster"; else printf '%s %s\n' "$key" "${!key}"; fi
+  done > "$state/cluster.new"
   mv "$state/cluster.new" "$state/cluster"
 }
 
@@ -218,7 +223,9 @@ recall() { # FILE: an option of the command line must not contradict it
   if was_given --regions || was_given --zones; then
     set_zones
     zones="$(IFS=, && printf '%s' "${zone_list[*]}")"
-    if [ "$command" = make ] && moves_only_blank_machines "$file_zones"; then return 0; fi
+    case "$command:$dry_run" in
+      make:* | delete:* | deploy:yes) if moves_only_blank_machines "$file_zones"; then return 0; fi ;;
+    esac
     [ "$zones" = "$file_zones" ] || fail "the machines of $1 are in $file_zones, not in $zones. To change them, use add-node," \
       "remove-node or replace-node. For another cluster, choose another directory with --state"
   fi

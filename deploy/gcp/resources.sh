@@ -104,25 +104,26 @@ labeled() { # LINES SUFFIX
     '$2 == name && $1 ~ "^" name "-[0-9]+" suffix "$" && ($NF == "" ? unmarked == "yes" : $NF "" == mark "")' <<< "$1"
 }
 
-described() { # LINES SHAPE: SHAPE is the condition in awk for a resource of version 0.3.0
+# A copy of a resource has the description of the original, so the name counts here too.
+described() { # LINES NAMED SHAPE: conditions in awk for the name, and for a resource of version 0.3.0
   awk -F, -v name="$name" -v mark="tenure_id=$mark" -v unmarked="$unmarked" -v subnets=" ${subnets//$'\n'/ }" \
-    '$NF == mark || (unmarked == "yes" && !/tenure_id=/ && $2 == name && ('"$2"'))' <<< "$1"
+    '('"$2"') && ($NF == mark || (unmarked == "yes" && !/tenure_id=/ && $2 == name && ('"$3"')))' <<< "$1"
 }
 subnets=""
 
 # shellcheck disable=SC2016 # these are fields of awk
 select_firewalls() {
-  firewalls="$(described "$all_firewalls" '($1 == name "-cluster" || $1 == name "-ssh") && $3 == name')"
+  firewalls="$(described "$all_firewalls" '$1 == name "-cluster" || $1 == name "-ssh"' '$3 == name')"
 }
 
 # Also sets $foreign to the names of other people's resources in the network that has the cluster's name.
 # shellcheck disable=SC2016 # these are fields of awk
 select_own() {
-  subnets="$(described "$all_subnets" '$1 == name "-" $3 && $4 ~ /^10[.]70[.][0-9]+[.]0.24$/')"
-  routers="$(described "$all_routers" 'index(subnets, " " $1 "," $2 "," $3 ",")')"
+  subnets="$(described "$all_subnets" '$1 == name "-" $3' '$4 ~ /^10[.]70[.][0-9]+[.]0.24$/')"
+  routers="$(described "$all_routers" '$1 == name "-" $3' 'index(subnets, " " $1 "," $2 "," $3 ",")')"
   foreign="$(printf '%s\n' "$subnets" "$firewalls" "$routers" = "$all_subnets" "$all_firewalls" "$all_routers" \
     | awk -F, -v name="$name" '$0 == "=" { all = 1 } !all { own[$0] = 1 } $2 == name && !own[$0] { printf " %s", $1 }')"
-  networks="$(described "$all_networks" 0)"
+  networks="$(described "$all_networks" '$1 == name' 0)"
   if [[ "$unmarked" = yes && -z "$networks$network$foreign" && (-n "$subnets$firewalls" || "$deleting" = yes) ]]; then
     networks="$(awk -F, -v name="$name" '$1 == name && !/tenure_id=/' <<< "$all_networks")"
   fi

@@ -361,6 +361,8 @@ data_on_host() { # DIR ID RUNNER
   fi
   if $access test ! -e "$folder" || $access test -e "$folder/restore-unfinished"; then
     say empty
+  elif [ -f "$1/node$2.restored" ] && [ -z "$($access find "$folder/" -name 'metadata*')" ]; then
+    say empty # the restore ended right after it had created the directory
   else
     read_small_file "$1/node$2.restored" || say used
   fi

@@ -232,20 +232,25 @@ jvm_of() { # INDEX
   printf '%s\n' "$jvm_options"
 }
 
-# Collects the files for the hosts in the directories $scripts and $staging.
-stage_files() {
-  local node_jar="$root/node/target/node.jar" kv_jar="$root/client/target/kv.jar" jar
+# These two functions collect the files for the hosts in the directories $scripts and $staging.
+stage_scripts() {
   [ -z "$staging" ] || return 0
   staging="the-files-of-each-host"
   scripts="the-scripts"
   [ "$dry_run" = no ] || return 0
-  for jar in "$node_jar" "$kv_jar"; do
-    [ -f "$jar" ] || fail "$jar is missing; build it with: mvn package -DskipTests"
-  done
   staging="$(mktemp -d)"
   scripts="$(mktemp -d)"
   trap 'rm -rf "$staging" "$scripts"' EXIT
   cp "$here/node.sh" "$root"/deploy/{local/common.sh,lib/jvm-options.sh,jvm.options} "$scripts"
+}
+
+stage_files() {
+  local node_jar="$root/node/target/node.jar" kv_jar="$root/client/target/kv.jar" jar
+  stage_scripts
+  [[ "$dry_run" = no && ! -f "$staging/node.jar.new" ]] || return 0
+  for jar in "$node_jar" "$kv_jar"; do
+    [ -f "$jar" ] || fail "$jar is missing; build it with: mvn package -DskipTests"
+  done
   cp "$node_jar" "$staging/node.jar.new"
   cp "$kv_jar" "$staging/kv.jar.new"
   cp "$root"/deploy/{systemd/tenure@.service,bin/tenure,lib/launcher.sh} "$staging"

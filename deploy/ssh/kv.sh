@@ -14,10 +14,11 @@ export TENURE_CA="$keys/ca.pem" TENURE_CERT="$keys/root.pem" TENURE_KEY="$keys/r
 echo "$2"; bash "${@:3}"'
 
 kv_command() {
-  local reads_input=no backup_file="" host_index
+  local reads_input=no backup_file="" input_file="" token_file="" host_index
   read_kv_arguments
   find_stage
   choose_kv_host
+  explain_files_on_host
   if [ -z "$backup_file" ] || [ "$dry_run" = yes ]; then
     call_kv
   elif [ -p "$backup_file" ]; then
@@ -45,17 +46,26 @@ read_kv_arguments() {
     case "$subcommand:$option" in
       :) subcommand="$word" ;;
       backup:) choose_backup_file "$word" && kv_arguments[i]=- ;;
-      *:--token-out) fail "--token-out would leave the token on a host. Without it, kv prints the token" ;;
+      *:--token-out) token_file="$word" ;;
       import: | *:--file)
         case "$word" in
           - | /dev/stdin | /dev/fd/0) reads_input=yes ;;
-          *) [ ! -e "$word" ] || fail "kv runs on a host. To send it your file, write: - < $(quoted "$word")" ;;
+          *) [ ! -e "$word" ] || input_file="$word" ;;
         esac
         ;;
     esac
     option=""
   done
   case "$subcommand" in shell | lock) reads_input=yes ;; esac
+}
+
+explain_files_on_host() {
+  local file
+  [ -z "$input_file" ] || on_host "$host_index" test -e "$input_file" >&2 \
+    || fail "kv runs on a host. To send it your file, write: - < $(quoted "$input_file")"
+  for file in "$input_file" "$token_file"; do
+    [ -z "$file" ] || say "$me: warning: $file means the file on $(host "$host_index"), not on this machine" >&2
+  done
 }
 
 choose_backup_file() { # FILE

@@ -193,6 +193,7 @@ install_node() { # ID RUNNER
   if [ "$runner" = systemd ]; then install_unit "$1"; fi
   [ -z "$received" ] || install_certificates "$1" "$runner"
   printf '%s\n' "$runner" > "$here/node$1.runner"
+  finish_restore "$1"
   rm -f "$here/node$1.restored"
   if [ "$runner" = systemd ]; then tune_tcp; fi
   if grep -qx 'profile: geo' "$here/node$1.yaml"; then warn_of_slow_tcp; fi
@@ -229,11 +230,23 @@ restore_node() { # ID CHECKSUM
   read -r -a jvm <<< "$(sed -n 's/^TENURE_JVM=//p' "$here/node$1.env")"
   local settings="$here/node$1.yaml"
   [ -z "$access" ] || settings="$etc/node$1.yaml"
+  [ "$(data_on_host "$here" "$1" auto)" = empty ] || fail "node $1 already has data on $(hostname)"
+  # The note comes first, so that complete data never lacks it. data_on_host ignores it until then.
+  say "restored $2" > "$here/node$1.restored"
   # The command's advice on the next steps is for a restore by hand.
   (umask 027 && $access "$java" ${jvm[@]+"${jvm[@]}"} -jar "$here/node.jar" restore --conf "$settings" -) \
     | sed '/^Next, /d'
-  [ -z "$access" ] || as_root chown -R tenure: "$var/logs_node_$1"
-  say "restored $2" > "$here/node$1.restored"
+  finish_restore "$1"
+}
+
+# Also runs before a node starts, because its restore may have been interrupted.
+finish_restore() { # ID
+  [ -f "$here/node$1.restored" ] || return 0
+  if [ "$(data_on_host "$here" "$1" auto)" = empty ]; then
+    rm "$here/node$1.restored"
+  elif [ "$(runner_of "$1")" = systemd ] && ! is_running "$1"; then
+    as_root chown -R tenure: "$var/logs_node_$1"
+  fi
 }
 
 # A founding node that was down during the first change of members starts only with the founding list, so it keeps the list that it has.
@@ -290,6 +303,7 @@ start_node() { # ID
     say "node $1 is already running"
     return
   }
+  finish_restore "$1"
   if [ "$(runner_of "$1")" = systemd ]; then
     as_root systemctl reset-failed "tenure@$1" 2> /dev/null || true # fails if the unit has never failed
     as_root systemctl enable --now "tenure@$1" || {

@@ -62,7 +62,7 @@ find_stage() {
   if [ -z "$lowest_stage" ]; then
     if [ "$secure" = yes ] || [ -f "$certs/ca.pem" ]; then stage=require; fi
   elif [ "$stage" != none ]; then
-    # A lost CA is replaced. refuse_other_ca prevents that while a node is running.
+    # A lost CA is replaced, but only after confirmation, and only while no node is running.
     [[ "$command" != deploy || "$secure" = no || -f "$certs/ca.pem" ]] || return 0
     require_files "Name the directory that has the certificates of this secured cluster with --certs" ca.pem root.pem root.key
   elif [ "$secure" = yes ] && [ "$command" != deploy ]; then
@@ -107,16 +107,31 @@ require_files() { # ADVICE FILE...
   done
 }
 
-# A node with a certificate from another CA could not connect to the others.
-refuse_other_ca() { # IDS
+node_with_other_ca() { # IDS: prints the first one, if there is any
   local id ours
   ours="$(authorities_in "$certs/ca.pem")"
   for id in $1; do
     [ -n "${authorities_of[id]:-}" ] && [ "${stage_of[id]}" != none ] || continue
-    grep -qxF -e "${ours:-none}" <<< "${authorities_of[id]}" \
-      || fail "node $id trusts another CA than $certs/ca.pem, so no node was changed. Name the right directory with --certs." \
-        "To replace a lost CA, run stop, and then deploy --secure."
+    grep -qxF -e "${ours:-none}" <<< "${authorities_of[id]}" || { say "$id" && break; }
   done
+}
+
+# A node with a certificate from another CA could not connect to the others.
+refuse_other_ca() { # IDS
+  local id
+  id="$(node_with_other_ca "$1")"
+  [ -z "$id" ] || fail "node $id trusts another CA than $certs/ca.pem, so no node was changed." \
+    "Name the right directory with --certs. To replace a lost CA, run stop, and then deploy --secure."
+}
+
+confirm_other_ca() { # IDS
+  local answer=""
+  [ -n "$(node_with_other_ca "$1")" ] || return 0
+  say "$me: warning: the nodes' CA is not in $certs. Replacing it cuts off all clients until they have the new one." >&2
+  [ "$yes" = no ] || return 0
+  printf 'Type "yes" to replace the CA: '
+  read -r answer || true
+  [ "$answer" = yes ] || fail "no node was changed. To keep the CA, put its files into $certs, or use --certs"
 }
 
 issue_certificates() { # IDS [OPTION...]
@@ -139,7 +154,7 @@ prepare_certificates() { # IDS RUNNING_IDS
     return 0
   fi
   [ "$declines_tls" = no ] || fail "$settings has 'security: none', but this cluster is secured; delete that line"
-  refuse_other_ca "$2"
+  if [ -n "$2" ]; then refuse_other_ca "$2"; else confirm_other_ca "$1"; fi
   for id in $1; do
     [ -f "$certs/${addresses[$(index_of "$id")]}.pem" ] || lacking="$lacking $id"
   done
@@ -163,6 +178,12 @@ renew_certificates() {
     fail "the hosts have no secured node in the directory $dir; to secure a cluster, use deploy --secure"
   fi
   refuse_other_ca "$nodes"
+  # The node.sh of version 0.3.0 can renew under systemd only as root.
+  stage_scripts
+  for id in $nodes; do
+    i="$(index_of "$id")"
+    push "$i" "$scripts" "$dir" || refuse_unreachable "$i"
+  done
   if [ -f "$certs/ca.key" ] || [ "$dry_run" = yes ]; then
     issue_certificates "$nodes" --renew
   else

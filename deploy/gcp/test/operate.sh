@@ -47,7 +47,7 @@ said "the change of members is complete, but .* billed: tenure-0"
 on 1 "echo 'echo Welcome' >> .bashrc"
 gcp kv -- backup "my backup"
 [ "$(stat -c %a "my backup")" = 600 ]
-on 1 'sudo find /var/lib/tenure ! -user tenure; sudo grep -rlI "PRIVATE KEY" /{etc,opt,var/lib}/tenure /home /dev/shm'
+on 1 'sudo find /var/lib/tenure ! -user tenure; sudo grep -rlI "PRIVATE KEY" /{etc,opt,var/lib}/tenure ~ /dev/shm'
 [ "$(cat said)" = $'Welcome\n/etc/tenure/node1.tls/node.key' ]
 gcp stop
 disconnect
@@ -58,7 +58,7 @@ echo yes | gcp delete
 gcp make --regions us-east1,europe-west1 --jvm -Xmx128m
 gcp deploy --secure --restore "my backup"
 said "^1 +VOTER "
-refused deploy --restore "my backup"
+refused deploy --restore "my backup" --cluster-id second
 said "has data, so nothing was restored"
 
 gcp deploy

@@ -95,6 +95,7 @@ final class GcpRecoveryTest {
         good(MAKE + " --name prod --network prod --image-project company --image hardened");
         good("gcp replace-node 0 1 --yes");
         assertThat(read("calls")).containsPattern("create prod-1 .*--image=hardened --image-project=company ");
+        assertThat(read("calls")).containsPattern("--tags=prod-[0-9a-f]{12} ").doesNotContain("tags=prod ");
         good("rm -r tenure-gcp; gcp make --name prod --adopt; gcp delete --yes");
         assertThat(state()).isEqualTo(COMPANY);
     }
@@ -140,6 +141,7 @@ final class GcpRecoveryTest {
         String full =
                 "GCLOUD_STANDIN_FAIL='compute instances create' GCLOUD_STANDIN_ERROR=ZONE_RESOURCE_POOL_EXHAUSTED ";
         assertThat(refused(full + MAKE)).containsSubsequence("other --zones", "are billed", "tenure-0-data", "delete");
+        good("for command in deploy delete; do gcp $command --dry-run --zones us-east1-c; done");
         good("gcp make --zones us-east1-c");
         assertThat(read("tenure-gcp/startup-script")).contains("\ndisk_is_new=yes\n");
         assertThat(refused(full + "gcp add-node 1 --zones us-east1-b")).contains("tenure-1-data", "remove-node 1");
@@ -205,6 +207,40 @@ final class GcpRecoveryTest {
                     .as(layout.getKey())
                     .contains("--profile geo" + layout.getValue() + " --certs");
         }
+    }
+
+    @Test
+    void aFailedCommandSavesOnlyTheChoicesThatAMachineHas() throws Exception {
+        good(MAKE + """
+                ; echo tenure-backup 1 old > b
+                echo 'case "$*" in *--dry-run) ;; *) exit 1 ;; esac' >> ../deploy/ssh/cluster.sh
+                echo 'cat installed' >> ../deploy/gcp/test/ssh; touch installed
+                """);
+        refused("gcp deploy --restore b --http");
+        assertThat(read("tenure-gcp/cluster")).contains("deployed no\n", "cluster_id \n", "data_format default\n");
+
+        refused("echo 'clusterId: tenure' > installed; gcp deploy --data-format auto");
+        refused("gcp deploy --restore b --cluster-id second");
+        refused("gcp deploy --data-format 4");
+        refused("gcp add-node 1 --regions us-east1 --early-commit --profile lan");
+        assertThat(read("tenure-gcp/cluster").lines())
+                .contains("deployed yes", "cluster_id ", "data_format auto", "early_commit no", "profile geo");
+    }
+
+    @Test
+    void anOutdatedDirectoryDeletesTheClusterOnlyByAdoptingIt() throws Exception {
+        good(MAKE + "; edit 's/^mark .*/mark 0a/' tenure-gcp/cluster; cp -R tenure-gcp copy");
+        assertThat(good("gcp delete --yes --state copy")).contains("another cluster tenure remains");
+        good("gcp delete --yes --adopt");
+        assertThat(state()).isEmpty();
+    }
+
+    @Test
+    void copiesWithTheSameDescriptionAreNotDeleted() throws Exception {
+        String copies = good(MAKE + " > log; sed -E 's/([ =])tenure([- ])/\\1copy\\2/g; s/=tenure$/=copy/' things"
+                + " | grep description= > copies; tee -a things < copies");
+        good("gcp delete --yes");
+        assertThat(read("things")).hasLineCount(5).isEqualTo(copies);
     }
 
     /** The resources and the state directory, without the random ID. */

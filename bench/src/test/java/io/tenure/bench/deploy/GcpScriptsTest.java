@@ -142,6 +142,11 @@ final class GcpScriptsTest {
     }
 
     @Test
+    void renewingCertificatesFirstUpdatesTheScriptsOnTheHosts() throws Exception {
+        assertThat(good("renew-certs --dry-run")).containsSubsequence("-C the-scripts ", " --renew", " renew 0");
+    }
+
+    @Test
     void armMachinesGetAnArmImage() throws Exception {
         assertThat(run("make --project p-12345 --machine-type t2a-standard-2", "")
                         .output())

@@ -178,6 +178,29 @@ final class NodeScriptTest {
         assertThat(started.output()).containsSubsequence("the node has run", "node 0 exited during startup");
     }
 
+    @ParameterizedTest
+    @CsvSource({"metadata.txt, restored 7", "metadata.txt restore-unfinished, empty", "lock, empty"})
+    void anInterruptedRestoreCountsOnlyIfItsDataIsComplete(String files, String state) throws Exception {
+        Path data = host.root().resolve("var/lib/tenure/logs_node_0");
+        host.provide("java", JAVA + """
+
+                case "$*" in *" restore "*) mkdir -p '%1$s'; cd '%1$s'; touch %2$s; exit 1 ;; esac
+                """.formatted(data, files));
+        host.provide("chown", "echo chown \"$@\"");
+        Map<String, String> environment = Map.of(
+                "TENURE_PREFIX", host.root().toString(),
+                "JAVA_HOME", scratch.resolve("host").toString(),
+                "PATH", scratch.resolve("host/bin").toString());
+        Shell ran = Shell.run(folder, scratch.resolve("out"), environment, List.of("bash", "-c", """
+                echo systemd > node0.runner; touch node0.env; bash node.sh restore 0 7
+                . ./common.sh; data_on_host . 0 auto; bash node.sh start 0
+                """));
+        boolean isComplete = !state.equals("empty");
+        assertThat(ran.output()).startsWith(state + "\n");
+        assertThat(ran.output().contains("chown -R tenure: " + data)).isEqualTo(isComplete);
+        assertThat(Files.exists(folder.resolve("node0.restored"))).isEqualTo(isComplete);
+    }
+
     private Path java(String place) throws Exception {
         Path bin = Files.createDirectories(host.root().resolve(place));
         host.provide("java", JAVA);

@@ -53,16 +53,19 @@ final class SshKvTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "import file, - < file",
-        "set k --file=file, - < file",
-        "user add a --token-out t, would leave the token on a host",
-        "backup home, needs the name of a file"
-    })
+    @CsvSource({"import file, - < file", "set k --file=file, - < file", "backup home, needs the name of a file"})
     void aFileOnTheWrongMachineIsRefused(String arguments, String message) throws Exception {
         Shell refused = run("echo OK", "kv " + arguments);
         assertThat(refused.exitCode()).isOne();
         assertThat(refused.output()).contains(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"import file", "user add a --token-out token"})
+    void aFileOnTheHostIsUsedWithAWarning(String arguments) throws Exception {
+        Shell ran = run("echo \"${*:3}\"", "cp file home; kv " + arguments);
+        assertThat(ran.exitCode()).isZero();
+        assertThat(ran.output()).contains("means the file on node 0 ", arguments);
     }
 
     private Shell run(String onHost, String line) throws Exception {

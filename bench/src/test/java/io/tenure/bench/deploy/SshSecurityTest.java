@@ -56,7 +56,6 @@ final class SshSecurityTest {
         "require require, secure=yes, require",
         "connect connect, secure=no, connect",
         "require require, secure=no running=, require",
-        "require require, secure=yes running=; rm -r hosts.certs, require",
         "- require, secure=no running=1, require",
         "- -, running=; certs=hosts.certs issue_certificates, require",
         "require require, authority new ours > hosts.certs/ca.pem, require",
@@ -72,6 +71,8 @@ final class SshSecurityTest {
         "none none, secure=yes command=upgrade, docs/security.md#secure-a-running-cluster",
         "require require, rm -r hosts.certs, cannot read hosts.certs/ca.pem",
         "require require, secure=yes; rm -r hosts.certs, To replace a lost CA",
+        "require require, secure=yes yes=no running=; rm -r hosts.certs, To keep the CA",
+        "require require, yes=no running=; authority other > hosts.certs/ca.pem, To keep the CA",
         "require require, rm hosts.certs/b.key, cannot read hosts.certs/b.key",
         "require require, authority other > hosts.certs/ca.pem, node 0 trusts another CA",
         "require require, further=\"security: none\", this cluster is secured",
@@ -97,6 +98,14 @@ final class SshSecurityTest {
         assertThat(deploy("require require", "further='security: {openMetrics: true} # for Prometheus'")
                         .output())
                 .endsWith("key: node0.tls/node.key, openMetrics: true}\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"yes=yes", "yes=no; exec <<< yes"})
+    void aLostCaIsReplacedAfterConfirmation(String consent) throws Exception {
+        assertThat(deploy("require require", "secure=yes running=; rm -r hosts.certs; " + consent)
+                        .output())
+                .containsSubsequence("cuts off all clients", "security: {stage: require,");
     }
 
     private Shell deploy(String stages, String setup) throws Exception {
