@@ -81,6 +81,8 @@ final class ChangedSettingsTest {
             Map.entry("scrub.bytesPerSecondMax", List.of("1 KiB", "1 GiB")),
             Map.entry("check.everyMillis", List.of("0", "1000")),
             Map.entry("history.bytesMax", List.of("0", "1 KiB")),
+            Map.entry("links.congestionControl", List.of("system", "bbr")),
+            Map.entry("links.compress", List.of("false", "true")),
             Map.entry("placement.preferredRegion", List.of("eu", "us")),
             Map.entry("placement.settleMillis", List.of("700", "60000")),
             Map.entry("placement.byHealth", List.of("false", "true")),
