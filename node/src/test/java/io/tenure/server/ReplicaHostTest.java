@@ -18,14 +18,9 @@ final class ReplicaHostTest {
         Throwable first = new IllegalStateException("first");
         Throwable disk = new JournalFailure("no force", new IOException("today"));
         try (ProcessResources process = new ProcessResources(1, 1)) {
-            ReplicaHost run = new ReplicaHost(
-                    null,
-                    new NodeSecurity(Settings.parse(
-                            "node0.yaml",
-                            "{nodeId: 0, clusterId: test, members: [{id: 0, peer: 'a:1', client: 'a:2'}]}")),
-                    process,
-                    null,
-                    told::add);
+            Settings settings = Settings.parse(
+                    "node0.yaml", "{nodeId: 0, clusterId: test, members: [{id: 0, peer: 'a:1', client: 'a:2'}]}");
+            ReplicaHost run = new ReplicaHost(settings, new NodeSecurity(settings), process, null, told::add);
             run.fail(first);
             run.fail(new IllegalStateException("second"));
             run.fail(disk);
