@@ -196,7 +196,8 @@ public class ClientGatewayTest {
         assertThat(leader.getStatus().getLastIndex()).isEqualTo(20);
         assertThat(leader.getStatus().getCommitIndex()).isEqualTo(15);
         assertThat(leader.getStatus().getAppliedIndex()).isEqualTo(10);
-        assertThat(NamedNumbers.of(leader.getStatus())).containsExactly(Map.entry("answers", 42L));
+        assertThat(NamedNumbers.of(leader.getStatus()))
+                .isEqualTo(Map.of("answers", 42L, "diskSlow", 0L, "fsyncMicros", -1L));
         assertThat(leader.getStatus().getMembersList())
                 .extracting(Member::getNodeId, Member::getClientAddress)
                 .containsExactly(tuple(0, "node0:7200"), tuple(1, "node1:7201"), tuple(2, "node2:7202"));
