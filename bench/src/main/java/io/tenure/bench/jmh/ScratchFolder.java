@@ -1,6 +1,6 @@
 package io.tenure.bench.jmh;
 
-import io.tenure.bench.process.Folders;
+import io.tenure.bench.process.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ final class ScratchFolder implements AutoCloseable {
      */
     ScratchFolder(String below) throws IOException {
         Path parent = Path.of(below.equals(DEFAULT) ? System.getProperty(DEFAULT) : below);
-        String wrong = Folders.wrongWithDisk(parent, "-p folder=DIR");
+        String wrong = Directories.diskProblem(parent, "-p folder=DIR");
         if (!wrong.isEmpty()) {
             throw new UnusableFolderException(wrong);
         }
@@ -34,7 +34,7 @@ final class ScratchFolder implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        Folders.remove(path);
+        Directories.remove(path);
     }
 
     /** Nothing can be measured in the folder that was named. The message is for people, and all there is to say. */

@@ -78,20 +78,20 @@ public final class DeadFollowerCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!(minutes > 0) || keys < 1 || valueBytes < 1 || outstanding < 1) {
-            throw cluster.refusal("--minutes, --keys, --value-size and --outstanding must be greater than 0");
+            throw cluster.usageError("--minutes, --keys, --value-size and --outstanding must be greater than 0");
         }
         if (cluster.nodes() < 3) {
-            throw cluster.refusal("--nodes must be at least 3: fewer can't do without one");
+            throw cluster.usageError("--nodes must be at least 3: fewer can't do without one");
         }
         ClusterPlan clusterPlan = cluster.plan("deadfollower", SETTINGS, JVM_OPTIONS);
-        ProcessOptions.warnOfMemory(clusterPlan);
+        ProcessOptions.warnIfInMemory(clusterPlan);
         LoadPlan plan = new LoadPlan(Workload.SET, outstanding, 0, keys, "k", valueBytes, false);
         boolean isGood;
         try (ProcessCluster processes = new ProcessCluster(clusterPlan)) {
             processes.startAll();
             isGood = measure(processes, plan);
         }
-        cluster.tidyUp(clusterPlan.folder());
+        cluster.deleteIfTemporary(clusterPlan.folder());
         return isGood ? 0 : 1;
     }
 

@@ -63,7 +63,7 @@ public final class IdleCommand implements Callable<Integer> {
             }
             measure("idle", processes, seconds);
         }
-        cluster.tidyUp(plan.folder());
+        cluster.deleteIfTemporary(plan.folder());
         return 0;
     }
 

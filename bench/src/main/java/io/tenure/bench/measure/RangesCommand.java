@@ -109,7 +109,7 @@ public final class RangesCommand implements Callable<Integer> {
                 || warmupRounds < 0
                 || !(seconds > 0)
                 || keys / WATCHED_KEYS < watchers) {
-            throw cluster.refusal(
+            throw cluster.usageError(
                     "--watchers, --rate, --seconds and --rounds must be greater than 0, and --keys at least "
                             + WATCHED_KEYS + " for each watcher");
         }
@@ -117,7 +117,7 @@ public final class RangesCommand implements Callable<Integer> {
         List<String> options = new ArrayList<>(JvmOptions.deployed(1));
         options.addAll(List.of("-Xms" + heapMib + "m", "-Xmx" + heapMib + "m"));
         ClusterPlan plan = cluster.plan("ranges", List.of(), options);
-        ProcessOptions.warnOfMemory(plan);
+        ProcessOptions.warnIfInMemory(plan);
         try (ProcessCluster processes = new ProcessCluster(plan);
                 TenureClient writing = TenureClient.connect(processes.addresses());
                 TenureClient reading = TenureClient.connect(processes.addresses())) {
@@ -150,7 +150,7 @@ public final class RangesCommand implements Callable<Integer> {
                 name,
                 all.stream().sorted().toList().get(all.size() / 2),
                 all));
-        cluster.tidyUp(plan.folder());
+        cluster.deleteIfTemporary(plan.folder());
         return 0;
     }
 

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** Gives each node of a cluster free ports for Redis clients and for HTTP. */
-public final class AllPorts implements Surroundings {
+public final class AllPorts implements NodeEnvironment {
     private final List<Integer> ports;
 
     /** Finds the ports for so many nodes. */

@@ -2,10 +2,14 @@ package io.tenure.bench.process;
 
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Waiting for a condition that another process brings about. */
 public final class Await {
+    /** The timeout of a wait that only guards against a hang. It is long enough for an overloaded machine. */
+    public static final Duration TIMEOUT = Duration.ofMinutes(2);
+
     private static final long STEP_NANOS = 20_000_000;
 
     private Await() {}
@@ -30,6 +34,11 @@ public final class Await {
             }
             pause(Duration.ofNanos(STEP_NANOS));
         }
+    }
+
+    /** Polls until the condition is true. Throws {@link IllegalStateException} after {@link #TIMEOUT}. */
+    public static void until(BooleanSupplier condition, Supplier<String> description) throws InterruptedException {
+        await(TIMEOUT, () -> condition.getAsBoolean() ? Boolean.TRUE : null, description);
     }
 
     /** Lets time pass. */

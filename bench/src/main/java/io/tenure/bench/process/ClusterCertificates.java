@@ -48,7 +48,7 @@ public final class ClusterCertificates {
     /** Runs {@code tenure certs} for a new CA, and returns its directory, which has the given name. */
     public Path issue(String name) throws IOException, InterruptedException {
         Path out = folder.resolve(name);
-        ClusterPlan.Ran ran =
+        ClusterPlan.CommandResult ran =
                 plan.run("certs", "--out", out.toString(), "--realm", ProcessCluster.CLUSTER_ID, "--nodes", HOST);
         if (ran.exitCode() != 0) {
             throw new IOException("tenure certs failed: " + String.join(" ", ran.said()));

@@ -38,7 +38,7 @@ public final class ClusterOptions extends ProcessOptions {
 
     public int nodes() {
         if (nodes < 1) {
-            throw refusal("--nodes must be at least 1");
+            throw usageError("--nodes must be at least 1");
         }
         return nodes;
     }
@@ -46,7 +46,7 @@ public final class ClusterOptions extends ProcessOptions {
     public long leaseMillis() {
         Long lease = LEASES.get(profile);
         if (lease == null) {
-            throw refusal("--profile must be one of " + LEASES.keySet() + ", not " + profile);
+            throw usageError("--profile must be one of " + LEASES.keySet() + ", not " + profile);
         }
         return lease;
     }

@@ -73,14 +73,14 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
      *
      * @param said its lines, errors included
      */
-    public record Ran(int exitCode, List<String> said) {}
+    public record CommandResult(int exitCode, List<String> said) {}
 
     /** Runs the program until it ends. */
-    Ran run(String... arguments) throws IOException, InterruptedException {
+    CommandResult run(String... arguments) throws IOException, InterruptedException {
         Process process =
                 new ProcessBuilder(command(arguments)).redirectErrorStream(true).start();
         byte[] said = process.getInputStream().readAllBytes();
-        return new Ran(
+        return new CommandResult(
                 process.waitFor(),
                 new String(said, StandardCharsets.UTF_8).lines().toList());
     }

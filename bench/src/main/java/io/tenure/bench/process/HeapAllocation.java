@@ -67,7 +67,7 @@ public final class HeapAllocation implements AutoCloseable {
     }
 
     /** Has all garbage collected, which stops the JVM for a while; the bytes of its heap that are in use then. */
-    public long livingBytes() throws IOException {
+    public long liveBytes() throws IOException {
         MemoryMXBean memory = ManagementFactory.newPlatformMXBeanProxy(
                 connector.getMBeanServerConnection(), ManagementFactory.MEMORY_MXBEAN_NAME, MemoryMXBean.class);
         memory.gc();

@@ -18,13 +18,13 @@ public final class NodeOutput {
     }
 
     /** All that the node has ever said, over its restarts. */
-    public static NodeOutput ofAlways(ProcessCluster cluster, int id) {
+    public static NodeOutput fromStart(ProcessCluster cluster, int id) {
         return new NodeOutput(cluster.output(id), 0);
     }
 
     /** What it says from now on. */
     public static NodeOutput fromNow(ProcessCluster cluster, int id) {
-        return new NodeOutput(cluster.output(id), ofAlways(cluster, id).lines().size());
+        return new NodeOutput(cluster.output(id), fromStart(cluster, id).lines().size());
     }
 
     /** Whether a line has all these parts. */

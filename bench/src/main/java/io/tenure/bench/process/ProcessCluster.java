@@ -37,7 +37,7 @@ public final class ProcessCluster implements AutoCloseable {
     private static final Duration TERM_PATIENCE = Duration.ofSeconds(20);
     private static final String LOOPBACK = "127.0.0.1:";
 
-    private final Surroundings surroundings;
+    private final NodeEnvironment surroundings;
     /** Every node that there has ever been. Other threads may read it. */
     private final Map<Integer, Node> nodes = new ConcurrentSkipListMap<>();
 
@@ -56,7 +56,7 @@ public final class ProcessCluster implements AutoCloseable {
      * @throws IOException if the folder can't be written or there are no free ports
      */
     public ProcessCluster(ClusterPlan plan) throws IOException {
-        this(plan, Surroundings.PLAIN);
+        this(plan, NodeEnvironment.PLAIN);
     }
 
     /**
@@ -64,7 +64,7 @@ public final class ProcessCluster implements AutoCloseable {
      *
      * @throws IOException if the folder can't be written or there are no free ports
      */
-    public ProcessCluster(ClusterPlan plan, Surroundings surroundings) throws IOException {
+    public ProcessCluster(ClusterPlan plan, NodeEnvironment surroundings) throws IOException {
         this.plan = plan;
         this.surroundings = surroundings;
         Files.createDirectories(plan.folder());
@@ -123,7 +123,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     private void writeSettingsOfAddedNode(int id) throws IOException {
         // A node that joins needs the list only to reach the others through relays.
-        writeSettings(id, surroundings == Surroundings.PLAIN ? List.of() : members(id));
+        writeSettings(id, surroundings == NodeEnvironment.PLAIN ? List.of() : members(id));
     }
 
     /** Stops a node that was removed from the cluster, and leaves it out of {@link #ids}. Its files stay. */
@@ -135,7 +135,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** Makes nodes run another {@code node.jar}, from their next start on. */
-    public void changeProgram(Path nodeJar) {
+    public void changeNodeJar(Path nodeJar) {
         plan = plan.withNodeJar(nodeJar);
     }
 
@@ -291,14 +291,14 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** What {@code node.jar verify} has against the folder of a node that is stopped; empty if nothing. */
     public List<String> verify(int id) throws IOException, InterruptedException {
-        ClusterPlan.Ran verify = surroundings
+        ClusterPlan.CommandResult verify = surroundings
                 .planOf(id, plan)
                 .run("verify", "--data", dataFolder(id).toString());
         return verify.exitCode() == 0 ? List.of() : verify.said();
     }
 
     /** What comes of {@code node.jar rejoin} for a node, which should be stopped. */
-    public ClusterPlan.Ran rejoin(int id) throws IOException, InterruptedException {
+    public ClusterPlan.CommandResult rejoin(int id) throws IOException, InterruptedException {
         return surroundings
                 .planOf(id, plan)
                 .run("rejoin", "--conf", settingsFile(id).toString());
@@ -481,7 +481,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** Waits until the other nodes, all of them, have committed what any of them has now: one can be done without. */
-    public void awaitEverythingWithout(int id, Duration patience) throws InterruptedException {
+    public void awaitCommittedWithout(int id, Duration patience) throws InterruptedException {
         List<Integer> others = ids().stream().filter(other -> other != id).toList();
         awaitLeader(patience);
         long last = reports().values().stream()

@@ -41,7 +41,7 @@ public class ProcessOptions {
     public final ClusterPlan plan(String purpose, int nodes, List<String> settings, List<String> jvmOptionsDefault)
             throws IOException {
         if (data != null && Files.exists(data.resolve("logs_node_0"))) {
-            throw refusal(data + " holds a cluster already; name another directory");
+            throw usageError(data + " holds a cluster already; name another directory");
         }
         Path program = nodeJar != null ? nodeJar : ClusterPlan.nodeJarOfThisBuild();
         if (!Files.isRegularFile(program)) {
@@ -54,21 +54,21 @@ public class ProcessOptions {
     }
 
     /** For commands whose figures depend on what a force costs: says so if it costs nothing there. */
-    public static void warnOfMemory(ClusterPlan plan) throws IOException {
+    public static void warnIfInMemory(ClusterPlan plan) throws IOException {
         Files.createDirectories(plan.folder());
-        String wrong = Folders.wrongWithDisk(plan.folder(), "--data");
+        String wrong = Directories.diskProblem(plan.folder(), "--data");
         if (!wrong.isEmpty()) {
             System.err.println(wrong);
         }
     }
 
     /** What to throw at bad usage. */
-    public final ParameterException refusal(String reason) {
+    public final ParameterException usageError(String reason) {
         return new ParameterException(spec.commandLine(), reason);
     }
 
     /** Removes the folder unless it was asked for. */
-    public final void tidyUp(Path folder) throws IOException {
+    public final void deleteIfTemporary(Path folder) throws IOException {
         if (data == null) {
             try (Stream<Path> all = Files.walk(folder)) {
                 for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {

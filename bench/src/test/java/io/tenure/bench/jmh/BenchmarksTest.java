@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.tenure.bench.process.Folders;
+import io.tenure.bench.process.Directories;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -32,7 +32,7 @@ final class BenchmarksTest {
     @Test
     @Tag("full")
     void everyBenchmarkRuns() throws Exception {
-        assumeTrue(Folders.wrongWithDisk(DISK, "").isEmpty(), "the build's folder is on no disk");
+        assumeTrue(Directories.diskProblem(DISK, "").isEmpty(), "the build's folder is on no disk");
         ChainedOptionsBuilder options = new OptionsBuilder()
                 .include("^io\\.tenure\\.bench\\.jmh\\.")
                 .forks(0)
@@ -57,7 +57,8 @@ final class BenchmarksTest {
     @Test
     void aFolderInMemoryIsRefused() throws Exception {
         Path memory = Path.of("/dev/shm");
-        assumeTrue(Files.isDirectory(memory) && Folders.isMemory(Folders.fileSystem(memory)), "no /dev/shm here");
+        assumeTrue(
+                Files.isDirectory(memory) && Directories.isMemory(Directories.fileSystem(memory)), "no /dev/shm here");
         assertThatThrownBy(() -> new ScratchFolder(memory.toString()))
                 .hasMessageStartingWith("/dev/shm is on tmpfs: an fsync costs nothing there")
                 .hasMessageEndingWith("-p folder=DIR")

@@ -57,7 +57,7 @@ final class RejoinIT {
         client.set("b", "2");
         assertThat(cluster.log(node).lastIndex()).as("nobody speaks with it").isZero();
 
-        ClusterPlan.Ran running = cluster.rejoin(node);
+        ClusterPlan.CommandResult running = cluster.rejoin(node);
         assertThat(running.exitCode()).isEqualTo(1);
         assertThat(running.said()).hasSize(1).allMatch(line -> line.contains("is in use by process"));
 
@@ -100,7 +100,7 @@ final class RejoinIT {
     }
 
     private void rejoin() throws Exception {
-        ClusterPlan.Ran done = cluster.rejoin(node);
+        ClusterPlan.CommandResult done = cluster.rejoin(node);
         assertThat(done.exitCode()).as(done.toString()).isZero();
         assertThat(done.said()).anyMatch(line -> line.contains("is kept as " + cluster.dataFolder(node) + ".old-1"));
         cluster.start(node);
@@ -116,7 +116,7 @@ final class RejoinIT {
 
     /** A line of the node's output with all of this. */
     private void awaitLine(int id, String... parts) throws InterruptedException {
-        NodeOutput output = NodeOutput.ofAlways(cluster, id);
+        NodeOutput output = NodeOutput.fromStart(cluster, id);
         Await.await(
                 PATIENCE,
                 () -> output.says(parts) ? Boolean.TRUE : null,

@@ -1,9 +1,9 @@
 package io.tenure.bench.fault.chaos;
 
 import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.process.NodeEnvironment;
 import io.tenure.bench.process.NodeOutput;
 import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.process.Surroundings;
 import io.tenure.bench.relay.RelayNet;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
@@ -72,7 +72,7 @@ public final class ChaosCluster implements AutoCloseable {
                 mount(id);
                 place(id);
             }
-            processes = new ProcessCluster(plan, new Surroundings() {
+            processes = new ProcessCluster(plan, new NodeEnvironment() {
                 @Override
                 public int peerPort(int from, int to, int peerPort) throws IOException {
                     return relayPort(to, peerPort);
@@ -200,8 +200,8 @@ public final class ChaosCluster implements AutoCloseable {
     List<String> relayBypasses() {
         List<String> bypassed = new ArrayList<>();
         for (int from : processes.ids()) {
-            NodeOutput output = outputsBehindRelay.getOrDefault(from, NodeOutput.ofAlways(processes, from));
-            if (!NodeOutput.ofAlways(processes, from).says(CONNECTED)) {
+            NodeOutput output = outputsBehindRelay.getOrDefault(from, NodeOutput.fromStart(processes, from));
+            if (!NodeOutput.fromStart(processes, from).says(CONNECTED)) {
                 bypassed.add("node " + from + " has never logged \"" + CONNECTED.strip()
                         + "\", so its connections cannot be checked");
             }

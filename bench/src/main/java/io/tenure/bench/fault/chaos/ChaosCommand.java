@@ -125,31 +125,32 @@ public final class ChaosCommand implements Callable<Integer> {
 
     private void checkNumbers() {
         if (!(minutes > 0)) {
-            throw cluster.refusal("--minutes must be greater than 0");
+            throw cluster.usageError("--minutes must be greater than 0");
         }
         if (clients < 2 || hotKeys < 1 || coldKeys < 1 || !(rate() > 0)) {
-            throw cluster.refusal("--clients must be at least 2, --hot-keys and --cold-keys 1, --rate greater than 0");
+            throw cluster.usageError(
+                    "--clients must be at least 2, --hot-keys and --cold-keys 1, --rate greater than 0");
         }
         if (cluster.nodes() < 3) {
-            throw cluster.refusal("--nodes must be at least 3: fewer can't do without one");
+            throw cluster.usageError("--nodes must be at least 3: fewer can't do without one");
         }
         if (parsedFaults().stream().anyMatch(FaultKind::changesMembers) && plain) {
-            throw cluster.refusal(
+            throw cluster.usageError(
                     "--plain cannot be combined with the replace faults, because they upgrade the storage format");
         }
         if (plain && (setup.regions().isPresent() || setupOptions.needsFormat4())) {
-            throw cluster.refusal(
+            throw cluster.usageError(
                     "--plain cannot be combined with --regions, --prefix-leases or --binary-values, because they upgrade the storage format");
         }
         if (parsedFaults().contains(FaultKind.CHANGE_PREFIXES) && !setup.prefixLeases()) {
-            throw cluster.refusal("the fault change-prefixes needs --prefix-leases");
+            throw cluster.usageError("the fault change-prefixes needs --prefix-leases");
         }
         if (readLeases && plain) {
-            throw cluster.refusal(
+            throw cluster.usageError(
                     "--plain cannot be combined with --read-leases, because they upgrade the storage format");
         }
         if (parsedFaults().contains(FaultKind.SWITCH_READ_LEASE) && !readLeases) {
-            throw cluster.refusal("the fault switch-read-lease needs --read-leases");
+            throw cluster.usageError("the fault switch-read-lease needs --read-leases");
         }
     }
 
@@ -165,7 +166,7 @@ public final class ChaosCommand implements Callable<Integer> {
         try {
             return faults == null ? List.of() : FaultKind.parse(faults);
         } catch (IllegalArgumentException e) {
-            throw cluster.refusal("--faults: " + e.getMessage());
+            throw cluster.usageError("--faults: " + e.getMessage());
         }
     }
 
@@ -215,7 +216,7 @@ public final class ChaosCommand implements Callable<Integer> {
         if (result.violations().isEmpty()) {
             System.out.println("0 violations: linearizable; every acknowledged write is there, none twice; all logs are"
                     + " equal.");
-            cluster.tidyUp(folder);
+            cluster.deleteIfTemporary(folder);
             return 0;
         }
         result.violations().forEach(violation -> System.out.println("VIOLATION: " + violation));

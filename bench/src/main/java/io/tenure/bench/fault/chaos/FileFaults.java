@@ -96,7 +96,7 @@ final class FileFaults {
             return what + ", rejoined by itself";
         }
         cluster.terminate(id);
-        ClusterPlan.Ran rejoin = cluster.rejoin(id);
+        ClusterPlan.CommandResult rejoin = cluster.rejoin(id);
         if (rejoin.exitCode() != 0) {
             throw new IllegalStateException(String.join("; ", rejoin.said()));
         }
@@ -115,7 +115,7 @@ final class FileFaults {
 
     private String damageStopped(int id, Work work) throws IOException, InterruptedException {
         cluster.kill(id);
-        cluster.awaitEverythingWithout(id, Arena.PATIENCE);
+        cluster.awaitCommittedWithout(id, Arena.PATIENCE);
         return "node " + id + ", " + work.on(damage(id));
     }
 

@@ -1,6 +1,6 @@
 package io.tenure.bench.fault.chaos;
 
-import io.tenure.bench.check.Judgement;
+import io.tenure.bench.check.ClusterCheck;
 import io.tenure.bench.load.Latencies;
 import io.tenure.bench.load.Load;
 import io.tenure.bench.load.LoadPlan;
@@ -86,7 +86,7 @@ public final class Flips {
                 problems.add("operations without outcome after " + Arena.PATIENCE.toSeconds() + " s");
             }
             History history = tally.history();
-            problems.addAll(Judgement.problems(cluster, archive, history, Arena.PATIENCE));
+            problems.addAll(ClusterCheck.problems(cluster, archive, history, Arena.PATIENCE));
             return new Result(history, longestSeconds, problems);
         } finally {
             targets.forEach(TenureTarget::close);
@@ -95,7 +95,7 @@ public final class Flips {
 
     private void flip(int number, int node, LogArchive archive) throws IOException, InterruptedException {
         expectGood(node, "is damaged before flip " + number);
-        cluster.awaitEverythingWithout(node, Arena.PATIENCE);
+        cluster.awaitCommittedWithout(node, Arena.PATIENCE);
         Damage damage = damage(node, archive);
         Damage.Target target = TARGETS[number % TARGETS.length];
         if (damage.files(target).isEmpty()) {
@@ -138,7 +138,7 @@ public final class Flips {
     /** The same entry is damaged on two nodes of three; what was acknowledged is on the third. */
     private void rotOnTwo(int one, int other, LogArchive archive) throws IOException, InterruptedException {
         cluster.terminate(one);
-        cluster.awaitEverythingWithout(one, Arena.PATIENCE);
+        cluster.awaitCommittedWithout(one, Arena.PATIENCE);
         cluster.terminate(other);
         long first = Math.max(cluster.log(one).firstIndex(), cluster.log(other).firstIndex());
         long last = Math.min(cluster.log(one).lastIndex(), cluster.log(other).lastIndex());

@@ -49,10 +49,10 @@ public final class FlipsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (times < 1 || keys < 1 || !(rate > 0)) {
-            throw cluster.refusal("--times, --keys and --rate must be greater than 0");
+            throw cluster.usageError("--times, --keys and --rate must be greater than 0");
         }
         if (cluster.nodes() != 3) {
-            throw cluster.refusal("--nodes must be 3: an entry rots on two of three");
+            throw cluster.usageError("--nodes must be 3: an entry rots on two of three");
         }
         long drawn = seed != null ? seed : ThreadLocalRandom.current().nextInt(SEEDS);
         ClusterPlan plan = cluster.plan("flips", SETTINGS, JVM_OPTIONS);
@@ -73,7 +73,7 @@ public final class FlipsCommand implements Callable<Integer> {
             System.out.println(
                     "Each was found and put right; linearizable; every acknowledged write is there, none twice;"
                             + " all logs are equal.");
-            cluster.tidyUp(plan.folder());
+            cluster.deleteIfTemporary(plan.folder());
             return 0;
         }
         result.problems().forEach(problem -> System.out.println("PROBLEM: " + problem));

@@ -50,20 +50,20 @@ final class SetupOptions {
     /** Refuses options that contradict each other. */
     ChaosSetup setup(ClusterOptions cluster) throws IOException {
         if (earlyCommit && oldBuild != null && cluster.nodes() < 5) {
-            throw cluster.refusal(
+            throw cluster.usageError(
                     "--early-commit with --old-build needs --nodes 5, because too few writes are confirmed early"
                             + " if one of fewer nodes is old");
         }
         if (earlyCommit && regions == null) {
-            throw cluster.refusal("--early-commit needs --regions, because it does nothing without delays");
+            throw cluster.usageError("--early-commit needs --regions, because it does nothing without delays");
         }
         if (oldBuild != null && needsFormat4()) {
-            throw cluster.refusal(
+            throw cluster.usageError(
                     "--old-build cannot be combined with --prefix-leases or --binary-values, which need data format 4");
         }
         for (String jar : List.of(ChaosSetup.NODE_JAR, ChaosSetup.KV_JAR)) {
             if (oldBuild != null && !Files.isRegularFile(oldBuild.resolve(jar))) {
-                throw cluster.refusal("--old-build: " + oldBuild.resolve(jar)
+                throw cluster.usageError("--old-build: " + oldBuild.resolve(jar)
                         + " is missing; build it with: mvn package -DskipTests");
             }
         }
@@ -80,13 +80,13 @@ final class SetupOptions {
         try {
             matrix = Matrix.of(regions);
         } catch (IllegalArgumentException e) {
-            throw cluster.refusal("--regions: " + e.getMessage());
+            throw cluster.usageError("--regions: " + e.getMessage());
         }
         if (cluster.profile().equals("lan")
                 && matrix.roundTrips().millis().stream()
                         .flatMap(List::stream)
                         .anyMatch(millis -> millis > LAN_ROUND_TRIP_MILLIS_MAX)) {
-            throw cluster.refusal(
+            throw cluster.usageError(
                     "the regions of " + regions + " are too far apart for the profile lan; add --profile geo");
         }
         return matrix;

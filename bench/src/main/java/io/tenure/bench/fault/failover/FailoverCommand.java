@@ -79,14 +79,14 @@ public final class FailoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (times < 1 || clients < 2 || keys < 1 || rate < 0 || settleSeconds < 0) {
-            throw cluster.refusal(
+            throw cluster.usageError(
                     "--times and --keys must be at least 1, --clients 2, --rate and --settle not negative");
         }
         if (historyFile != null && scenarios.size() > 1) {
-            throw cluster.refusal("--history is for one scenario");
+            throw cluster.usageError("--history is for one scenario");
         }
         ClusterPlan clusterPlan = cluster.plan("failover", List.of(), JvmOptions.deployed(cluster.nodes()));
-        ProcessOptions.warnOfMemory(clusterPlan);
+        ProcessOptions.warnIfInMemory(clusterPlan);
         FailoverReport report = new FailoverReport();
         boolean isGood = true;
         for (Scenario scenario : scenarios) {
@@ -98,7 +98,7 @@ public final class FailoverCommand implements Callable<Integer> {
             Files.writeString(jsonFile, report.toJson(cluster.profile(), cluster.nodes()) + System.lineSeparator());
         }
         if (isGood) {
-            cluster.tidyUp(clusterPlan.folder());
+            cluster.deleteIfTemporary(clusterPlan.folder());
             return 0;
         }
         System.out.println("The data stays in " + clusterPlan.folder());

@@ -1,10 +1,10 @@
 package io.tenure.bench.fault.failover;
 
-import io.tenure.bench.check.Judgement;
+import io.tenure.bench.check.ClusterCheck;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.LogArchive;
+import io.tenure.bench.process.NodeEnvironment;
 import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.process.Surroundings;
 import io.tenure.bench.relay.Cut;
 import io.tenure.bench.relay.LinkConditions;
 import io.tenure.bench.relay.RelayNet;
@@ -38,7 +38,7 @@ public final class ProcessTestbed implements Testbed, AutoCloseable {
         RelayNet net = relayed ? new RelayNet(1) : null;
         ProcessCluster cluster = null;
         try {
-            cluster = new ProcessCluster(plan, relayed ? relays(net) : Surroundings.PLAIN);
+            cluster = new ProcessCluster(plan, relayed ? relays(net) : NodeEnvironment.PLAIN);
             cluster.startAll();
             return new ProcessTestbed(net, cluster);
         } catch (IOException | RuntimeException e) {
@@ -52,8 +52,8 @@ public final class ProcessTestbed implements Testbed, AutoCloseable {
         }
     }
 
-    private static Surroundings relays(RelayNet net) {
-        return new Surroundings() {
+    private static NodeEnvironment relays(RelayNet net) {
+        return new NodeEnvironment() {
             @Override
             public int peerPort(int from, int to, int peerPort) throws IOException {
                 return net.open(place(from), place(to), peerPort);
@@ -72,7 +72,7 @@ public final class ProcessTestbed implements Testbed, AutoCloseable {
      * @return a sentence each; empty if everything is as it should be
      */
     public List<String> problems(History history, Duration patience) throws IOException, InterruptedException {
-        return Judgement.problems(cluster, archive, history, patience);
+        return ClusterCheck.problems(cluster, archive, history, patience);
     }
 
     @Override

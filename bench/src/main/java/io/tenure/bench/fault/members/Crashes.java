@@ -2,8 +2,8 @@ package io.tenure.bench.fault.members;
 
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.LogText;
+import io.tenure.bench.process.NodeEnvironment;
 import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.process.Surroundings;
 import io.tenure.bench.relay.Cut;
 import io.tenure.bench.relay.LinkConditions;
 import io.tenure.bench.relay.RelayNet;
@@ -79,7 +79,7 @@ public final class Crashes {
     public static List<String> run(ClusterPlan plan, List<Case> cases, Consumer<String> progress)
             throws IOException, InterruptedException {
         try (RelayNet net = new RelayNet(1);
-                ProcessCluster cluster = new ProcessCluster(plan, new Surroundings() {
+                ProcessCluster cluster = new ProcessCluster(plan, new NodeEnvironment() {
                     @Override
                     public int peerPort(int from, int to, int peerPort) throws IOException {
                         // Older nodes reach a new one directly, but it responds through a relay.

@@ -1,6 +1,6 @@
 package io.tenure.bench.fault.members;
 
-import io.tenure.bench.check.Judgement;
+import io.tenure.bench.check.ClusterCheck;
 import io.tenure.bench.load.Latencies;
 import io.tenure.bench.load.Load;
 import io.tenure.bench.load.LoadPlan;
@@ -229,7 +229,7 @@ public final class LoadedCluster implements AutoCloseable {
                 failed));
         History history = new History();
         operations.forEach(history::add);
-        problems.addAll(Judgement.problems(
+        problems.addAll(ClusterCheck.problems(
                 cluster, archive, history, PATIENCE, key -> !key.startsWith(KEY_PREFIX), log -> List.of()));
         return problems;
     }

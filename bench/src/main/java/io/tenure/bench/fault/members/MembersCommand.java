@@ -67,13 +67,13 @@ public final class MembersCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!(rate >= 1)) {
-            throw options.refusal("--rate must be at least 1");
+            throw options.usageError("--rate must be at least 1");
         }
         if ((check == Check.UPGRADES) != (oldBuild != null)) {
-            throw options.refusal("upgrades needs --old-build, and the other checks do not take it");
+            throw options.usageError("upgrades needs --old-build, and the other checks do not take it");
         }
         if (isShort && check != Check.UPGRADES) {
-            throw options.refusal("only upgrades takes --short");
+            throw options.usageError("only upgrades takes --short");
         }
         Path oldNodeJar = oldJar("node/target/node.jar");
         Path oldKvJar = oldJar("client/target/kv.jar");
@@ -99,7 +99,7 @@ public final class MembersCommand implements Callable<Integer> {
         }
         System.out.println(
                 "0 violations: the history is linearizable, each acknowledged write is in the log once, and all logs are equal.");
-        options.tidyUp(plan.folder());
+        options.deleteIfTemporary(plan.folder());
         return 0;
     }
 
@@ -107,13 +107,13 @@ public final class MembersCommand implements Callable<Integer> {
     private Path oldJar(String name) {
         Path jar = oldBuild == null ? null : oldBuild.resolve(name);
         if (jar != null && !Files.isRegularFile(jar)) {
-            throw options.refusal(jar + " is missing; build that checkout with: mvn package -DskipTests");
+            throw options.usageError(jar + " is missing; build that checkout with: mvn package -DskipTests");
         }
         return jar;
     }
 
     private void resize(ClusterPlan plan) throws IOException, InterruptedException {
-        ProcessOptions.warnOfMemory(plan);
+        ProcessOptions.warnIfInMemory(plan);
         Resizing.Result result = Resizing.run(
                 part(plan, "resize", 1, plan.nodeJar(), Resizing.SETTINGS), rate, SETTLE_SECONDS, System.out::println);
         System.out.printf(
@@ -159,7 +159,7 @@ public final class MembersCommand implements Callable<Integer> {
     private ClusterPlan part(ClusterPlan plan, String name, int nodes, Path nodeJar, List<String> settings) {
         Path folder = plan.folder().resolve(name);
         if (Files.exists(folder)) {
-            throw options.refusal(folder + " exists already; name another directory with --data");
+            throw options.usageError(folder + " exists already; name another directory with --data");
         }
         System.out.println("== " + name);
         return new ClusterPlan(nodes, nodeJar, folder, settings, plan.jvmOptions());

@@ -166,7 +166,7 @@ public final class Upgrades {
     }
 
     private void restartAs(ClusterPlan version) throws IOException, InterruptedException {
-        cluster.changeProgram(version.nodeJar());
+        cluster.changeNodeJar(version.nodeJar());
         cluster.changeSettings(version.settings());
         loaded.restartInTurn();
     }
@@ -190,14 +190,14 @@ public final class Upgrades {
         int founder = 0;
         cluster.terminate(founder);
         Map<Path, String> before = files(founder);
-        cluster.changeProgram(older.nodeJar());
+        cluster.changeNodeJar(older.nodeJar());
         cluster.start(founder);
         loaded.await("the old program to refuse format 3", () -> !cluster.isRunning(founder));
         require(cluster.terminate(founder) != 0, "the old program has ended without an error");
         require(files(founder).equals(before), "the old program has changed a data directory in format 3");
         List<String> said = cluster.process(founder).lastWords().lines().toList();
         progress.accept("the old program refuses format 3: " + said.get(said.size() - 1));
-        cluster.changeProgram(newer.nodeJar());
+        cluster.changeNodeJar(newer.nodeJar());
         cluster.start(founder);
         cluster.awaitCaughtUp(founder, LoadedCluster.PATIENCE);
     }

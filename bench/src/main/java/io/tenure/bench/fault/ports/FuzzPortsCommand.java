@@ -52,7 +52,7 @@ public final class FuzzPortsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException {
         if (frames < 1 || nodes < 2) {
-            throw processes.refusal("--frames must be at least 1, --nodes at least 2");
+            throw processes.usageError("--frames must be at least 1, --nodes at least 2");
         }
         ClusterPlan plan = processes
                 .plan("ports", nodes + 1, List.of("profile: " + profile))
@@ -76,7 +76,7 @@ public final class FuzzPortsCommand implements Callable<Integer> {
             return 1;
         }
         System.out.println("Nothing changed; every node runs, and verify finds nothing.");
-        processes.tidyUp(plan.folder());
+        processes.deleteIfTemporary(plan.folder());
         return 0;
     }
 }

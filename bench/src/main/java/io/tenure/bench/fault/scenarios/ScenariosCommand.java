@@ -56,7 +56,7 @@ public final class ScenariosCommand implements Callable<Integer> {
             return 1;
         }
         System.out.println("All passed.");
-        options.tidyUp(plan.folder());
+        options.deleteIfTemporary(plan.folder());
         return 0;
     }
 

@@ -63,7 +63,7 @@ final class Migration {
         Path newCertificates = certificates.issue("new-certs");
         AllPorts ports = new AllPorts(plan.cluster().nodes());
         try (ProcessCluster cluster = new ProcessCluster(plan.cluster(), ports)) {
-            cluster.changeProgram(plan.firstNodeJar());
+            cluster.changeNodeJar(plan.firstNodeJar());
             try (LoadedCluster loaded = new LoadedCluster(cluster, plan.writesPerSecond());
                     RedisWriter redis = new RedisWriter()) {
                 Migration migration = new Migration(plan, certificates, cluster, ports, loaded, redis, progress);
@@ -78,7 +78,7 @@ final class Migration {
 
     private void moveToTls() throws IOException, InterruptedException {
         endStep("the start without security");
-        cluster.changeProgram(plan.cluster().nodeJar());
+        cluster.changeNodeJar(plan.cluster().nodeJar());
         restartIn("accept");
         restartIn("connect");
         cluster.useTls(certificates.root());

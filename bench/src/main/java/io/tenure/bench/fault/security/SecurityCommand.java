@@ -96,7 +96,7 @@ public final class SecurityCommand implements Callable<Integer> {
         };
         if (Stream.of("certs", "tls")
                 .anyMatch(name -> Files.exists(plan.folder().resolve(name)))) {
-            throw options.refusal(
+            throw options.usageError(
                     plan.folder() + " has the files of an earlier run; name another directory with --data");
         }
         List<String> problems;
@@ -111,23 +111,23 @@ public final class SecurityCommand implements Callable<Integer> {
             return 1;
         }
         System.out.println("PASSED: " + check.success + ".");
-        options.tidyUp(plan.folder());
+        options.deleteIfTemporary(plan.folder());
         return 0;
     }
 
     private void checkOptions() {
         if (!(rate >= 1) || clients < 1 || (rounds != null && rounds < 1) || !(warmupSeconds >= 0)) {
-            throw options.refusal(
+            throw options.usageError(
                     "--rate, --clients and --rounds must be at least 1, and --warmup must not be negative");
         }
         if (check == Check.MIGRATE && options.nodes() < 3) {
-            throw options.refusal("migrate needs at least 3 nodes, so that a majority is left during each restart");
+            throw options.usageError("migrate needs at least 3 nodes, so that a majority is left during each restart");
         }
         if (oldBuild != null && check != Check.MIGRATE) {
-            throw options.refusal("only migrate takes --old-build");
+            throw options.usageError("only migrate takes --old-build");
         }
         if (oldBuild != null && !Files.isRegularFile(oldNodeJar())) {
-            throw options.refusal(oldNodeJar() + " is missing; build that checkout with: mvn package -DskipTests");
+            throw options.usageError(oldNodeJar() + " is missing; build that checkout with: mvn package -DskipTests");
         }
     }
 
@@ -142,7 +142,7 @@ public final class SecurityCommand implements Callable<Integer> {
                         new Migration.Plan(plan, oldBuild == null ? plan.nodeJar() : oldNodeJar(), rate, STEP_SECONDS),
                         System.out::println);
             case COST -> {
-                ProcessOptions.warnOfMemory(plan);
+                ProcessOptions.warnIfInMemory(plan);
                 yield TlsCost.run(plan, warmupSeconds, rounds == null ? COST_ROUNDS : rounds, System.out::println);
             }
             case RECONNECT ->

@@ -1,6 +1,6 @@
 package io.tenure.bench.fault.transactions;
 
-import io.tenure.bench.check.Judgement;
+import io.tenure.bench.check.ClusterCheck;
 import io.tenure.bench.check.Version;
 import io.tenure.bench.check.Violations;
 import io.tenure.bench.process.Await;
@@ -224,13 +224,13 @@ public final class MixedLoad implements AutoCloseable {
     }
 
     /**
-     * After the stop: all that {@link Judgement} finds, and what is wrong with these loads.
+     * After the stop: all that {@link ClusterCheck} finds, and what is wrong with these loads.
      *
      * @param history of all that others wrote
      */
     public List<String> problems(LogArchive archive, History history) throws IOException, InterruptedException {
         Predicate<String> isOwnKey = key -> key.startsWith(PREFIX) || key.startsWith(Fencing.QUEUE_PREFIX);
-        return Judgement.problems(cluster, archive, history, patience, isOwnKey, this::judge);
+        return ClusterCheck.problems(cluster, archive, history, patience, isOwnKey, this::judge);
     }
 
     private List<String> judge(LogText log) {

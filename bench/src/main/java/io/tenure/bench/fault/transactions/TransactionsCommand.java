@@ -40,10 +40,10 @@ public final class TransactionsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (adds < 0 || kills < 0 || seconds < 0) {
-            throw cluster.refusal("--adds, --kills and --seconds must not be negative");
+            throw cluster.usageError("--adds, --kills and --seconds must not be negative");
         }
         if (cluster.nodes() < 3) {
-            throw cluster.refusal("--nodes must be at least 3: fewer can't do without one");
+            throw cluster.usageError("--nodes must be at least 3: fewer can't do without one");
         }
         ClusterPlan plan = cluster.plan("transactions", Trial.SETTINGS, JVM_OPTIONS);
         List<String> violations =
@@ -52,7 +52,7 @@ public final class TransactionsCommand implements Callable<Integer> {
             System.out.println(
                     "0 violations: the sum is exact, the lock had one holder at a time, no half transaction was"
                             + " seen, every condition was judged truthfully, watchers were told all.");
-            cluster.tidyUp(plan.folder());
+            cluster.deleteIfTemporary(plan.folder());
             return 0;
         }
         violations.forEach(violation -> System.out.println("VIOLATION: " + violation));

@@ -68,10 +68,10 @@ public final class BackupCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (keys < 1 || rate < 1 || rounds < 1 || seconds < 1) {
-            throw cluster.refusal("--keys, --rate, --rounds and --seconds must be at least 1");
+            throw cluster.usageError("--keys, --rate, --rounds and --seconds must be at least 1");
         }
         plan = cluster.plan("backup", List.of(), JvmOptions.deployed(cluster.nodes()));
-        ProcessOptions.warnOfMemory(plan);
+        ProcessOptions.warnIfInMemory(plan);
         int[] versions;
         try (ProcessCluster processes = new ProcessCluster(plan);
                 TenureClient client = connect(processes.addresses())) {
@@ -85,7 +85,7 @@ public final class BackupCommand implements Callable<Integer> {
         }
         restore("first", versions);
         restore("second", versions);
-        cluster.tidyUp(plan.folder());
+        cluster.deleteIfTemporary(plan.folder());
         return isGood ? 0 : 1;
     }
 

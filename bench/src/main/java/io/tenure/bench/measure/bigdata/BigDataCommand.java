@@ -16,8 +16,8 @@ import io.tenure.bench.load.Workload;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterOptions;
 import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.CollectorPauses;
 import io.tenure.bench.process.Footprint;
+import io.tenure.bench.process.GcPauses;
 import io.tenure.bench.process.HeapAllocation;
 import io.tenure.bench.process.JvmOptions;
 import io.tenure.bench.process.ProcessCluster;
@@ -125,20 +125,20 @@ public final class BigDataCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (keys < 1 || valueBytes < 1 || logMib < 1 || seconds < 1 || !(rate >= 0) || !(wipedRate > 0)) {
-            throw cluster.refusal("--keys, --value-size, --seconds, --wiped-rate and --log must be greater than 0");
+            throw cluster.usageError("--keys, --value-size, --seconds, --wiped-rate and --log must be greater than 0");
         }
         if (speedSeconds < 0) {
-            throw cluster.refusal("--speed-seconds must not be negative");
+            throw cluster.usageError("--speed-seconds must not be negative");
         }
         if (cluster.nodes() < 3) {
-            throw cluster.refusal("--nodes must be at least 3: fewer can't do without one");
+            throw cluster.usageError("--nodes must be at least 3: fewer can't do without one");
         }
-        ClusterPlan clusterPlan = CollectorPauses.noted(cluster.plan("bigdata", SETTINGS, jvmOptions()));
-        ProcessOptions.warnOfMemory(clusterPlan);
+        ClusterPlan clusterPlan = GcPauses.withGcLog(cluster.plan("bigdata", SETTINGS, jvmOptions()));
+        ProcessOptions.warnIfInMemory(clusterPlan);
         boolean isGood;
         List<TenureTarget> targets = new ArrayList<>();
         try (ProcessCluster processes = new ProcessCluster(clusterPlan)) {
-            CollectorPauses pauses = new CollectorPauses(clusterPlan.folder());
+            GcPauses pauses = new GcPauses(clusterPlan.folder());
             processes.startAll();
             processes.awaitLeader(PATIENCE);
             for (int i = 0; i < CLIENTS; i++) {
@@ -166,7 +166,7 @@ public final class BigDataCommand implements Callable<Integer> {
         } finally {
             targets.forEach(Target::close);
         }
-        cluster.tidyUp(clusterPlan.folder());
+        cluster.deleteIfTemporary(clusterPlan.folder());
         return isGood ? 0 : 1;
     }
 
@@ -196,7 +196,7 @@ public final class BigDataCommand implements Callable<Integer> {
                 false);
     }
 
-    private boolean fill(ProcessCluster processes, List<TenureTarget> targets, CollectorPauses pauses, Path folder)
+    private boolean fill(ProcessCluster processes, List<TenureTarget> targets, GcPauses pauses, Path folder)
             throws IOException, InterruptedException {
         long termBefore = processes.awaitLeader(PATIENCE).term();
         long begin = System.nanoTime();
@@ -232,7 +232,7 @@ public final class BigDataCommand implements Callable<Integer> {
     }
 
     /** Writes at a steady pace, while snapshots come and go. */
-    private boolean overwrite(ProcessCluster processes, List<TenureTarget> targets, CollectorPauses pauses, Path folder)
+    private boolean overwrite(ProcessCluster processes, List<TenureTarget> targets, GcPauses pauses, Path folder)
             throws IOException, InterruptedException {
         List<Path> folders = processes.ids().stream().map(processes::dataFolder).toList();
         long termBefore = processes.awaitLeader(PATIENCE).term();
@@ -332,7 +332,7 @@ public final class BigDataCommand implements Callable<Integer> {
                     Locale.ROOT,
                     "memory for %d bytes of key and value: %.1f bytes of the heap in all, %.1f as the node counts its table%n",
                     KEY_BYTES + valueBytes,
-                    (double) heap.livingBytes() / keys,
+                    (double) heap.liveBytes() / keys,
                     (double) held / keys);
         }
     }
@@ -396,7 +396,7 @@ public final class BigDataCommand implements Callable<Integer> {
                 Files.delete(path);
             }
         }
-        ClusterPlan.Ran rejoin = processes.rejoin(follower);
+        ClusterPlan.CommandResult rejoin = processes.rejoin(follower);
         if (rejoin.exitCode() != 0) {
             throw new IllegalStateException(String.join("; ", rejoin.said()));
         }

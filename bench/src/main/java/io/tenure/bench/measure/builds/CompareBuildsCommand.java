@@ -91,26 +91,26 @@ public final class CompareBuildsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (rounds < 1 || kills < 1 || !(seconds > 0) || !(warmupSeconds >= 0)) {
-            throw processes.refusal(
+            throw processes.usageError(
                     "--rounds, --kills and --seconds must be greater than 0, and --warmup not negative");
         }
         if (costRounds < 1 || sets < SETS_MIN) {
-            throw processes.refusal("--cost-rounds must be at least 1, and --sets at least " + SETS_MIN);
+            throw processes.usageError("--cost-rounds must be at least 1, and --sets at least " + SETS_MIN);
         }
         if (figures.isEmpty()) {
-            throw processes.refusal("--figures must name at least one of latency, reads, writes, cost and failover");
+            throw processes.usageError("--figures must name at least one of latency, reads, writes, cost and failover");
         }
         if (!Files.isRegularFile(baselineJar)) {
-            throw processes.refusal("there is no file " + baselineJar + "; name the node.jar of the baseline build");
+            throw processes.usageError("there is no file " + baselineJar + "; name the node.jar of the baseline build");
         }
         ClusterPlan plan = processes.plan("compare-builds", NODES, List.of(), JvmOptions.deployed(2 * NODES));
-        ProcessOptions.warnOfMemory(plan);
+        ProcessOptions.warnIfInMemory(plan);
         List<FigureResult> results;
         try (MeasuredCluster baseline = cluster(plan, "baseline", baselineJar, List.of());
                 MeasuredCluster current = cluster(plan, "current", plan.nodeJar(), currentSettings)) {
             results = compare(baseline, current);
         } finally {
-            processes.tidyUp(plan.folder());
+            processes.deleteIfTemporary(plan.folder());
         }
         PrintWriter out = spec.commandLine().getOut();
         out.println(FigureResult.HEADING);
@@ -122,12 +122,12 @@ public final class CompareBuildsCommand implements Callable<Integer> {
     private MeasuredCluster cluster(ClusterPlan plan, String name, Path nodeJar, List<String> ownSettings)
             throws IOException {
         if (figures.contains(Figure.COST) && !Files.isRegularFile(CostMeter.sdkJarOf(nodeJar))) {
-            throw processes.refusal("the cost is measured with each build's own SDK, but " + CostMeter.sdkJarOf(nodeJar)
-                    + " is missing; build it with: mvn package -DskipTests");
+            throw processes.usageError("the cost is measured with each build's own SDK, but "
+                    + CostMeter.sdkJarOf(nodeJar) + " is missing; build it with: mvn package -DskipTests");
         }
         Path folder = plan.folder().resolve(name);
         if (Files.exists(folder)) {
-            throw processes.refusal(folder + " exists already; name another directory with --data");
+            throw processes.usageError(folder + " exists already; name another directory with --data");
         }
         List<String> settings = new ArrayList<>(plan.settings());
         settings.addAll(ownSettings);

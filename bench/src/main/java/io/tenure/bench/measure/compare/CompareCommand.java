@@ -1,7 +1,7 @@
 package io.tenure.bench.measure.compare;
 
 import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.Folders;
+import io.tenure.bench.process.Directories;
 import io.tenure.bench.process.JvmOptions;
 import java.io.IOException;
 import java.net.URI;
@@ -161,7 +161,7 @@ public final class CompareCommand implements Callable<Integer> {
             return results.samples().isEmpty() ? 1 : 0;
         } finally {
             ShutdownHooks.remove(tidying);
-            Folders.remove(folder);
+            Directories.remove(folder);
         }
     }
 
@@ -198,7 +198,7 @@ public final class CompareCommand implements Callable<Integer> {
     }
 
     private void refuseMemory(Path disk) throws IOException {
-        String wrong = Folders.wrongWithDisk(disk, "--data");
+        String wrong = Directories.diskProblem(disk, "--data");
         if (!wrong.isEmpty()) {
             throw usage(wrong);
         }
@@ -221,7 +221,7 @@ public final class CompareCommand implements Callable<Integer> {
     /** For a shutdown hook: removes the folder of the nodes, or says that it could not. */
     public static void tidyUpQuietly(Path folder) {
         try {
-            Folders.remove(folder);
+            Directories.remove(folder);
         } catch (IOException e) {
             System.err.println("compare: " + folder + " is left over: " + e.getMessage());
         }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tenure.bench.load.Workload;
 import io.tenure.bench.measure.floor.Forces;
 import io.tenure.bench.process.Await;
-import io.tenure.bench.process.Folders;
+import io.tenure.bench.process.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,7 +100,7 @@ final class Comparison {
         } catch (IOException | IllegalStateException e) {
             trouble(new Results.Trouble(name, round, null, reasonOf(e)));
         } finally {
-            Folders.remove(folder);
+            Directories.remove(folder);
         }
     }
 

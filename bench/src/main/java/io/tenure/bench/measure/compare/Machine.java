@@ -2,7 +2,7 @@ package io.tenure.bench.measure.compare;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.tenure.bench.measure.floor.Pauses;
-import io.tenure.bench.process.Folders;
+import io.tenure.bench.process.Directories;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,7 @@ public final class Machine {
         OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         Map<String, String> facts = new LinkedHashMap<>();
         facts.put("commit", commit(source));
-        facts.put("file system", Folders.fileSystem(folder));
+        facts.put("file system", Directories.fileSystem(folder));
         facts.put("kernel", System.getProperty("os.name") + " " + System.getProperty("os.version"));
         facts.put("CPU", cpuModel() + ", " + Runtime.getRuntime().availableProcessors() + " cores");
         facts.put("pauses", Pauses.measure(PAUSES_SECONDS).inWords());

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.process.Folders;
+import io.tenure.bench.process.Directories;
 import io.tenure.bench.process.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,7 +77,7 @@ final class ProcessContestant implements Contestant {
                 node.kill();
             }
             for (Path folder : foldersElsewhere) {
-                Folders.remove(folder);
+                Directories.remove(folder);
             }
         } catch (IOException e) {
             System.err.println("a directory is left over: " + e.getMessage());

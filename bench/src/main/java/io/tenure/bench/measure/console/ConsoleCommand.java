@@ -48,7 +48,7 @@ public final class ConsoleCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException {
         if (rounds < 1 || warmupSeconds < 1) {
-            throw options.refusal("--rounds and --warmup must be at least 1");
+            throw options.usageError("--rounds and --warmup must be at least 1");
         }
         ClusterPlan plan = options.plan("console", List.of(), JvmOptions.deployed(options.nodes()));
         AllPorts ports = new AllPorts(plan.nodes());
@@ -65,7 +65,7 @@ public final class ConsoleCommand implements Callable<Integer> {
                 lossPercent = compare(target, consoles);
             }
         }
-        options.tidyUp(plan.folder());
+        options.deleteIfTemporary(plan.folder());
         return lossPercent < LOSS_PERCENT_MAX ? 0 : 1;
     }
 

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.floor;
 
-import io.tenure.bench.process.Folders;
+import io.tenure.bench.process.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -24,7 +24,7 @@ public final class EchoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException, IOException {
-        String wrong = folder == null ? "" : Folders.wrongWithDisk(folder, "--force-in");
+        String wrong = folder == null ? "" : Directories.diskProblem(folder, "--force-in");
         if (!wrong.isEmpty()) {
             throw new IOException(wrong);
         }

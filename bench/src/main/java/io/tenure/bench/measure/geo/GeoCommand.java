@@ -6,7 +6,7 @@ import io.tenure.bench.measure.geo.network.Matrix;
 import io.tenure.bench.measure.geo.network.RoundTrips;
 import io.tenure.bench.measure.geo.network.Wan;
 import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.Folders;
+import io.tenure.bench.process.Directories;
 import io.tenure.bench.process.JvmOptions;
 import java.io.IOException;
 import java.net.URI;
@@ -140,7 +140,7 @@ public final class GeoCommand implements Callable<Integer> {
                         .toString()))
                 .getParent();
         Path disk = data != null ? data : target;
-        String wrong = Folders.wrongWithDisk(disk, "--data");
+        String wrong = Directories.diskProblem(disk, "--data");
         if (!wrong.isEmpty()) {
             throw usage(wrong);
         }
@@ -159,7 +159,7 @@ public final class GeoCommand implements Callable<Integer> {
             tellVerdicts(results.goals(), results.subjectOfGoals());
             tell("results are in " + outFolder);
         } finally {
-            Folders.remove(folder);
+            Directories.remove(folder);
         }
         return 0;
     }

@@ -7,9 +7,9 @@ import io.tenure.bench.process.AllPorts;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterCertificates;
 import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.process.NodeEnvironment;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.bench.process.ReadLeases;
-import io.tenure.bench.process.Surroundings;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.NotDoneException;
@@ -79,7 +79,7 @@ final class TenureSystem implements GeoSystem {
         if (plan.settings().contains(ADAPTIVE + true)) {
             chosen.add("timing fitted to the distances (adaptiveTiming)");
         }
-        cluster = new ProcessCluster(plan, new Surroundings() {
+        cluster = new ProcessCluster(plan, new NodeEnvironment() {
             @Override
             public int peerPort(int from, int to, int peerPort) throws IOException {
                 return changesMembers() ? peerRelayPort(to, peerPort) : wan.peerPort(from, to, peerPort);

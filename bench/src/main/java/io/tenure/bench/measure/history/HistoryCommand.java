@@ -71,12 +71,12 @@ public final class HistoryCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (keys < KEYS_MIN || cluster.nodes() < 3) {
-            throw cluster.refusal("--keys must be at least " + KEYS_MIN + ", and --nodes at least 3");
+            throw cluster.usageError("--keys must be at least " + KEYS_MIN + ", and --nodes at least 3");
         }
         List<String> jvmOptions = new ArrayList<>(JvmOptions.deployed(cluster.nodes()));
         jvmOptions.addAll(List.of("-Xms1g", "-Xmx1g"));
         plan = cluster.plan("history", List.of(), jvmOptions);
-        ProcessOptions.warnOfMemory(plan);
+        ProcessOptions.warnIfInMemory(plan);
         AllPorts ports = new AllPorts(plan.nodes());
         try (ProcessCluster started = new ProcessCluster(plan, ports);
                 TenureClient connected = TenureClient.connect(
@@ -92,7 +92,7 @@ public final class HistoryCommand implements Callable<Integer> {
             readThePast(before);
             revert(before);
         }
-        cluster.tidyUp(plan.folder());
+        cluster.deleteIfTemporary(plan.folder());
         return isGood ? 0 : 1;
     }
 

@@ -5,7 +5,7 @@ import io.tenure.bench.measure.compare.Driver;
 import io.tenure.bench.measure.compare.Machine;
 import io.tenure.bench.measure.compare.ShutdownHooks;
 import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.Folders;
+import io.tenure.bench.process.Directories;
 import io.tenure.bench.process.JvmOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -97,7 +97,7 @@ public final class CompareRedisCommand implements Callable<Integer> {
             return 0;
         } finally {
             ShutdownHooks.remove(tidying);
-            Folders.remove(folder);
+            Directories.remove(folder);
         }
     }
 
@@ -108,7 +108,7 @@ public final class CompareRedisCommand implements Callable<Integer> {
         if (!(seconds > 0) || !(warmupSeconds >= 0) || !(settleSeconds >= 0)) {
             throw usage("--seconds must be greater than 0, --warmup and --settle not negative");
         }
-        String wrong = Folders.wrongWithDisk(disk, "--data");
+        String wrong = Directories.diskProblem(disk, "--data");
         if (!wrong.isEmpty()) {
             throw usage(wrong);
         }

@@ -1,13 +1,13 @@
 package io.tenure.bench.measure.redis;
 
-import io.tenure.bench.process.Surroundings;
+import io.tenure.bench.process.NodeEnvironment;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.IntFunction;
 
 /** Gives each node of a cluster a free port for Redis clients: the one that forwards. */
-final class RedisPorts implements Surroundings {
+final class RedisPorts implements NodeEnvironment {
     private final List<Integer> ports;
     private final IntFunction<List<String>> more;
 

@@ -48,10 +48,10 @@ public final class StallsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!Stalls.names().containsAll(names)) {
-            throw cluster.refusal("--loads must be among " + String.join(", ", Stalls.names()));
+            throw cluster.usageError("--loads must be among " + String.join(", ", Stalls.names()));
         }
         if (cluster.nodes() < 2 || warmupSeconds < 0 || seconds < 1) {
-            throw cluster.refusal("--nodes must be at least 2, --warmup at least 0, and --seconds at least 1");
+            throw cluster.usageError("--nodes must be at least 2, --warmup at least 0, and --seconds at least 1");
         }
         List<String> options = new ArrayList<>(JvmOptions.deployed(cluster.nodes()));
         // Memory that is touched for the first time costs the thread a page fault for every 4 KiB.
@@ -70,7 +70,7 @@ public final class StallsCommand implements Callable<Integer> {
                         row.elections() == 0 && Math.max(row.leaderMillis(), row.followerMillis()) <= STALL_MILLIS_MAX;
             }
         }
-        cluster.tidyUp(plan.folder());
+        cluster.deleteIfTemporary(plan.folder());
         return isWithinLimit ? 0 : 1;
     }
 

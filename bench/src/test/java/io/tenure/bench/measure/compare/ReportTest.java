@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.load.Median;
 import io.tenure.bench.measure.floor.Forces;
-import io.tenure.bench.process.Folders;
+import io.tenure.bench.process.Directories;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -181,8 +181,8 @@ final class ReportTest {
 
     @Test
     void memoryIsNoDisk() {
-        assertThat(Folders.isMemory("tmpfs")).isTrue();
-        assertThat(Folders.isMemory("ext4")).isFalse();
+        assertThat(Directories.isMemory("tmpfs")).isTrue();
+        assertThat(Directories.isMemory("ext4")).isFalse();
     }
 
     private static Row row(String label) {

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.geo.network;
 
-import io.tenure.bench.process.Surroundings;
+import io.tenure.bench.process.NodeEnvironment;
 import io.tenure.bench.relay.Cut;
 import io.tenure.bench.relay.LinkConditions;
 import io.tenure.bench.relay.RelayNet;
@@ -14,7 +14,7 @@ import java.util.function.BiPredicate;
  * A network between regions on this machine, as a matrix has it. Node i of a cluster is in region i of the matrix; clients
  * are in regions, too, each beside a node, and reach every node through the matrix. One thread controls it.
  */
-public final class Wan implements Surroundings, AutoCloseable {
+public final class Wan implements NodeEnvironment, AutoCloseable {
     private final Matrix matrix;
     private final RelayNet net;
 

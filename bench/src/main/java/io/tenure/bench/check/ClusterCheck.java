@@ -16,8 +16,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** What clients were told, held against what stands on the disks of a cluster at rest. */
-public final class Judgement {
-    private Judgement() {}
+public final class ClusterCheck {
+    private ClusterCheck() {}
 
     /**
      * Waits until all nodes hold the same, and judges: logs are equal, each acknowledged write is there once, nothing is

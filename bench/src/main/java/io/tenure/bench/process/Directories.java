@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Folders of nodes, and what they are on. */
-public final class Folders {
+public final class Directories {
     private static final Set<String> MEMORY = Set.of("tmpfs", "ramfs", "devtmpfs", "zram");
 
-    private Folders() {}
+    private Directories() {}
 
     /** Removes one of nodes that have ended, with all that is in it; nothing happens if there is none. */
     public static void remove(Path folder) throws IOException {
@@ -39,7 +39,7 @@ public final class Folders {
      *
      * @param option by which another one is named, for the complaint
      */
-    public static String wrongWithDisk(Path folder, String option) throws IOException {
+    public static String diskProblem(Path folder, String option) throws IOException {
         if (!Files.isDirectory(folder)) {
             return "there is no directory " + folder;
         }

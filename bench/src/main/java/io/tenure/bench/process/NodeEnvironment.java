@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** What lies between the nodes of a cluster, and under them. */
-public interface Surroundings {
+public interface NodeEnvironment {
     /** Nodes reach each other directly, and share a folder. */
-    Surroundings PLAIN = new Surroundings() {};
+    NodeEnvironment PLAIN = new NodeEnvironment() {};
 
     /**
      * The loopback port at which one node reaches another; asked once for each ordered pair.

@@ -9,19 +9,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** How long the garbage collectors of a cluster's nodes stood them still, as their JVMs tell in a file each. */
-public final class CollectorPauses {
+public final class GcPauses {
     private static final String FILE = "gc-";
     private static final Pattern PAUSE = Pattern.compile("Pause .* ([0-9.]+)ms$");
 
     private final Path folder;
 
     /** Reads files in the folder of a cluster. */
-    public CollectorPauses(Path folder) {
+    public GcPauses(Path folder) {
         this.folder = folder;
     }
 
     /** The cluster with JVMs that write such files. */
-    public static ClusterPlan noted(ClusterPlan plan) {
+    public static ClusterPlan withGcLog(ClusterPlan plan) {
         // Else a pause would last until a busy disk has taken its line.
         return plan.withJvmOption("-Xlog:async")
                 .withJvmOption(
