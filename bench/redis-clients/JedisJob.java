@@ -12,7 +12,7 @@ import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Transaction;
 import redis.clients.jedis.params.SetParams;
 
-/** Jedis with its default settings, by what versions 3 to 8 have in common. */
+/** Runs Jedis with its default settings, using only the API that versions 3 to 8 share. */
 final class JedisJob {
     public static void main(String[] args) throws InterruptedException {
         Job.run(args, "Jedis " + Job.versionOf(Jedis.class), JedisJob::plain, JedisJob::cluster);

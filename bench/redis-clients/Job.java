@@ -8,7 +8,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** What each Java client does before, during and after the failover; bench/redis-clients.sh tells the steps and the arguments. */
+/**
+ * The work of each Java client before, during and after the failover. bench/redis-clients.sh documents the steps and
+ * arguments.
+ */
 final class Job {
     static final String HOST = "127.0.0.1";
     static final String RELEASE =
@@ -18,7 +21,7 @@ final class Job {
     private static final Pattern NOT_DONE = Pattern.compile("CLUSTERDOWN|TRYAGAIN");
 
     interface Client {
-        /** What users of this library do with it; throws if a result is wrong. */
+        /** Runs the typical commands of this library, and throws if a result is wrong. */
         void usualWork(String prefix) throws Exception;
 
         void increment(String key);
@@ -43,7 +46,7 @@ final class Job {
         this.resends = resends;
     }
 
-    /** Runs both at once, and ends the process. */
+    /** Runs the plain client and the cluster client concurrently, and then exits the process. */
     static void run(
             String[] args, String title, Function<Integer, Client> plain, Function<List<Integer>, Client> cluster)
             throws InterruptedException {
@@ -60,7 +63,7 @@ final class Job {
         System.exit(failed.get() ? 1 : 0);
     }
 
-    /** From the name of its jar, as not all have it in their manifest. */
+    /** Reads a library's version from the name of its jar, because some manifests lack it. */
     static String versionOf(Class<?> type) {
         String jar = type.getProtectionDomain().getCodeSource().getLocation().getPath();
         return jar.replaceAll(".*-(\\d+(\\.\\d+)+)[^/]*\\.jar", "$1");
@@ -136,6 +139,6 @@ final class Job {
         } catch (RuntimeException e) {
             e.printStackTrace();
         }
-        Thread.sleep(25); // The pace of the load, so that many clients share two cores; nothing is waited for.
+        Thread.sleep(25); // This paces the load, so that many clients can share two cores.
     }
 }

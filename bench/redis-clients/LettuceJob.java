@@ -15,16 +15,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Lettuce, by what versions 5 to 7 have in common. */
+/** Runs Lettuce, using only the API that versions 5 to 7 share. */
 final class LettuceJob {
-    /** A command for a master that is gone waits this long: a minute by default. */
+    /** How long a command for a failed master waits. Lettuce's default is a minute. */
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     public static void main(String[] args) throws InterruptedException {
         Job.run(args, "Lettuce " + Job.versionOf(RedisClient.class), LettuceJob::plain, LettuceJob::cluster);
     }
 
-    /** Before version 7, Lettuce does not look for a new master unless told to; and by default only once in 30 seconds. */
+    /**
+     * Before version 7, Lettuce refreshes the topology only if configured to, and by default at most every 30 seconds.
+     */
     static ClusterClientOptions followingFailovers() {
         return ClusterClientOptions.builder()
                 .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder()

@@ -16,7 +16,10 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 import org.springframework.data.redis.core.RedisTemplate;
 import org.springframework.data.redis.core.StringRedisTemplate;
 
-/** Spring Data Redis on Lettuce: a cached method, and the default template, whose keys and values are bytes that are no text. */
+/**
+ * Runs Spring Data Redis on Lettuce, with a cached method and with the default template, whose keys and values are
+ * binary.
+ */
 final class SpringJob implements Job.Client {
     record Book(String title) implements Serializable {}
 
@@ -50,7 +53,7 @@ final class SpringJob implements Job.Client {
         strings = new StringRedisTemplate(connections);
         objects.setConnectionFactory(connections);
         objects.afterPropertiesSet();
-        // By default it writes and evicts in the background, and look-ups could not be counted.
+        // By default, the cache writes and evicts in the background, which would make the look-up counts unpredictable.
         RedisCacheWriter writer = RedisCacheWriter.create(connections, settings -> settings.immediateWrites());
         RedisCacheConfiguration cache = RedisCacheConfiguration.defaultCacheConfig()
                 .prefixCacheNameWith(cachePrefix)

@@ -32,7 +32,7 @@ public final class Jobs {
         }
     }
 
-    /** Waiters are woken by a publication. */
+    /** Runs Spring's lock in the mode in which pub/sub messages wake the waiters. */
     private static String lock(List<Integer> ports) throws Exception {
         AtomicInteger holders = new AtomicInteger();
         AtomicInteger overlaps = new AtomicInteger();

@@ -4,7 +4,7 @@ import io.tenure.bench.check.CheckHistoryCommand;
 import io.tenure.bench.fault.chaos.ChaosCommand;
 import io.tenure.bench.fault.chaos.FlipsCommand;
 import io.tenure.bench.fault.failover.FailoverCommand;
-import io.tenure.bench.fault.members.MembersCommand;
+import io.tenure.bench.fault.members.MembershipCommand;
 import io.tenure.bench.fault.ports.FuzzPortsCommand;
 import io.tenure.bench.fault.scenarios.ScenariosCommand;
 import io.tenure.bench.fault.security.SecurityCommand;
@@ -32,16 +32,21 @@ import io.tenure.protocol.TenureVersion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command of {@code bench.jar}. Exit codes: 0 done, 1 anything else, where a command says nothing else. */
+/**
+ * The entry point of {@code bench.jar}. Unless a command documents other exit codes, 0 means success and 1 means
+ * failure.
+ */
 @Command(
         name = "bench.jar",
         mixinStandardHelpOptions = true,
         versionProvider = Bench.Version.class,
         synopsisSubcommandLabel = "COMMAND",
-        description = "Loads a cluster, and judges what it did.",
+        description = "Runs benchmarks and fault tests of Tenure.",
+        commandListHeading = "",
         subcommands = {
             LoadCommand.class,
             CheckHistoryCommand.class,
@@ -49,7 +54,7 @@ import picocli.CommandLine.Spec;
             FailoverCommand.class,
             ChaosCommand.class,
             TransactionsCommand.class,
-            MembersCommand.class,
+            MembershipCommand.class,
             SecurityCommand.class,
             FlipsCommand.class,
             BigDataCommand.class,
@@ -72,16 +77,53 @@ import picocli.CommandLine.Spec;
             GeoReportCommand.class
         })
 public final class Bench implements Runnable {
+    /** Replaces picocli's list, which has no groups and prints whole paragraphs. */
+    private static final String COMMAND_LIST = """
+
+            Load a running cluster:
+              load                Send load to a cluster, and measure throughput and latency.
+              check-history       Check that a recorded history is linearizable.
+
+            Test a local cluster under faults:
+              chaos               Inject process, network and disk faults under load.
+              failover            Measure how long clients wait when the leader changes.
+              transactions        Check counters, locks and watches while leaders crash.
+              members             Check membership changes and upgrades under load.
+              security            Check the migration to TLS, its cost, and reconnects.
+              flips               Check that a node repairs flipped bits in its files.
+              fuzz-ports          Send malformed frames to the client and peer ports.
+              scenarios           Run the six scenarios of the course assignment.
+
+            Measure a local cluster:
+              bigdata             Measure snapshots and recovery with a large data set.
+              backup              Measure import, backup and restore.
+              history             Measure reading and reverting past changes.
+              ranges              Measure scans, watches and key expiry.
+              deadfollower        Measure memory and disk use while a follower is down.
+              idle                Measure the resource use of an idle cluster.
+              console             Measure how open web consoles slow down writes.
+              stalls              Measure how long the largest requests stall a node.
+
+            Measure across regions:
+              geo                 Measure a cluster on an emulated wide-area network.
+              geo-client          Run the load client of one region.
+              geo-report          Combine the results of all regions into a report.
+
+            Compare:
+              compare             Compare Tenure with etcd and other replicated stores.
+              compare-redis       Compare Tenure's Redis port with Redis.
+              compare-builds      Compare this build with a baseline build.
+              benchmarks-compare  Compare two result files of benchmarks.jar.
+              echo                Run a server that stores nothing, as a baseline.
+
+            Run 'bench.jar COMMAND --help' for the options of a command.
+            """;
+
     @Spec
     private CommandSpec spec;
 
     private Bench() {}
 
-    /**
-     * Parses the arguments and runs what they ask for.
-     *
-     * @param args as given on the command line
-     */
     public static void main(String[] args) {
         System.exit(CommandProcess.run("bench.jar", 1, args, (out, err, typed) -> {
             System.setOut(out.stream());
@@ -90,34 +132,33 @@ public final class Bench implements Runnable {
     }
 
     public static CommandLine commandLine() {
-        return new CommandLine(new Bench())
-                .setExpandAtFiles(false)
+        CommandLine bench = new CommandLine(new Bench());
+        bench.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> COMMAND_LIST);
+        return bench.setExpandAtFiles(false)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setAbbreviatedOptionsAllowed(false)
                 .setParameterExceptionHandler((error, args) -> {
                     CommandLine failed = error.getCommandLine();
                     failed.getErr().println(failed.getCommandName() + ": " + error.getMessage());
                     failed.getErr().println("Try '" + failed.getCommandSpec().qualifiedName() + " --help'.");
-                    return notRun(failed);
+                    return failureExitCode(failed);
                 })
                 .setExecutionExceptionHandler((error, failed, parsed) -> {
                     String message = error.getMessage() == null ? error.toString() : error.getMessage();
                     failed.getErr().println(failed.getCommandName() + ": " + message);
-                    return notRun(failed);
+                    return failureExitCode(failed);
                 });
     }
 
-    /** The exit code of a command that did not do what it was asked to. */
-    private static int notRun(CommandLine failed) {
+    private static int failureExitCode(CommandLine failed) {
         return failed.getCommandSpec().exitCodeOnExecutionException();
     }
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "which command?");
+        throw new ParameterException(spec.commandLine(), "a command is required");
     }
 
-    /** What {@code --version} prints. */
     static final class Version implements CommandLine.IVersionProvider {
         @Override
         public String[] getVersion() {

@@ -20,7 +20,7 @@ final class BenchTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "                              | bench.jar: which command?",
+                "                              | bench.jar: a command is required",
                 "frobnicate                    | bench.jar: Unmatched argument at index 0: 'frobnicate'",
                 "load --workload put           | load: Invalid value for option '--workload': expected one of [SET, GET,"
                         + " MIXED, MOSTLY_GET, CAS, ADD] (case-insensitive) but was 'put'",
@@ -58,7 +58,7 @@ final class BenchTest {
                         + " [ASSIGNMENT, SHORT] (case-insensitive) but was 'lan'",
                 "scenarios --node-jar none.jar | scenarios: none.jar is missing; build it with: mvn package -DskipTests",
                 "flips --times 0               | flips: --times, --keys and --rate must be greater than 0",
-                "flips --nodes 5               | flips: --nodes must be 3: an entry rots on two of three",
+                "flips --nodes 5               | flips: --nodes must be 3, because an entry is corrupted on two of three nodes",
                 "bigdata --keys 0              | bigdata: --keys, --value-size, --seconds, --wiped-rate and"
                         + " --log must be greater than 0",
                 "bigdata --nodes 2             | bigdata: --nodes must be at least 3: fewer can't do without one",
@@ -88,12 +88,12 @@ final class BenchTest {
                 "idle --profile wan            | idle: --profile must be one of [assignment, geo, lan], not wan",
                 "idle --node-jar none.jar      | idle: none.jar is missing; build it with: mvn package -DskipTests"
             })
-    void badUsageIsExplainedInALine(String arguments, String complaint) {
+    void badUsageIsExplainedInALine(String arguments, String message) {
         StringWriter err = new StringWriter();
         CommandLine command = Bench.commandLine().setErr(new PrintWriter(err, true));
         String[] words = arguments == null ? new String[0] : arguments.split(" ");
         assertThat(command.execute(words)).isEqualTo(1);
-        assertThat(err.toString().lines().findFirst()).contains(complaint);
+        assertThat(err.toString().lines().findFirst()).contains(message);
         assertThat(err.toString()).doesNotContain("\tat ");
     }
 
@@ -107,7 +107,7 @@ final class BenchTest {
                         + " 0",
                 "--rate 0           | chaos: --clients must be at least 2, --hot-keys and --cold-keys 1, --rate greater than"
                         + " 0",
-                "--nodes 2          | chaos: --nodes must be at least 3: fewer can't do without one",
+                "--nodes 2          | chaos: --nodes must be at least 3, so that one node can fail",
                 "--plain --read-leases | chaos: --plain cannot be combined with --read-leases, because they upgrade the"
                         + " storage format",
                 "--faults switch-read-lease | chaos: the fault switch-read-lease needs --read-leases",
@@ -116,11 +116,11 @@ final class BenchTest {
                 "--profile wan      | chaos: --profile must be one of [assignment, geo, lan], not wan",
                 "--node-jar no.jar  | chaos: no.jar is missing; build it with: mvn package -DskipTests"
             })
-    void chaosThatCannotRunSaysSoWithACodeOfItsOwn(String arguments, String complaint) {
+    void chaosExitsWith2IfItCannotRun(String arguments, String message) {
         StringWriter err = new StringWriter();
         CommandLine command = Bench.commandLine().setErr(new PrintWriter(err, true));
         assertThat(command.execute(("chaos " + arguments).split(" "))).isEqualTo(2);
-        assertThat(err.toString().lines().findFirst()).contains(complaint);
+        assertThat(err.toString().lines().findFirst()).contains(message);
     }
 
     @ParameterizedTest
@@ -131,11 +131,11 @@ final class BenchTest {
                 "upgrades                    | members: upgrades needs --old-build",
                 "upgrades --old-build absent | node.jar is missing; build that checkout"
             })
-    void membersExitsWith2IfItCannotRun(String arguments, String complaint) {
+    void membersExitsWith2IfItCannotRun(String arguments, String message) {
         StringWriter err = new StringWriter();
         CommandLine command = Bench.commandLine().setErr(new PrintWriter(err, true));
         assertThat(command.execute(("members " + arguments).split(" "))).isEqualTo(2);
-        assertThat(err.toString()).contains(complaint);
+        assertThat(err.toString()).contains(message);
     }
 
     @ParameterizedTest
@@ -146,11 +146,11 @@ final class BenchTest {
                 "cost --old-build absent    | security: only migrate takes --old-build",
                 "migrate --old-build absent | node.jar is missing; build that checkout"
             })
-    void securityExitsWith2IfItCannotRun(String arguments, String complaint) {
+    void securityExitsWith2IfItCannotRun(String arguments, String message) {
         StringWriter err = new StringWriter();
         CommandLine command = Bench.commandLine().setErr(new PrintWriter(err, true));
         assertThat(command.execute(("security " + arguments).split(" "))).isEqualTo(2);
-        assertThat(err.toString()).contains(complaint);
+        assertThat(err.toString()).contains(message);
     }
 
     @ParameterizedTest
@@ -163,20 +163,30 @@ final class BenchTest {
                 "no.jar --sets 10       | --sets at least 100000",
                 "no.jar --figures ,     | --figures must name at least one"
             })
-    void aComparisonOfBuildsThatCannotRunDoesNotExitAsIfTheBuildWereWorse(String arguments, String complaint) {
+    void aComparisonOfBuildsThatCannotRunDoesNotExitAsIfTheBuildWereWorse(String arguments, String message) {
         StringWriter err = new StringWriter();
         CommandLine command = Bench.commandLine().setErr(new PrintWriter(err, true));
         assertThat(command.execute(("compare-builds " + arguments).split(" "))).isEqualTo(2);
-        assertThat(err.toString()).contains(complaint);
+        assertThat(err.toString()).contains(message);
     }
 
     @Test
-    void aBadHistoryIsJudgedSo() throws Exception {
+    void aNonLinearizableHistoryExitsWith1() throws Exception {
         Path file = folder.resolve("h");
         Files.writeString(
                 file,
                 "{\"key\":\"k\",\"op\":\"read\",\"value\":\"x\",\"invoke\":1,\"return\":2,\"outcome\":\"ok\",\"client\":\"c\"}\n");
         assertThat(Bench.commandLine().execute("check-history", file.toString()))
                 .isEqualTo(1);
+    }
+
+    @Test
+    void theHelpListsEachPublicCommandOnOneLine() {
+        CommandLine bench = Bench.commandLine();
+        assertThat(bench.getUsageMessage().lines().filter(line -> line.matches(" {2}\\w.*")))
+                .allMatch(line -> line.length() <= 80)
+                .map(line -> line.strip().split(" ", 2)[0])
+                .containsExactlyInAnyOrderElementsOf(
+                        bench.getHelp().subcommands().keySet());
     }
 }

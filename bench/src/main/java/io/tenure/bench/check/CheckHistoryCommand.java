@@ -9,9 +9,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "check-history",
         mixinStandardHelpOptions = true,
-        description = "Judges whether a recorded history is linearizable; exit code 1 if it is not, or proves nothing.")
+        description = "Checks a history. The exit code is 1 if it is not linearizable, or is inconclusive.")
 public final class CheckHistoryCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "FILE", description = "what load --history wrote")
+    @Parameters(paramLabel = "FILE", description = "a file written by load --history")
     private String file;
 
     @Override

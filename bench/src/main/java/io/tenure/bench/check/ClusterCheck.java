@@ -15,52 +15,56 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** What clients were told, held against what stands on the disks of a cluster at rest. */
+/** Checks the clients' history against the files of an idle cluster. */
 public final class ClusterCheck {
+    /** Describes a passed check to the user. */
+    public static final String PASSED =
+            "the history is linearizable, each acknowledged write is in the log once, and all logs are equal.";
+
     private ClusterCheck() {}
 
     /**
-     * Waits until all nodes hold the same, and judges: logs are equal, each acknowledged write is there once, nothing is
-     * there twice or from nowhere, snapshots are what the log makes, the history is linearizable.
+     * Waits until all nodes have caught up, and returns the violations of these rules: all logs are equal, each
+     * acknowledged write is logged once, no write is duplicated or invented, each snapshot matches the log, and the
+     * history is linearizable.
      *
-     * @param archive of log files that the nodes may have deleted
-     * @param history of all that was ever written
-     * @return a sentence each; empty if everything is as it should be
+     * @param archive has the log segments that the nodes may have deleted
+     * @param history must contain every write that the cluster has received
      */
-    public static List<String> problems(ProcessCluster cluster, LogArchive archive, History history, Duration patience)
+    public static List<String> problems(ProcessCluster cluster, LogArchive archive, History history, Duration timeout)
             throws IOException, InterruptedException {
-        return problems(cluster, archive, history, patience, key -> false, log -> List.of());
+        return problems(cluster, archive, history, timeout, key -> false, log -> List.of());
     }
 
     /**
-     * The same where more was written than the history holds.
+     * Checks a cluster that has also received writes which are not in the history.
      *
-     * @param otherKeys those that the history knows nothing of
-     * @param otherCheck tells what is wrong with them in the whole log
+     * @param otherKeys selects the keys that the history does not cover
+     * @param otherCheck returns the violations for those keys, given the whole log
      */
     public static List<String> problems(
             ProcessCluster cluster,
             LogArchive archive,
             History history,
-            Duration patience,
+            Duration timeout,
             Predicate<String> otherKeys,
             Function<LogText, List<String>> otherCheck)
             throws IOException, InterruptedException {
         List<String> problems = new ArrayList<>();
         try {
-            cluster.awaitEqual(patience);
+            cluster.awaitEqual(timeout);
         } catch (IllegalStateException e) {
             problems.add(e.getMessage());
         }
         LogText log = archive.whole(problems);
-        problems.addAll(Audit.of(history, log, otherKeys));
+        problems.addAll(LogAudit.of(history, log, otherKeys));
         problems.addAll(otherCheck.apply(log));
         List<String> lines = log.lines();
         for (int id : cluster.ids()) {
             Optional<SnapshotText> snapshot = cluster.snapshot(id);
             String difference = snapshot.isPresent() ? snapshot.get().difference(lines) : null;
             if (difference != null) {
-                problems.add("snapshot.txt of node " + id + " is not what the log makes: " + difference);
+                problems.add("snapshot.txt of node " + id + " does not match the log: " + difference);
             }
         }
         Verdict verdict = Linearizability.STANDARD.check(history);

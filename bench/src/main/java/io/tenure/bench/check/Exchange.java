@@ -9,56 +9,56 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.WriteResult;
 
 /**
- * A request and its answer.
+ * A request and its response.
  *
- * @param told the version that it made or found; null if the answer tells none
+ * @param observed the version that the request wrote or read; null if the response has none
  */
-public record Exchange(Request request, Answer answer, Version told, long invokeNanos, long returnNanos) {
-    public enum Answer {
+public record Exchange(KeyRequest request, Outcome outcome, Version observed, long invokeNanos, long returnNanos) {
+    public enum Outcome {
         CHANGED,
-        /** A read, or a deletion that held and found nothing. */
+        /** The result of a read, or of a delete whose condition succeeded on an absent key. */
         FOUND,
-        DID_NOT_HOLD,
+        CONDITION_FAILED,
         NOT_DONE,
         UNKNOWN
     }
 
-    /** Asks, and waits for the answer. */
-    public static Exchange of(TenureClient client, String key, Request request) {
+    /** Sends the request and waits for its response. */
+    public static Exchange of(TenureClient client, String key, KeyRequest request) {
         long invokeNanos = System.nanoTime();
-        Answer answer = Answer.FOUND;
-        Version told = null;
+        Outcome outcome = Outcome.FOUND;
+        Version observed = null;
         try {
-            if (request.kind() == Request.Kind.GET) {
+            if (request.kind() == KeyRequest.Kind.GET) {
                 ReadResult read = client.read(key, ReadOptions.of(ReadMode.LEASE));
-                told = new Version(read.revision(), read.value().orElse(null));
+                observed = new Version(read.revision(), read.value().orElse(null));
             } else {
                 WriteResult result = client.execute(request.on(key));
                 if (!result.held()) {
-                    answer = Answer.DID_NOT_HOLD;
-                    told = result.conflict()
+                    outcome = Outcome.CONDITION_FAILED;
+                    observed = result.conflict()
                             .map(conflict -> Version.of(conflict.found()))
                             .orElse(null);
                 } else if (result.changed()) {
-                    answer = Answer.CHANGED;
-                    told = new Version(result.revision(), request.value());
+                    outcome = Outcome.CHANGED;
+                    observed = new Version(result.revision(), request.value());
                 } else {
-                    told = Version.ABSENT;
+                    observed = Version.ABSENT;
                 }
             }
         } catch (NotDoneException e) {
-            answer = Answer.NOT_DONE;
+            outcome = Outcome.NOT_DONE;
         } catch (OutcomeUnknownException e) {
-            answer = Answer.UNKNOWN;
+            outcome = Outcome.UNKNOWN;
         }
-        return new Exchange(request, answer, told, invokeNanos, System.nanoTime());
+        return new Exchange(request, outcome, observed, invokeNanos, System.nanoTime());
     }
 
-    /** Whether this answer, which changed nothing, is the truth about that version. */
-    boolean isTrueOf(Version version) {
-        boolean isAnswerRight = answer == Answer.DID_NOT_HOLD
-                ? !request.holdsAt(version)
-                : request.holdsAt(version) && request.kind() != Request.Kind.SET;
-        return isAnswerRight && (told == null || told.equals(version.asTold()));
+    /** Returns whether this response, which changed nothing, is correct for the given version. */
+    boolean matches(Version version) {
+        boolean isOutcomeRight = outcome == Outcome.CONDITION_FAILED
+                ? !request.guardMatches(version)
+                : request.guardMatches(version) && request.kind() != KeyRequest.Kind.SET;
+        return isOutcomeRight && (observed == null || observed.equals(version.asObserved()));
     }
 }

@@ -12,31 +12,33 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 
 /**
- * Whether what clients were told of one key is linearizable. The log gives the order of its versions, so there is no search: a write
- * stands at its revision, and an answer that changed nothing at the earliest version that it is true of and real time allows, which
- * leaves most room to those after it.
+ * Checks that the responses for one key are linearizable. The log gives the order of the key's versions, so no search
+ * is needed. A write is placed at its revision. Any other response is placed at the earliest version that matches it
+ * and respects real-time order, which leaves the most options for later responses.
  */
 public final class HistoryCheck {
     private final String key;
     private final Violations violations;
     private final List<Version> versions = new ArrayList<>(List.of(Version.ABSENT));
-    private final Map<Version, Integer> places = new HashMap<>();
+    private final Map<Version, Integer> positions = new HashMap<>();
     private final BitSet acknowledged = new BitSet();
-    /** Each with the newest version that somebody had been told of when it began. */
+    /**
+     * The writes with an unknown outcome, each with the newest version that any client had seen when the write began.
+     */
     private final List<Placed> unknown = new ArrayList<>();
 
-    private record Placed(Exchange exchange, int place) {}
+    private record Placed(Exchange exchange, int position) {}
 
     private HistoryCheck(String key, List<Version> logged, Violations violations) {
         this.key = key;
         this.violations = violations;
         for (Version version : logged) {
-            places.put(version, versions.size());
+            positions.put(version, versions.size());
             versions.add(version);
         }
     }
 
-    /** Holds all that was ever asked of a key against all its versions in the log. */
+    /** Checks all requests for a key against all versions of that key in the log. */
     public static void run(String key, Collection<Exchange> history, List<Version> logged, Violations violations) {
         HistoryCheck check = new HistoryCheck(key, logged, violations);
         check.placeAll(history.stream()
@@ -46,72 +48,75 @@ public final class HistoryCheck {
     }
 
     private void placeAll(List<Exchange> history) {
-        Queue<Placed> underWay = new PriorityQueue<>(
+        Queue<Placed> inFlight = new PriorityQueue<>(
                 Comparator.comparingLong(placed -> placed.exchange().returnNanos()));
         int newest = 0;
         for (Exchange exchange : history) {
             if (violations.isFull()) {
                 return;
             }
-            while (!underWay.isEmpty() && underWay.peek().exchange().returnNanos() < exchange.invokeNanos()) {
-                newest = Math.max(newest, underWay.remove().place());
+            while (!inFlight.isEmpty() && inFlight.peek().exchange().returnNanos() < exchange.invokeNanos()) {
+                newest = Math.max(newest, inFlight.remove().position());
             }
-            switch (exchange.answer()) {
-                case CHANGED -> underWay.add(new Placed(exchange, placeOfChange(exchange, newest)));
-                case FOUND, DID_NOT_HOLD -> underWay.add(new Placed(exchange, placeOfLook(exchange, newest)));
+            switch (exchange.outcome()) {
+                case CHANGED -> inFlight.add(new Placed(exchange, positionOfWrite(exchange, newest)));
+                case FOUND, CONDITION_FAILED -> inFlight.add(new Placed(exchange, positionOfRead(exchange, newest)));
                 case UNKNOWN -> unknown.add(new Placed(exchange, newest));
                 case NOT_DONE -> {}
             }
         }
     }
 
-    private int placeOfChange(Exchange write, int newest) {
-        Integer place = places.get(write.told());
-        if (place == null) {
-            complain(write + " is not in the log");
+    private int positionOfWrite(Exchange write, int newest) {
+        Integer position = positions.get(write.observed());
+        if (position == null) {
+            addViolation(write + " is not in the log");
             return newest;
         }
-        if (acknowledged.get(place)) {
-            complain(write + " shares its entry with another write");
-        } else if (place <= newest) {
-            complain(write + " began after somebody was told of " + versions.get(newest));
-        } else if (!write.request().makes(versions.get(place - 1), versions.get(place))) {
-            complain(write + " must not have changed " + versions.get(place - 1));
+        if (acknowledged.get(position)) {
+            addViolation(write + " shares its entry with another write");
+        } else if (position <= newest) {
+            addViolation(write + " began after a client had seen " + versions.get(newest));
+        } else if (!write.request().canTurn(versions.get(position - 1), versions.get(position))) {
+            addViolation(write + " must not have changed " + versions.get(position - 1));
         }
-        acknowledged.set(place);
-        return place;
+        acknowledged.set(position);
+        return position;
     }
 
-    private int placeOfLook(Exchange look, int newest) {
-        for (int place = newest; place < versions.size(); place++) {
-            if (look.isTrueOf(versions.get(place))) {
-                return place;
+    private int positionOfRead(Exchange read, int newest) {
+        for (int position = newest; position < versions.size(); position++) {
+            if (read.matches(versions.get(position))) {
+                return position;
             }
         }
-        complain(look + " is true of no version from " + versions.get(newest) + " on");
+        addViolation(read + " matches no version from " + versions.get(newest) + " on");
         return newest;
     }
 
-    /** A write of unknown outcome explains one version. Those with narrow guards are spent first: the others may be needed later. */
+    /**
+     * Matches each unacknowledged version with one write whose outcome is unknown. Writes with narrow guards are
+     * matched first, because the others may be needed for later versions.
+     */
     private void explainUnacknowledged() {
-        for (int place = acknowledged.nextClearBit(1);
-                place < versions.size();
-                place = acknowledged.nextClearBit(place + 1)) {
-            int at = place;
+        for (int position = acknowledged.nextClearBit(1);
+                position < versions.size();
+                position = acknowledged.nextClearBit(position + 1)) {
+            int at = position;
             Optional<Placed> cause = unknown.stream()
-                    .filter(write -> write.place() < at
-                            && write.exchange().request().makes(versions.get(at - 1), versions.get(at)))
+                    .filter(write -> write.position() < at
+                            && write.exchange().request().canTurn(versions.get(at - 1), versions.get(at)))
                     .min(Comparator.comparing(
                             write -> write.exchange().request().guard()));
             if (cause.isPresent()) {
                 unknown.remove(cause.get());
             } else {
-                complain(versions.get(at) + " is in the log, and nobody was told \"done\" or \"unknown\" of it");
+                addViolation(versions.get(at) + " is in the log, but no acknowledged or unknown write explains it");
             }
         }
     }
 
-    private void complain(String violation) {
+    private void addViolation(String violation) {
         violations.add(key + ": " + violation);
     }
 }

@@ -3,19 +3,19 @@ package io.tenure.bench.check;
 import io.tenure.client.Versioned;
 
 /**
- * What a key is from one entry of the log on.
+ * The state of a key after the log entry with this index.
  *
- * @param value null if it is absent
+ * @param value null if the key is absent
  */
 public record Version(long index, String value) {
     public static final Version ABSENT = new Version(0, null);
 
-    public static Version of(Versioned told) {
-        return new Version(told.revision(), told.value().orElse(null));
+    public static Version of(Versioned observed) {
+        return new Version(observed.revision(), observed.value().orElse(null));
     }
 
-    /** As clients are told it: an absent key has revision 0, whenever it was deleted. */
-    public Version asTold() {
+    /** Returns this version as clients see it: an absent key has revision 0, whenever it was deleted. */
+    public Version asObserved() {
         return value == null ? ABSENT : this;
     }
 }

@@ -3,7 +3,7 @@ package io.tenure.bench.check;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is wrong, a sentence each, up to a number that people still read. Thread-safe. */
+/** Collects the messages of the first 20 violations. Thread-safe. */
 public final class Violations {
     private static final int KEPT_MAX = 20;
 

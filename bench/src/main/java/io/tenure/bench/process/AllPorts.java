@@ -8,7 +8,6 @@ import java.util.List;
 public final class AllPorts implements NodeEnvironment {
     private final List<Integer> ports;
 
-    /** Finds the ports for so many nodes. */
     public AllPorts(int nodes) throws IOException {
         ports = FreePorts.find(2 * nodes);
     }

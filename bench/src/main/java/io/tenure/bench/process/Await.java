@@ -5,34 +5,39 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Waiting for a condition that another process brings about. */
+/** Waits for conditions by polling. */
 public final class Await {
     /** The timeout of a wait that only guards against a hang. It is long enough for an overloaded machine. */
     public static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    private static final long STEP_NANOS = 20_000_000;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private Await() {}
 
     /**
-     * Asks again and again, 20 ms apart.
+     * Polls every 20 ms, and returns the first result that is not null.
      *
-     * @param question returns null as long as the answer is not there
-     * @param otherwise what to say when the patience ends
-     * @throws IllegalStateException when the patience ends
+     * @param description describes the awaited condition for the error message
+     * @throws IllegalStateException if the timeout expires
      */
-    public static <T> T await(Duration patience, Supplier<T> question, Supplier<String> otherwise)
+    public static <T> T await(Duration timeout, Supplier<T> poll, Supplier<String> description)
             throws InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
+        return await(timeout, POLL_INTERVAL, poll, description);
+    }
+
+    /** Polls with the given interval, for waits whose duration is measured. */
+    public static <T> T await(Duration timeout, Duration interval, Supplier<T> poll, Supplier<String> description)
+            throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
-            T answer = question.get();
-            if (answer != null) {
-                return answer;
+            T result = poll.get();
+            if (result != null) {
+                return result;
             }
             if (System.nanoTime() - deadline > 0) {
-                throw new IllegalStateException("not within " + patience.toMillis() + " ms: " + otherwise.get());
+                throw new IllegalStateException("not within " + timeout.toMillis() + " ms: " + description.get());
             }
-            pause(Duration.ofNanos(STEP_NANOS));
+            pause(interval);
         }
     }
 
@@ -41,7 +46,7 @@ public final class Await {
         await(TIMEOUT, () -> condition.getAsBoolean() ? Boolean.TRUE : null, description);
     }
 
-    /** Lets time pass. */
+    /** Sleeps with sub-millisecond precision. */
     public static void pause(Duration time) throws InterruptedException {
         long end = System.nanoTime() + time.toNanos();
         for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {

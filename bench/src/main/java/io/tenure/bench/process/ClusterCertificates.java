@@ -51,7 +51,7 @@ public final class ClusterCertificates {
         ClusterPlan.CommandResult ran =
                 plan.run("certs", "--out", out.toString(), "--realm", ProcessCluster.CLUSTER_ID, "--nodes", HOST);
         if (ran.exitCode() != 0) {
-            throw new IOException("tenure certs failed: " + String.join(" ", ran.said()));
+            throw new IOException("tenure certs failed: " + String.join(" ", ran.output()));
         }
         return out;
     }

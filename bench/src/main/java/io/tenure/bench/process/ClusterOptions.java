@@ -13,17 +13,17 @@ public final class ClusterOptions extends ProcessOptions {
     private static final Map<String, Long> LEASES =
             new TreeMap<>(Map.of("lan", 350L, "geo", 1_200L, "assignment", 8_000L));
 
-    @Option(names = "--nodes", paramLabel = "N", description = "how many nodes (${DEFAULT-VALUE})")
+    @Option(names = "--nodes", paramLabel = "N", description = "number of nodes (${DEFAULT-VALUE})")
     private int nodes = 3;
 
     @Option(names = "--profile", description = "timing: lan, geo or assignment (${DEFAULT-VALUE})")
     private String profile = "lan";
 
     /**
-     * A cluster to be run.
+     * Returns the plan of a cluster.
      *
-     * @param settings lines of YAML besides the timing
-     * @param jvmOptions that hold unless the command line says otherwise
+     * @param settings lines of YAML, without the timing profile
+     * @param jvmOptions the JVM options to which {@code --jvm-options} is appended
      */
     public ClusterPlan plan(String purpose, List<String> settings, List<String> jvmOptions) throws IOException {
         leaseMillis();

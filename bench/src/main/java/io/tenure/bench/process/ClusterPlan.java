@@ -8,22 +8,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A cluster to be run as processes.
+ * The configuration of a {@link ProcessCluster}.
  *
- * @param nodes how many
- * @param nodeJar the program
- * @param folder for everything: settings, data, output; made if it is missing
- * @param settings lines of YAML besides those that name nodes, addresses and folder
- * @param jvmOptions heap, collector and the like; {@link JvmOptions} has some
+ * @param folder the directory for settings, data and output; it is created if it is missing
+ * @param settings lines of YAML, without node IDs, addresses and the data directory
+ * @param jvmOptions the nodes' JVM options, such as those in {@link JvmOptions}
  */
 public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> settings, List<String> jvmOptions) {
     /** The setting that puts a new cluster into data format 4. */
     public static final String FORMAT_4 = "dataFormat: 4";
 
-    /** First version that knows the flag that silences its notice on sun.misc.Unsafe. */
+    /** The first JDK version with the flag that turns off the warning about sun.misc.Unsafe. */
     private static final int UNSAFE_NOTICE_JDK = 23;
 
-    /** Keeps copies. */
     public ClusterPlan {
         if (nodes < 1) {
             throw new IllegalArgumentException("a cluster of " + nodes + " nodes");
@@ -32,24 +29,22 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
         jvmOptions = List.copyOf(jvmOptions);
     }
 
-    /** For a test: with a timing profile, small heaps, and nothing else said. */
+    /** Returns a plan for tests, with small heaps and the default settings of a timing profile. */
     public static ClusterPlan of(int nodes, Path nodeJar, Path folder, String profile) {
         return new ClusterPlan(nodes, nodeJar, folder, List.of("profile: " + profile), JvmOptions.SHORT_LIVED);
     }
 
-    /** The same with one more option. */
     public ClusterPlan withJvmOption(String option) {
         List<String> options = new ArrayList<>(jvmOptions);
         options.add(option);
         return new ClusterPlan(nodes, nodeJar, folder, settings, options);
     }
 
-    /** The same with another {@code node.jar}. */
     public ClusterPlan withNodeJar(Path jar) {
         return new ClusterPlan(nodes, jar, folder, settings, jvmOptions);
     }
 
-    /** All that the JVM of a node is told. */
+    /** Returns the plan's JVM options, plus those that this JDK version needs. */
     public List<String> allJvmOptions() {
         List<String> all = new ArrayList<>(jvmOptions);
         if (Runtime.version().feature() >= UNSAFE_NOTICE_JDK) {
@@ -58,7 +53,7 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
         return all;
     }
 
-    /** How the program is started. */
+    /** Returns the command line that runs {@code node.jar} with these arguments. */
     List<String> command(String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -68,24 +63,20 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
         return command;
     }
 
-    /**
-     * What came of a command of the program.
-     *
-     * @param said its lines, errors included
-     */
-    public record CommandResult(int exitCode, List<String> said) {}
+    /** The exit code of a {@code node.jar} command, and the lines of its standard output and standard error. */
+    public record CommandResult(int exitCode, List<String> output) {}
 
-    /** Runs the program until it ends. */
+    /** Runs {@code node.jar} and waits until it exits. */
     CommandResult run(String... arguments) throws IOException, InterruptedException {
         Process process =
                 new ProcessBuilder(command(arguments)).redirectErrorStream(true).start();
-        byte[] said = process.getInputStream().readAllBytes();
+        byte[] output = process.getInputStream().readAllBytes();
         return new CommandResult(
                 process.waitFor(),
-                new String(said, StandardCharsets.UTF_8).lines().toList());
+                new String(output, StandardCharsets.UTF_8).lines().toList());
     }
 
-    /** The program of the build that this class comes from: both are below one folder. */
+    /** Returns the {@code node.jar} of the checkout from which this class was loaded. */
     public static Path nodeJarOfThisBuild() {
         Path target = Path.of(URI.create(ClusterPlan.class
                         .getProtectionDomain()

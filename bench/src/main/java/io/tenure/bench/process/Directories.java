@@ -7,13 +7,13 @@ import java.util.Comparator;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Folders of nodes, and what they are on. */
+/** Deletes data directories, and checks their file systems. */
 public final class Directories {
     private static final Set<String> MEMORY = Set.of("tmpfs", "ramfs", "devtmpfs", "zram");
 
     private Directories() {}
 
-    /** Removes one of nodes that have ended, with all that is in it; nothing happens if there is none. */
+    /** Deletes a directory recursively, if it exists. */
     public static void remove(Path folder) throws IOException {
         if (Files.exists(folder)) {
             try (Stream<Path> all = Files.walk(folder)) {
@@ -24,20 +24,20 @@ public final class Directories {
         }
     }
 
-    /** The type of the file system that a folder is on. */
+    /** Returns the type of the directory's file system. */
     public static String fileSystem(Path folder) throws IOException {
         return Files.getFileStore(folder).type();
     }
 
-    /** Whether a force on such a file system reaches no disk. */
+    /** Returns whether this type of file system is in memory, so that fsync reaches no disk. */
     public static boolean isMemory(String fileSystem) {
         return MEMORY.contains(fileSystem);
     }
 
     /**
-     * What is wrong with a folder in which forces are to be measured; empty if nothing is.
+     * Returns why a directory is unsuitable for measuring fsync, or an empty string if it is suitable.
      *
-     * @param option by which another one is named, for the complaint
+     * @param option the command-line option that selects another directory
      */
     public static String diskProblem(Path folder, String option) throws IOException {
         if (!Files.isDirectory(folder)) {

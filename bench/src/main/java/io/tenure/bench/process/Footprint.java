@@ -9,13 +9,12 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** What a node takes of the machine. */
+/** Measures the memory and disk space that a node uses. */
 public final class Footprint {
     private static final long KIB = 1024;
 
     private Footprint() {}
 
-    /** Resident memory of a process, in bytes. */
     public static long residentBytes(long pid) throws IOException, InterruptedException {
         Process ps = new ProcessBuilder("ps", "-o", "rss=", "-p", Long.toString(pid)).start();
         String answer = new String(ps.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
@@ -25,17 +24,17 @@ public final class Footprint {
         return Long.parseLong(answer) * KIB;
     }
 
-    /** Bytes of the log files in a node's folder, indexes included. */
+    /** Returns the size of the log files in a data directory, including their index files. */
     public static long logBytes(Path folder) throws IOException {
         return bytes(folder, name -> name.startsWith("logs"));
     }
 
-    /** Bytes of {@code logs.txt} and those that were put aside. */
+    /** Returns the size of {@code logs.txt} and the rolled segments, without their index files. */
     public static long logTextBytes(Path folder) throws IOException {
         return bytes(folder, name -> name.startsWith("logs") && name.endsWith(".txt"));
     }
 
-    /** Bytes of a node's snapshots, complete or not. */
+    /** Returns the size of a node's snapshots, including incomplete ones. */
     public static long snapshotBytes(Path folder) throws IOException {
         return bytes(folder, name -> name.startsWith("snapshot"));
     }
@@ -51,7 +50,7 @@ public final class Footprint {
             try {
                 total += Files.size(file);
             } catch (NoSuchFileException e) {
-                total += 0; // Deleted or renamed in between: what it was is on its way out.
+                total += 0; // The node has just deleted or renamed the file.
             }
         }
         return total;

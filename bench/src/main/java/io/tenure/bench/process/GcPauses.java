@@ -8,27 +8,26 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** How long the garbage collectors of a cluster's nodes stood them still, as their JVMs tell in a file each. */
+/** Reads the GC pause times of a cluster's nodes from their GC logs. */
 public final class GcPauses {
     private static final String FILE = "gc-";
     private static final Pattern PAUSE = Pattern.compile("Pause .* ([0-9.]+)ms$");
 
     private final Path folder;
 
-    /** Reads files in the folder of a cluster. */
     public GcPauses(Path folder) {
         this.folder = folder;
     }
 
-    /** The cluster with JVMs that write such files. */
+    /** Returns the plan with the JVM options that write the GC logs. */
     public static ClusterPlan withGcLog(ClusterPlan plan) {
-        // Else a pause would last until a busy disk has taken its line.
+        // With synchronous logging, a busy disk would prolong the pauses.
         return plan.withJvmOption("-Xlog:async")
                 .withJvmOption(
                         "-Xlog:gc,gc+cpu:file=" + plan.folder().toAbsolutePath().resolve(FILE + "%p.log"));
     }
 
-    /** The longest so far, in milliseconds; 0 if there was none. */
+    /** Returns the longest pause so far, or 0 if there was none. */
     public double longestMillis() throws IOException {
         List<Path> files;
         try (Stream<Path> all = Files.list(folder)) {

@@ -14,7 +14,7 @@ import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 
-/** Counts what a running JVM allocates, asked through its own management interface on loopback. One thread. */
+/** Measures the heap allocation of another JVM on this machine through JMX. Not thread-safe. */
 public final class HeapAllocation implements AutoCloseable {
     private final JMXConnector connector;
     private final ThreadMXBean threads;
@@ -26,11 +26,11 @@ public final class HeapAllocation implements AutoCloseable {
                 connector.getMBeanServerConnection(), ManagementFactory.THREAD_MXBEAN_NAME, ThreadMXBean.class);
     }
 
-    /** Connects to a process; empty if that is no JVM, or one that does not want to be found. */
+    /** Attaches to a process. Returns nothing if the process is not a JVM or does not allow attaching. */
     @SuppressWarnings("BanJNDI") // The other side is a process of this machine and this user.
     public static Optional<HeapAllocation> of(long pid) throws IOException {
         String id = Long.toString(pid);
-        // Whoever is not listed must be left alone: the signal that a JVM is called by ends other programs.
+        // Attaching sends SIGQUIT, which would terminate a process that is not a JVM.
         if (VirtualMachine.list().stream().noneMatch(jvm -> jvm.id().equals(id))) {
             return Optional.empty();
         }
@@ -48,25 +48,25 @@ public final class HeapAllocation implements AutoCloseable {
     }
 
     /**
-     * Bytes that its threads have allocated. One that has ended counts with what it had at the last call before.
+     * Returns the bytes that all threads have allocated. A terminated thread counts with its last known value.
      *
-     * @throws IOException if the JVM does not answer any more
+     * @throws IOException if the JVM no longer responds
      */
     public long bytes() throws IOException {
         try {
             long[] ids = threads.getAllThreadIds();
             long[] bytes = threads.getThreadAllocatedBytes(ids);
             for (int i = 0; i < ids.length; i++) {
-                // -1 stands for one that has just ended.
+                // A thread that has just terminated reports -1.
                 bytesByThread.merge(ids[i], Math.max(0, bytes[i]), Math::max);
             }
             return bytesByThread.values().stream().mapToLong(Long::longValue).sum();
         } catch (UndeclaredThrowableException e) {
-            throw new IOException("a JVM does not tell what it allocates: " + e.getCause(), e);
+            throw new IOException("cannot read the allocation counters of a JVM: " + e.getCause(), e);
         }
     }
 
-    /** Has all garbage collected, which stops the JVM for a while; the bytes of its heap that are in use then. */
+    /** Runs a full GC, which pauses the JVM, and returns the heap usage after it. */
     public long liveBytes() throws IOException {
         MemoryMXBean memory = ManagementFactory.newPlatformMXBeanProxy(
                 connector.getMBeanServerConnection(), ManagementFactory.MEMORY_MXBEAN_NAME, MemoryMXBean.class);

@@ -10,12 +10,12 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Heap and collector of node processes. */
+/** The JVM options of node processes. */
 public final class JvmOptions {
-    /** For nodes that hold little and share a machine with others. */
+    /** The options for nodes that store little data and share a machine. */
     public static final List<String> SMALL = List.of("-XX:+UseSerialGC", "-Xmx128m");
 
-    /** For those of tests: they end before the second compiler has earned the processor time that it takes. */
+    /** The options for nodes in tests, which exit before the optimizing JIT compiler would pay off. */
     public static final List<String> SHORT_LIVED = List.of("-XX:+UseSerialGC", "-Xmx128m", "-XX:TieredStopAtLevel=1");
 
     private static final String HEAP_MAX = "-XX:MaxRAMPercentage=";
@@ -94,7 +94,7 @@ public final class JvmOptions {
         return List.copyOf(options);
     }
 
-    /** The options of a command line. */
+    /** Splits a command line at whitespace. */
     public static List<String> split(String options) {
         return options.isBlank() ? List.of() : List.of(options.strip().split("\\s+"));
     }

@@ -15,8 +15,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the log files that nodes put aside, by links of its own, before the nodes delete them: so the whole log can be held
- * against what clients were told. It lies beside each node's folder. A thread of its own looks for new files all the time.
+ * Preserves rolled log segments before the nodes delete them, so that the whole log can be checked against the clients'
+ * history. A background thread hard-links new segments into a directory next to each data directory.
  */
 public final class LogArchive implements AutoCloseable {
     private static final long STEP_MILLIS = 100;
@@ -27,12 +27,12 @@ public final class LogArchive implements AutoCloseable {
         thread.setDaemon(true);
         return thread;
     });
-    /** Where a copy is kept instead of a link: the file that it was made of. */
+    /** For each archived file that is a copy and not a link, the file key of its original. */
     private final Map<Path, Object> copied = new HashMap<>();
 
-    private IOException broken;
+    private IOException failure;
 
-    /** Begins to watch. */
+    /** Starts the background thread. */
     public LogArchive(ProcessCluster cluster) {
         this.cluster = cluster;
         var unused = watch.scheduleWithFixedDelay(this::step, 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
@@ -44,19 +44,19 @@ public final class LogArchive implements AutoCloseable {
                 keep(cluster.dataFolder(id), folder(id));
             }
         } catch (IOException e) {
-            broken = e;
+            failure = e;
         }
     }
 
     /**
-     * Must be called before somebody damages a file of a node: what is kept of it is a copy from now on, which stays as it is.
+     * Replaces the archived link to a file with a copy. Call this before corrupting the file.
      *
-     * @throws IOException if that fails, or watching has
+     * @throws IOException if copying fails, or the background thread has failed
      */
-    public synchronized void beforeDamage(Path file) throws IOException {
+    public synchronized void beforeCorruption(Path file) throws IOException {
         step();
-        if (broken != null) {
-            throw broken;
+        if (failure != null) {
+            throw failure;
         }
         for (int id : cluster.ids()) {
             Path link = folder(id).resolve(file.getFileName());
@@ -83,7 +83,7 @@ public final class LogArchive implements AutoCloseable {
                     copied.remove(link);
                 }
             } catch (NoSuchFileException e) {
-                return; // Taken back, or deleted, in between: the next look sees what there is.
+                return; // The node has just renamed or deleted the segment. The next scan continues.
             }
         }
     }
@@ -92,7 +92,7 @@ public final class LogArchive implements AutoCloseable {
         return Files.exists(link) && (Files.isSameFile(file, link) || key(file).equals(copied.get(link)));
     }
 
-    /** What tells this file from one that takes its name later. */
+    /** Returns an identity that distinguishes this file from a later file with the same name. */
     private static Object key(Path file) throws IOException {
         return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
     }
@@ -102,19 +102,18 @@ public final class LogArchive implements AutoCloseable {
     }
 
     /**
-     * Stops watching and puts the log together, from the files of all nodes as they are now, then from those that were kept.
+     * Stops archiving, and merges the nodes' current logs and the archived segments into the whole log.
      *
-     * @param problems takes a sentence for each difference between nodes, and for what is nowhere
-     * @return the log from its first entry to the last that any node has
-     * @throws IOException if it can't be read, or watching failed
+     * @param problems receives a message for each difference between nodes, and for missing entries
+     * @throws IOException if a file cannot be read, or the background thread has failed
      */
     public synchronized LogText whole(List<String> problems) throws IOException {
         watch.shutdown();
         step();
-        if (broken != null) {
-            throw broken;
+        if (failure != null) {
+            throw failure;
         }
-        WholeLog whole = new WholeLog();
+        MergedLog whole = new MergedLog();
         for (int id : cluster.ids()) {
             LogText log = cluster.log(id);
             whole.add("node " + id, log.firstIndex(), log.lines());
@@ -123,16 +122,16 @@ public final class LogArchive implements AutoCloseable {
             Path kept = folder(id);
             if (Files.isDirectory(kept)) {
                 for (Map.Entry<Long, Path> segment : LogText.segments(kept).entrySet()) {
-                    whole.addOld(segment.getKey(), lines(segment.getValue()));
+                    whole.addArchived(segment.getKey(), lines(segment.getValue()));
                 }
             }
         }
-        whole.settle();
+        whole.fillGaps();
         problems.addAll(whole.problems());
         return whole.text();
     }
 
-    /** Of a file that may be damaged. */
+    /** Tolerates invalid UTF-8, because the file may be corrupt. */
     private static List<String> lines(Path file) throws IOException {
         return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
                 .lines()

@@ -10,30 +10,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A line of a log, taken apart by its published grammar and not by the node's parser, which is under test. Words keep their escapes.
+ * A parsed log line. It follows the documented grammar and does not use the node's parser, which is under test. Keys
+ * and values keep their escapes.
  *
- * @param effects on values, in their order; a new deadline is none
- * @param isSwitch whether it is the switch of formats
- * @param needsSwitch whether it may stand only behind that
+ * @param effects the changes of values, in order; a new expiry time does not count
+ * @param isUpgrade whether the line is the upgrade to format 2
+ * @param needsUpgrade whether the line is valid only after that upgrade
  */
-public record LogLine(List<Effect> effects, boolean isSwitch, boolean needsSwitch) {
+public record LogLine(List<Effect> effects, boolean isUpgrade, boolean needsUpgrade) {
     private static final String BASE64 = "\\b";
     private static final Pattern ESCAPE = Pattern.compile("\\\\(x[0-9a-f]{2}|u[0-9a-f]{4}|[estnr\\\\])");
 
-    /**
-     * What a key becomes.
-     *
-     * @param value null if it is deleted
-     */
+    /** The new value of a key, which is null if the key is deleted. */
     public record Effect(String key, String value) {}
 
-    /** Empty if the grammar has no such line. */
+    /** Returns nothing if the line is malformed. */
     public static Optional<LogLine> parse(String line) {
         String[] words = line.split(" ", -1);
         int termAt = words.length - 1;
-        boolean isSwitch = termAt == 2 && line.startsWith("FORMAT 2 ");
-        if (isSwitch || (termAt == 1 && words[0].equals("NO-OP"))) {
-            return Optional.of(new LogLine(List.of(), isSwitch, false));
+        boolean isUpgrade = termAt == 2 && line.startsWith("FORMAT 2 ");
+        if (isUpgrade || (termAt == 1 && words[0].equals("NO-OP"))) {
+            return Optional.of(new LogLine(List.of(), isUpgrade, false));
         }
         if ((termAt == 2 && line.matches("FORMAT [34] .*"))
                 || line.startsWith("MEMBERS uid=")
@@ -66,7 +63,7 @@ public record LogLine(List<Effect> effects, boolean isSwitch, boolean needsSwitc
         };
     }
 
-    /** Those of a line; none if the grammar has no such line. */
+    /** Returns an empty list if the line is malformed. */
     public static List<Effect> effectsOf(String line) {
         return parse(line).map(LogLine::effects).orElse(List.of());
     }

@@ -14,20 +14,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The log of a node as people read it: the lines of {@code logs-<first index>.txt}, then those of {@code logs.txt}.
+ * The text of a node's log: the rolled segments {@code logs-<first index>.txt}, followed by {@code logs.txt}.
  *
- * @param firstIndex of the first line; what came before is in no file any more
+ * @param firstIndex the index of the first line; earlier entries have been compacted
  */
 public record LogText(long firstIndex, String text) {
     private static final Pattern SEGMENT = Pattern.compile("logs-(\\d+)\\.txt");
     private static final Pattern LOG_START = Pattern.compile("(?m)^logStart (\\d+) ");
 
-    /** A log that begins at its beginning. */
+    /** Creates a log that starts at index 1. */
     public LogText(String text) {
         this(1, text);
     }
 
-    /** Reads what stands in a node's folder at the moment. */
+    /** Reads the log in a node's data directory. */
     public static LogText read(Path folder) throws IOException {
         Map<Long, Path> files = segments(folder);
         long first = firstIndex(folder, files);
@@ -42,7 +42,7 @@ public record LogText(long firstIndex, String text) {
         return new LogText(first, text.toString());
     }
 
-    /** Index of the last whole line in a node's folder at the moment, without reading all of its log into memory. */
+    /** Returns the index of the last complete line, without loading the whole log into memory. */
     public static long lastIndex(Path folder) throws IOException {
         Map<Long, Path> files = segments(folder);
         long lines = firstIndex(folder, files) - 1;
@@ -70,7 +70,7 @@ public record LogText(long firstIndex, String text) {
                 : segments.keySet().iterator().next();
     }
 
-    /** The files in a folder that were put aside, by the index of their first entry. */
+    /** Returns the rolled log segments of a data directory, by the index of their first entry. */
     public static Map<Long, Path> segments(Path folder) throws IOException {
         Map<Long, Path> files = new TreeMap<>();
         try (Stream<Path> entries = Files.list(folder)) {
@@ -84,19 +84,19 @@ public record LogText(long firstIndex, String text) {
         return files;
     }
 
-    /** Index of the last entry that is in no log file any more, as the node's metadata have it. */
+    /** Returns the index of the last compacted entry, according to the node's metadata. */
     private static long logStart(Path folder) throws IOException {
         Path metadata = folder.resolve("metadata.txt");
         Matcher line = LOG_START.matcher(Files.exists(metadata) ? Files.readString(metadata) : "");
         return line.find() ? Long.parseLong(line.group(1)) : 0;
     }
 
-    /** Its lines, without those that are not yet written to the end. */
+    /** Returns the complete lines. A line that is still being written is left out. */
     public List<String> lines() {
         return text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
     }
 
-    /** Index of the last whole line. */
+    /** Returns the index of the last complete line. */
     public long lastIndex() {
         return firstIndex - 1 + text.chars().filter(c -> c == '\n').count();
     }
@@ -104,21 +104,5 @@ public record LogText(long firstIndex, String text) {
     /** The lines that set one key; {@link LogLine} reads writes of every kind. */
     public List<String> sets() {
         return lines().stream().filter(line -> line.startsWith("SET ")).toList();
-    }
-
-    /** Index of the first line in which two logs that begin alike differ, from 0; -1 if they are equal. */
-    public int firstDifference(LogText other) {
-        if (text.equals(other.text)) {
-            return -1;
-        }
-        List<String> mine = new ArrayList<>(text.lines().toList());
-        List<String> theirs = new ArrayList<>(other.text.lines().toList());
-        int common = Math.min(mine.size(), theirs.size());
-        for (int i = 0; i < common; i++) {
-            if (!mine.get(i).equals(theirs.get(i))) {
-                return i;
-            }
-        }
-        return common;
     }
 }

@@ -20,7 +20,7 @@ import java.time.Duration;
 import javax.net.SocketFactory;
 
 /**
- * A client's connection to one node and no other, which the SDK does not offer: it follows the leader, and its status
+ * A client connection to exactly one node. The SDK cannot do this, because it follows the leader and its status call
  * waits for every node. One thread may send while another receives.
  */
 public final class NodeConnection implements Closeable {
@@ -36,16 +36,16 @@ public final class NodeConnection implements Closeable {
     }
 
     /**
-     * Connects to a node and shakes hands.
+     * Connects to a node and performs the handshake.
      *
-     * @param timeout of connecting, and of the wait for each answer
-     * @throws IOException if there is no node, or it refuses, naming its reason
+     * @param timeout applies to connecting and to each response
+     * @throws IOException if the node is unreachable or refuses the handshake
      */
     public NodeConnection(HostPort address, Duration timeout) throws IOException {
         this(address, timeout, SocketFactory.getDefault());
     }
 
-    /** The same with a socket from {@code sockets}, which may use TLS. */
+    /** Connects with a socket from {@code sockets}, which may use TLS. */
     NodeConnection(HostPort address, Duration timeout, SocketFactory sockets) throws IOException {
         socket = sockets.createSocket();
         try {
@@ -68,12 +68,12 @@ public final class NodeConnection implements Closeable {
         }
     }
 
-    /** Sends a request without waiting for its answer. */
+    /** Sends a request without waiting for its response. */
     public void send(ClientRequest request) throws IOException {
         write(request);
     }
 
-    /** The next answer, to whichever request. */
+    /** Returns the next response, which may belong to any request in flight. */
     public ClientReply receive() throws IOException {
         return ClientReply.parseFrom(read());
     }

@@ -4,31 +4,27 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What lies between the nodes of a cluster, and under them. */
+/** Customizes the network, disk, settings and version of each node of a {@link ProcessCluster}. */
 public interface NodeEnvironment {
-    /** Nodes reach each other directly, and share a folder. */
+    /** Nodes connect to each other directly, and share one parent directory. */
     NodeEnvironment PLAIN = new NodeEnvironment() {};
 
     /**
-     * The loopback port at which one node reaches another; asked once for each ordered pair.
+     * Returns the loopback port at which node {@code from} reaches node {@code to}.
      *
-     * @param peerPort where {@code to} listens for its peers
-     * @throws IOException if there is no such port to be had
+     * @param peerPort the port on which {@code to} listens for its peers
+     * @throws IOException if no port is free
      */
     default int peerPort(int from, int to, int peerPort) throws IOException {
         return peerPort;
     }
 
-    /**
-     * A node's {@code dataDir}, below which it makes a folder of its own.
-     *
-     * @param folder that of the whole cluster
-     */
+    /** Returns a node's {@code dataDir} setting, given the directory of the whole cluster. */
     default Path dataDir(int id, Path folder) {
         return folder;
     }
 
-    /** Lines of YAML that one node has, and the others have not. */
+    /** Returns lines of YAML that only this node gets. */
     default List<String> settings(int id) {
         return List.of();
     }

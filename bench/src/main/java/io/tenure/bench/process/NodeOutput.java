@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What a node has said on its standard output since some moment. Any thread. */
+/** The lines that a node has printed since a given moment. Thread-safe. */
 public final class NodeOutput {
     private final Path file;
     private final int linesBefore;
@@ -17,22 +17,21 @@ public final class NodeOutput {
         this.linesBefore = linesBefore;
     }
 
-    /** All that the node has ever said, over its restarts. */
+    /** Includes all output of the node, across restarts. */
     public static NodeOutput fromStart(ProcessCluster cluster, int id) {
         return new NodeOutput(cluster.output(id), 0);
     }
 
-    /** What it says from now on. */
+    /** Includes only the output that follows this call. */
     public static NodeOutput fromNow(ProcessCluster cluster, int id) {
         return new NodeOutput(cluster.output(id), fromStart(cluster, id).lines().size());
     }
 
-    /** Whether a line has all these parts. */
-    public boolean says(String... parts) {
+    /** Returns whether one line contains all these parts. */
+    public boolean hasLine(String... parts) {
         return lines().stream().anyMatch(line -> Stream.of(parts).allMatch(line::contains));
     }
 
-    /** The lines, without one that is being written. */
     public List<String> lines() {
         try {
             List<String> lines = Files.readAllLines(file);

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.net.SocketFactory;
 
-/** Asks one node for its view of itself, over a connection that it keeps while it works. Thread-safe. */
+/** Requests the status of one node, over a connection that is reused until it fails. Thread-safe. */
 public final class NodeStatusProbe {
     private static final Duration TIMEOUT = Duration.ofMillis(500);
 
@@ -19,12 +19,11 @@ public final class NodeStatusProbe {
     private NodeConnection connection;
     private long asked;
 
-    /** Connects when it asks. */
     public NodeStatusProbe(HostPort address) {
         this.address = address;
     }
 
-    /** The node's view of itself; empty if it does not answer at once. */
+    /** Returns the node's status, or nothing if the node does not respond within 500 ms. */
     public synchronized Optional<NodeStatus> ask() {
         try {
             if (connection == null) {
@@ -37,11 +36,11 @@ public final class NodeStatusProbe {
                     .build());
             ClientReply reply = connection.receive();
             if (reply.getId() != asked || !reply.hasStatus()) {
-                throw new IOException("not an answer to a question for the status: " + reply);
+                throw new IOException("unexpected response to a status request: " + reply);
             }
             return Optional.of(reply.getStatus());
         } catch (IOException e) {
-            // Down, starting or busy: what this was to find out.
+            // The node is down, starting or busy.
             close();
             return Optional.empty();
         }
@@ -53,7 +52,7 @@ public final class NodeStatusProbe {
         sockets = newSockets;
     }
 
-    /** Drops the connection; the next question makes another one. */
+    /** Closes the connection. The next request reconnects. */
     public synchronized void close() {
         if (connection != null) {
             try {

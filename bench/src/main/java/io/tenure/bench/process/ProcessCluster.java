@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -28,17 +29,18 @@ import java.util.stream.Stream;
 import javax.net.SocketFactory;
 
 /**
- * A cluster of node processes on this machine, on free ports of the loopback address. One thread controls it. However it
- * ends, its processes end with it: by {@link #close}, or with this JVM.
+ * A cluster of node processes on free loopback ports. One thread controls it. The processes are killed on {@link
+ * #close}, or when this JVM exits.
  */
 public final class ProcessCluster implements AutoCloseable {
     static final String CLUSTER_ID = "processes";
 
-    private static final Duration TERM_PATIENCE = Duration.ofSeconds(20);
+    private static final Duration SHUTDOWN_TIME_MAX = Duration.ofSeconds(20);
     private static final String LOOPBACK = "127.0.0.1:";
+    private static final int SIGTERM_EXIT_CODE = 143;
 
-    private final NodeEnvironment surroundings;
-    /** Every node that there has ever been. Other threads may read it. */
+    private final NodeEnvironment environment;
+    /** All nodes, including the retired ones. Other threads may read this map. */
     private final Map<Integer, Node> nodes = new ConcurrentSkipListMap<>();
 
     private final Set<Integer> retired = ConcurrentHashMap.newKeySet();
@@ -47,26 +49,17 @@ public final class ProcessCluster implements AutoCloseable {
 
     private record Node(int clientPort, int peerPort, NodeProcess process, NodeStatusProbe probe) {}
 
-    /** Who leads, in which term. */
     public record Leader(int id, long term) {}
 
-    /**
-     * Writes the settings, and starts nothing yet.
-     *
-     * @throws IOException if the folder can't be written or there are no free ports
-     */
+    /** Writes the settings files, but starts no node. */
     public ProcessCluster(ClusterPlan plan) throws IOException {
         this(plan, NodeEnvironment.PLAIN);
     }
 
-    /**
-     * The same in other surroundings.
-     *
-     * @throws IOException if the folder can't be written or there are no free ports
-     */
-    public ProcessCluster(ClusterPlan plan, NodeEnvironment surroundings) throws IOException {
+    /** Writes the settings files for a custom environment, but starts no node. */
+    public ProcessCluster(ClusterPlan plan, NodeEnvironment environment) throws IOException {
         this.plan = plan;
-        this.surroundings = surroundings;
+        this.environment = environment;
         Files.createDirectories(plan.folder());
         for (int id = 0; id < plan.nodes(); id++) {
             prepare(id, FreePorts.find(2), List::of);
@@ -83,8 +76,7 @@ public final class ProcessCluster implements AutoCloseable {
                         subcommand.get().stream(),
                         Stream.of("--conf", settingsFile(id).toString()))
                 .toArray(String[]::new);
-        NodeProcess process =
-                new NodeProcess(() -> surroundings.planOf(id, plan).command(arguments.get()), output(id));
+        NodeProcess process = new NodeProcess(() -> environment.planOf(id, plan).command(arguments.get()), output(id));
         NodeStatusProbe probe = new NodeStatusProbe(HostPort.parse(LOOPBACK + ports.get(0)));
         nodes.put(id, new Node(ports.get(0), ports.get(1), process, probe));
     }
@@ -123,7 +115,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     private void writeSettingsOfAddedNode(int id) throws IOException {
         // A node that joins needs the list only to reach the others through relays.
-        writeSettings(id, surroundings == NodeEnvironment.PLAIN ? List.of() : members(id));
+        writeSettings(id, environment == NodeEnvironment.PLAIN ? List.of() : members(id));
     }
 
     /** Stops a node that was removed from the cluster, and leaves it out of {@link #ids}. Its files stay. */
@@ -142,13 +134,13 @@ public final class ProcessCluster implements AutoCloseable {
     /**
      * Gives nodes other settings, from their next start on.
      *
-     * @param lines of YAML besides those that name nodes, addresses and folder
+     * @param lines the YAML settings, without node IDs, addresses and the data directory
      */
     public void changeSettings(List<String> lines) throws IOException {
         changeSettings(id -> lines);
     }
 
-    /** The same with settings that depend on the node's ID. Each node must get the same number of lines. */
+    /** Changes the settings depending on the node's ID. Each node must get the same number of lines. */
     public void changeSettings(IntFunction<List<String>> lines) throws IOException {
         for (int id : ids()) {
             Path file = settingsFile(id);
@@ -174,7 +166,7 @@ public final class ProcessCluster implements AutoCloseable {
     private List<String> members(int id) throws IOException {
         List<String> lines = new ArrayList<>(List.of("members:"));
         for (int member : ids()) {
-            int peerPort = member == id ? peerPort(id) : surroundings.peerPort(id, member, peerPort(member));
+            int peerPort = member == id ? peerPort(id) : environment.peerPort(id, member, peerPort(member));
             lines.add("  - {id: " + member + ", peer: \"" + LOOPBACK + peerPort + "\", client: \"" + address(member)
                     + "\"}");
         }
@@ -186,14 +178,14 @@ public final class ProcessCluster implements AutoCloseable {
         lines.add("nodeId: " + id);
         lines.add("clusterId: " + CLUSTER_ID);
         lines.addAll(members);
-        lines.add("dataDir: '"
-                + surroundings.dataDir(id, plan.folder()).toString().replace("'", "''") + "'");
-        lines.addAll(surroundings.settings(id));
+        lines.add(
+                "dataDir: '" + environment.dataDir(id, plan.folder()).toString().replace("'", "''") + "'");
+        lines.addAll(environment.settings(id));
         lines.addAll(plan.settings());
         Files.write(settingsFile(id), lines);
     }
 
-    // ------------------------------------------------------------------ where things are
+    // ------------------------------------------------------------------ addresses and files
 
     /** IDs of all nodes, running or not, except the retired ones. */
     public List<Integer> ids() {
@@ -210,37 +202,33 @@ public final class ProcessCluster implements AutoCloseable {
         return ids().stream().map(this::address).collect(Collectors.joining(","));
     }
 
-    /** Client address of one node. */
+    /** Returns the client address of a node. */
     public String address(int id) {
         return LOOPBACK + clientPort(id);
     }
 
-    /** Client port of one node. */
     public int clientPort(int id) {
         return nodes.get(id).clientPort;
     }
 
-    /** Port of one node for the other nodes. */
     public int peerPort(int id) {
         return nodes.get(id).peerPort;
     }
 
-    /** Folder of a node's log, metadata and dump. */
+    /** Returns the directory with a node's log, metadata and dump.txt. */
     public Path dataFolder(int id) {
-        return surroundings.dataDir(id, plan.folder()).resolve("logs_node_" + id);
+        return environment.dataDir(id, plan.folder()).resolve("logs_node_" + id);
     }
 
-    /** What a node printed, all its runs after another. */
+    /** Returns the file with a node's output, to which every restart appends. */
     public Path output(int id) {
         return plan.folder().resolve("node_" + id + ".out");
     }
 
-    /** The lines of a node's log, of all its files. */
     public LogText log(int id) throws IOException {
         return LogText.read(dataFolder(id));
     }
 
-    /** A node's snapshot, if it has one. */
     public Optional<SnapshotText> snapshot(int id) throws IOException {
         return Optional.ofNullable(SnapshotText.read(dataFolder(id)));
     }
@@ -253,83 +241,96 @@ public final class ProcessCluster implements AutoCloseable {
 
     // ------------------------------------------------------------------ processes
 
-    /** Starts every node. */
     public void startAll() throws IOException {
         for (int id : ids()) {
             start(id);
         }
     }
 
-    /** Starts a node that is not running, on the data that it left. */
+    /** Starts a node that is not running. Its data directory is kept. */
     public void start(int id) throws IOException {
         process(id).start();
     }
 
-    /** Ends a node as {@code kill -9} does, and waits until it is gone. */
+    /** Sends SIGKILL to a node, and waits until it has exited. */
     public void kill(int id) throws InterruptedException {
         process(id).kill();
     }
 
-    /**
-     * Ends a node as Ctrl-C does, and waits until it is gone.
-     *
-     * @return its exit code
-     */
+    /** Sends SIGTERM to a node, waits until it has exited, and returns its exit code. */
     public int terminate(int id) throws InterruptedException {
-        return process(id).terminate(TERM_PATIENCE);
+        return process(id).terminate(SHUTDOWN_TIME_MAX);
     }
 
-    /** Stops a node in its tracks (SIGSTOP): it is there, and does nothing. */
+    /** Like {@link #terminate}, but throws {@link IllegalStateException} unless the node shuts down cleanly. */
+    public void stop(int id) throws InterruptedException {
+        int code = terminate(id);
+        if (code != 0 && code != SIGTERM_EXIT_CODE) {
+            throw new IllegalStateException("node " + id + " exited with code " + code + " on SIGTERM. " + describe());
+        }
+    }
+
+    /** Suspends a node with SIGSTOP. */
     public void pause(int id) throws IOException, InterruptedException {
         process(id).pause();
     }
 
-    /** Lets a stopped node go on (SIGCONT). */
+    /** Resumes a suspended node with SIGCONT. */
     public void resume(int id) throws IOException, InterruptedException {
         process(id).resume();
     }
 
-    /** What {@code node.jar verify} has against the folder of a node that is stopped; empty if nothing. */
+    /** Runs {@code tenure verify} for a stopped node. Returns its output if it fails, and otherwise an empty list. */
     public List<String> verify(int id) throws IOException, InterruptedException {
-        ClusterPlan.CommandResult verify = surroundings
+        ClusterPlan.CommandResult verify = environment
                 .planOf(id, plan)
                 .run("verify", "--data", dataFolder(id).toString());
-        return verify.exitCode() == 0 ? List.of() : verify.said();
+        return verify.exitCode() == 0 ? List.of() : verify.output();
     }
 
-    /** What comes of {@code node.jar rejoin} for a node, which should be stopped. */
+    /** Runs {@code tenure rejoin} for a node, which should be stopped. */
     public ClusterPlan.CommandResult rejoin(int id) throws IOException, InterruptedException {
-        return surroundings
+        return environment
                 .planOf(id, plan)
                 .run("rejoin", "--conf", settingsFile(id).toString());
     }
 
-    /** Whether the node's process exists. */
     public boolean isRunning(int id) {
         return process(id).isRunning();
     }
 
-    /** The process of a node. */
     public NodeProcess process(int id) {
         return nodes.get(id).process;
     }
 
-    /** Process id of a running node. */
     public long pid(int id) {
         return process(id).pid();
     }
 
-    /** Processor time that a running node has used so far. */
     public Duration cpuTime(int id) {
         return process(id).cpuTime();
     }
 
-    // ------------------------------------------------------------------ what the nodes say
+    // ------------------------------------------------------------------ status of the nodes
 
-    /** What a node says of itself, if it answers at once. */
+    /** Returns a node's status, or nothing if the node does not respond promptly. */
     public Optional<NodeStatus> report(int id) {
         NodeProcess process = process(id);
         return process.isRunning() && !process.isPaused() ? nodes.get(id).probe.ask() : Optional.empty();
+    }
+
+    /** Returns a metric of a node's status, or nothing if the node does not respond or does not have the metric. */
+    public Optional<Long> metric(int id, String name) {
+        return report(id).stream()
+                .flatMap(status -> status.getNumbersList().stream())
+                .filter(number -> number.getName().equals(name))
+                .map(number -> number.getValue())
+                .findAny();
+    }
+
+    /** Waits for a condition. After {@link Await#TIMEOUT}, it fails with the state of all nodes. */
+    public void await(String what, BooleanSupplier condition) throws InterruptedException {
+        Await.until(condition, () -> what + ". " + describe());
     }
 
     private Map<Integer, NodeStatus> reports() {
@@ -361,17 +362,20 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** Waits until a leader has committed a configuration in which exactly these nodes are members, and all of them vote. */
-    public void awaitVoters(List<Integer> ids, Duration patience) throws InterruptedException {
-        awaitMembers(ids, Set.of(), patience);
+    public void awaitVoters(List<Integer> ids, Duration timeout) throws InterruptedException {
+        awaitMembers(ids, Set.of(), timeout);
     }
 
-    /** Does the same where some of the members are learners. */
-    public void awaitMembers(List<Integer> ids, Set<Integer> learners, Duration patience) throws InterruptedException {
+    /**
+     * Waits until a leader has committed a configuration with exactly these members, of which the given ones are
+     * learners.
+     */
+    public void awaitMembers(List<Integer> ids, Set<Integer> learners, Duration timeout) throws InterruptedException {
         // A status lists the newest configuration, which is committed once the commit index has reached the last index
         // of that status.
         AtomicReference<NodeStatus> first = new AtomicReference<>();
         Await.await(
-                patience,
+                timeout,
                 () -> leader().flatMap(leader -> report(leader.id()))
                         .filter(status -> hasMembers(status, ids, learners))
                         .filter(status -> status.getCommitIndex()
@@ -393,41 +397,40 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** If the settings have {@link ClusterPlan#FORMAT_4}, waits until the leader has applied that upgrade. */
-    public void awaitFormat(Duration patience) throws InterruptedException {
+    public void awaitFormat(Duration timeout) throws InterruptedException {
         if (plan.settings().contains(ClusterPlan.FORMAT_4)) {
             Await.await(
-                    patience,
-                    () -> leader().flatMap(leader -> report(leader.id()))
-                            .filter(status -> status.getNumbersList().stream()
-                                    .anyMatch(number -> number.getName().equals("format") && number.getValue() == 4))
+                    timeout,
+                    () -> leader().flatMap(leader -> metric(leader.id(), "format"))
+                            .filter(format -> format == 4)
                             .orElse(null),
                     () -> "data format 4. " + describe());
         }
     }
 
     /** Waits for a leader that a majority acknowledges. */
-    public Leader awaitLeader(Duration patience) throws InterruptedException {
-        return awaitLeader(patience, Long.MIN_VALUE);
+    public Leader awaitLeader(Duration timeout) throws InterruptedException {
+        return awaitLeader(timeout, Long.MIN_VALUE);
     }
 
     /** Waits for a leader of a term after the given one. */
-    public Leader awaitLeader(Duration patience, long afterTerm) throws InterruptedException {
+    public Leader awaitLeader(Duration timeout, long afterTerm) throws InterruptedException {
         return Await.await(
-                patience,
+                timeout,
                 () -> leader().filter(leader -> leader.term() > afterTerm).orElse(null),
                 () -> "a leader. " + describe());
     }
 
     /**
-     * Waits until every running node has committed and applied all that any of them has, and holds it in its logs.txt:
-     * a follower may apply what a majority holds before its own disk does.
+     * Waits until all running nodes have committed and applied the same entries, and have written them to logs.txt. The
+     * last step is separate because a follower may apply a committed entry before it has written that entry.
      *
      * @return the index of the last entry
      */
-    public long awaitEqual(Duration patience) throws InterruptedException {
+    public long awaitEqual(Duration timeout) throws InterruptedException {
         List<Integer> running = ids().stream().filter(this::isRunning).toList();
         long last = Await.await(
-                patience,
+                timeout,
                 () -> {
                     Map<Integer, NodeStatus> reports = reports();
                     List<Long> indexes = reports.values().stream()
@@ -440,7 +443,7 @@ public final class ProcessCluster implements AutoCloseable {
                 () -> "equal logs. " + describe());
         for (int id : running) {
             Await.await(
-                    patience,
+                    timeout,
                     () -> lastOnDisk(id) == last ? Boolean.TRUE : null,
                     () -> "entry " + last + " in logs.txt of node " + id + " instead of " + lastOnDisk(id) + ". "
                             + describe());
@@ -452,7 +455,7 @@ public final class ProcessCluster implements AutoCloseable {
         try {
             return LogText.lastIndex(dataFolder(id));
         } catch (NoSuchFileException e) {
-            return -1; // A file was put aside or deleted in between.
+            return -1; // The node has just rolled or deleted a segment.
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -463,12 +466,12 @@ public final class ProcessCluster implements AutoCloseable {
      *
      * @throws IllegalStateException if it takes too long, or the node ends
      */
-    public void awaitCaughtUp(int id, Duration patience) throws InterruptedException {
-        Leader leader = awaitLeader(patience);
+    public void awaitCaughtUp(int id, Duration timeout) throws InterruptedException {
+        Leader leader = awaitLeader(timeout);
         NodeStatus target = Await.await(
-                patience, () -> report(leader.id()).orElse(null), () -> "an answer of the leader. " + describe());
+                timeout, () -> report(leader.id()).orElse(null), () -> "a response from the leader. " + describe());
         Await.await(
-                patience,
+                timeout,
                 () -> {
                     if (!isRunning(id)) {
                         throw new IllegalStateException("node " + id + " has ended. " + describe());
@@ -480,16 +483,18 @@ public final class ProcessCluster implements AutoCloseable {
                 () -> "node " + id + " at index " + target.getCommitIndex() + ". " + describe());
     }
 
-    /** Waits until the other nodes, all of them, have committed what any of them has now: one can be done without. */
-    public void awaitCommittedWithout(int id, Duration patience) throws InterruptedException {
+    /**
+     * Waits until all other nodes have committed every entry that exists now, so that this node's copy is not needed.
+     */
+    public void awaitCommittedWithout(int id, Duration timeout) throws InterruptedException {
         List<Integer> others = ids().stream().filter(other -> other != id).toList();
-        awaitLeader(patience);
+        awaitLeader(timeout);
         long last = reports().values().stream()
                 .mapToLong(NodeStatus::getLastIndex)
                 .max()
                 .orElseThrow();
         Await.await(
-                patience,
+                timeout,
                 () -> others.stream()
                                 .allMatch(other -> report(other)
                                         .filter(report -> report.getCommitIndex() >= last)
@@ -499,18 +504,18 @@ public final class ProcessCluster implements AutoCloseable {
                 () -> "all but node " + id + " at index " + last + ". " + describe());
     }
 
-    /** All that is known of every node, for an error message. */
+    /** Describes the state of every node, for an error message. */
     public String describe() {
         StringBuilder text = new StringBuilder();
         Map<Integer, NodeStatus> reports = reports();
         for (int id : ids()) {
             NodeProcess process = process(id);
-            String state = process.isPaused() ? "stopped" : process.isRunning() ? "silent" : "not running";
+            String state = process.isPaused() ? "paused" : process.isRunning() ? "not responding" : "not running";
             NodeStatus report = reports.get(id);
             text.append(System.lineSeparator()).append("node ").append(id).append(": ");
             text.append(
                     report == null
-                            ? state + "; it said:" + System.lineSeparator() + process.lastWords()
+                            ? state + "; its last output:" + System.lineSeparator() + process.lastWords()
                             : brief(report));
         }
         return text.toString();
@@ -522,7 +527,7 @@ public final class ProcessCluster implements AutoCloseable {
                 + report.getAppliedIndex() + ", lease left " + report.getLeaseLeftMillis() + " ms";
     }
 
-    /** Kills what still runs. The folder stays. */
+    /** Kills the running nodes. Their files are kept. */
     @Override
     public void close() {
         removeHook();
@@ -545,7 +550,7 @@ public final class ProcessCluster implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // The JVM is going down: the hook does the same as we.
+            // The JVM is shutting down, and the hook kills the nodes.
             return;
         }
     }

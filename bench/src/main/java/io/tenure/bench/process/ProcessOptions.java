@@ -4,20 +4,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Options of all commands that start node processes: which program, and where its files go. */
+/** The options of all commands that start node processes. */
 public class ProcessOptions {
-    @Option(names = "--node-jar", paramLabel = "FILE", description = "the program (that of this build)")
+    @Option(names = "--node-jar", paramLabel = "FILE", description = "the node.jar to run (this build's)")
     private Path nodeJar;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "directory to use, and to keep (a temporary one)")
+    @Option(names = "--data", paramLabel = "DIR", description = "keep the data here (a temporary directory)")
     private Path data;
 
     @Option(names = "--jvm-options", paramLabel = "OPTIONS", description = "added to the JVM options of the nodes")
@@ -26,22 +24,22 @@ public class ProcessOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
-    /** A cluster to be run with small heaps. */
+    /** Returns the plan of a cluster with small heaps. */
     public final ClusterPlan plan(String purpose, int nodes, List<String> settings) throws IOException {
         return plan(purpose, nodes, settings, JvmOptions.SMALL);
     }
 
     /**
-     * A cluster to be run.
+     * Returns the plan of a cluster.
      *
-     * @param purpose for the name of a temporary folder
+     * @param purpose becomes part of the name of the temporary directory
      * @param settings lines of YAML
-     * @param jvmOptionsDefault that hold unless the command line says otherwise
+     * @param jvmOptionsDefault the JVM options to which {@code --jvm-options} is appended
      */
     public final ClusterPlan plan(String purpose, int nodes, List<String> settings, List<String> jvmOptionsDefault)
             throws IOException {
         if (data != null && Files.exists(data.resolve("logs_node_0"))) {
-            throw usageError(data + " holds a cluster already; name another directory");
+            throw usageError(data + " already contains a cluster; choose another directory");
         }
         Path program = nodeJar != null ? nodeJar : ClusterPlan.nodeJarOfThisBuild();
         if (!Files.isRegularFile(program)) {
@@ -53,7 +51,7 @@ public class ProcessOptions {
         return new ClusterPlan(nodes, program, folder, settings, options);
     }
 
-    /** For commands whose figures depend on what a force costs: says so if it costs nothing there. */
+    /** Warns if the data directory is in memory. Commands whose results depend on the cost of fsync call this. */
     public static void warnIfInMemory(ClusterPlan plan) throws IOException {
         Files.createDirectories(plan.folder());
         String wrong = Directories.diskProblem(plan.folder(), "--data");
@@ -62,19 +60,29 @@ public class ProcessOptions {
         }
     }
 
-    /** What to throw at bad usage. */
     public final ParameterException usageError(String reason) {
         return new ParameterException(spec.commandLine(), reason);
     }
 
-    /** Removes the folder unless it was asked for. */
+    /** Deletes the directory, unless the user chose it with {@code --data}. */
     public final void deleteIfTemporary(Path folder) throws IOException {
         if (data == null) {
-            try (Stream<Path> all = Files.walk(folder)) {
-                for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(path);
-                }
-            }
+            Directories.remove(folder);
         }
+    }
+
+    /**
+     * Prints each problem after {@code label}, or {@code success} if there is none, and returns the exit code. The
+     * directory is kept if there are problems.
+     */
+    public final int finish(Path folder, String label, List<String> problems, String success) throws IOException {
+        if (problems.isEmpty()) {
+            System.out.println(success);
+            deleteIfTemporary(folder);
+            return 0;
+        }
+        problems.forEach(problem -> System.out.println(label + ": " + problem));
+        System.out.println("The data stays in " + folder);
+        return 1;
     }
 }

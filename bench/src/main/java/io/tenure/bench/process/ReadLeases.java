@@ -5,17 +5,15 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
 import io.tenure.client.members.Member;
 import io.tenure.client.members.MemberChange;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 
-/** Switches the read leases of a {@link ProcessCluster}. Each method throws {@link IllegalStateException} if the cluster fails it. */
+/** Turns the read leases of a {@link ProcessCluster} on and off. A failure throws {@link IllegalStateException}. */
 public final class ReadLeases {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private ReadLeases() {}
 
-    /** Switches these members on or off, and waits until that is committed. */
+    /** Turns the read leases of these members on or off, and waits until the change is committed. */
     public static void set(ProcessCluster cluster, Collection<Integer> ids, boolean isOn) {
         try (TenureClient client = connect(cluster)) {
             for (Member member : client.members()) {
@@ -45,21 +43,19 @@ public final class ReadLeases {
     /** Waits until each follower that is switched on has a valid read lease. */
     public static void awaitGranted(ProcessCluster cluster) throws InterruptedException {
         try (TenureClient client = connect(cluster)) {
-            Await.await(
-                    PATIENCE,
-                    () -> client.members().stream().anyMatch(ReadLeases::lacksLease) ? null : Boolean.TRUE,
-                    () -> "a read lease for each holder. " + cluster.describe());
+            cluster.await("a read lease for each holder", () -> areGranted(client));
         } catch (TenureException e) {
             throw new IllegalStateException(e.getMessage() + ". " + cluster.describe(), e);
         }
     }
 
-    /** Does the same for a cluster on other hosts. */
+    /** Waits for the read leases of a cluster that may run on other hosts. */
     public static void awaitGranted(TenureClient client) throws InterruptedException {
-        Await.await(
-                PATIENCE,
-                () -> client.members().stream().anyMatch(ReadLeases::lacksLease) ? null : Boolean.TRUE,
-                () -> "a read lease for each holder");
+        Await.until(() -> areGranted(client), () -> "a read lease for each holder");
+    }
+
+    private static boolean areGranted(TenureClient client) {
+        return client.members().stream().noneMatch(ReadLeases::lacksLease);
     }
 
     private static boolean lacksLease(Member member) {
@@ -69,6 +65,6 @@ public final class ReadLeases {
     }
 
     private static TenureClient connect(ProcessCluster cluster) {
-        return TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(PATIENCE));
+        return TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT));
     }
 }

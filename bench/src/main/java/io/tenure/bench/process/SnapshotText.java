@@ -9,27 +9,26 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A node's {@code snapshot.txt} as people read it; of plain words.
+ * The contents of a node's {@code snapshot.txt}. Keys and values keep their escapes.
  *
- * @param lastIndex of the last entry whose effect it holds
- * @param values by key
- * @param switchIndex of the switch of formats; 0 before it
- * @param revisions by key; none before the switch
+ * @param lastIndex the index of the last entry that the snapshot includes
+ * @param upgradeIndex the index of the upgrade to format 2, or 0 in format 1
+ * @param revisions the revision of each key; empty in format 1
  */
-public record SnapshotText(long lastIndex, Map<String, String> values, long switchIndex, Map<String, Long> revisions) {
-    /** One from before the switch of formats. */
+public record SnapshotText(long lastIndex, Map<String, String> values, long upgradeIndex, Map<String, Long> revisions) {
+    /** Creates a snapshot of format 1. */
     public SnapshotText(long lastIndex, Map<String, String> values) {
         this(lastIndex, values, 0, Map.of());
     }
 
-    /** Reads one; null if the node has none. */
+    /** Returns null if the node has no snapshot. */
     static SnapshotText read(Path folder) throws IOException {
         Path file = folder.resolve("snapshot.txt");
         if (!Files.exists(file)) {
             return null;
         }
         long last = 0;
-        long switchIndex = 0;
+        long upgradeIndex = 0;
         Map<String, Long> revisions = new TreeMap<>();
         Map<String, String> values = new TreeMap<>();
         for (String line : Files.readAllLines(file)) {
@@ -37,7 +36,7 @@ public record SnapshotText(long lastIndex, Map<String, String> values, long swit
             if (words[0].equals("last")) {
                 last = Long.parseLong(words[1]);
             } else if (words[0].equals("switchIndex")) {
-                switchIndex = Long.parseLong(words[1]);
+                upgradeIndex = Long.parseLong(words[1]);
             } else if (words[0].equals("SET")) {
                 values.put(words[1], words[2]);
                 if (words.length > 3) {
@@ -45,27 +44,23 @@ public record SnapshotText(long lastIndex, Map<String, String> values, long swit
                 }
             }
         }
-        return new SnapshotText(last, values, switchIndex, revisions);
+        return new SnapshotText(last, values, upgradeIndex, revisions);
     }
 
-    /**
-     * Holds it against a whole log.
-     *
-     * @return what is wrong, or null
-     */
+    /** Replays the whole log, and describes how this snapshot differs from the result. Returns null if they match. */
     public String difference(List<String> log) {
         if (lastIndex > log.size()) {
-            return "it is of entry " + lastIndex + ", and the log has " + log.size();
+            return "it ends at entry " + lastIndex + ", and the log has " + log.size();
         }
         Map<String, String> expected = new TreeMap<>();
         Map<String, Long> changedAt = new TreeMap<>();
-        long switchedAt = 0;
+        long upgradedAt = 0;
         long index = 0;
         for (String line : log.subList(0, (int) lastIndex)) {
             index++;
             Optional<LogLine> parsed = LogLine.parse(line);
-            if (switchedAt == 0 && parsed.filter(LogLine::isSwitch).isPresent()) {
-                switchedAt = index;
+            if (upgradedAt == 0 && parsed.filter(LogLine::isUpgrade).isPresent()) {
+                upgradedAt = index;
             }
             for (LogLine.Effect effect : parsed.map(LogLine::effects).orElse(List.of())) {
                 expected.compute(effect.key(), (key, before) -> effect.value());
@@ -79,18 +74,18 @@ public record SnapshotText(long lastIndex, Map<String, String> values, long swit
             }
         }
         if (expected.size() == values.size()) {
-            return differenceOfRevisions(switchedAt, changedAt);
+            return differenceOfRevisions(upgradedAt, changedAt);
         }
         values.keySet().removeAll(expected.keySet());
-        return "it holds " + values.keySet() + ", which nobody had written by entry " + lastIndex;
+        return "it contains " + values.keySet() + ", which the log does not have at entry " + lastIndex;
     }
 
-    private String differenceOfRevisions(long switchedAt, Map<String, Long> changedAt) {
-        if (switchIndex != switchedAt) {
-            return "its switch is entry " + switchIndex + " instead of " + switchedAt;
+    private String differenceOfRevisions(long upgradedAt, Map<String, Long> changedAt) {
+        if (upgradeIndex != upgradedAt) {
+            return "its format upgrade is entry " + upgradeIndex + " instead of " + upgradedAt;
         }
         for (String key : values.keySet()) {
-            long expected = switchedAt == 0 ? 0 : Math.max(switchedAt, changedAt.get(key));
+            long expected = upgradedAt == 0 ? 0 : Math.max(upgradedAt, changedAt.get(key));
             long revision = revisions.getOrDefault(key, 0L);
             if (revision != expected) {
                 return key + " has revision " + revision + " instead of " + expected + " at entry " + lastIndex;

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** What one thread of a process is doing, as Linux tells it. Any thread. */
+/** Reads the state of another process's thread from {@code /proc}. Thread-safe. */
 public final class ThreadState {
     /** The thread of a node that serves all sockets. */
     public static final String NETWORK = "tenure-network";
@@ -17,7 +17,9 @@ public final class ThreadState {
         this.stat = stat;
     }
 
-    /** Of the thread with that name, of up to 15 letters; empty if there is none, or the system is no Linux. */
+    /**
+     * Finds a thread by its name of up to 15 characters. Returns nothing if there is none, or the system is not Linux.
+     */
     public static Optional<ThreadState> of(long pid, String name) throws IOException {
         Path threads = Path.of("/proc", Long.toString(pid), "task");
         if (!Files.isDirectory(threads)) {
@@ -33,19 +35,19 @@ public final class ThreadState {
         return Optional.empty();
     }
 
-    /** Whether it sleeps in the kernel and can't be interrupted, as it does for a disk; false once it has ended. */
+    /** Returns whether the thread is in uninterruptible sleep, which usually means disk I/O. */
     public boolean waitsForDisk() throws IOException {
         String line = read(stat);
         return line.startsWith(") D", line.lastIndexOf(')'));
     }
 
-    /** The CPU time that it has used, in the kernel too. It is 0 once it has ended, or if the kernel does not count it. */
+    /** Returns the thread's user and kernel CPU time, or 0 if the thread has ended or the kernel does not count it. */
     public long cpuNanos() throws IOException {
         String line = read(stat.resolveSibling("schedstat"));
         return line.isEmpty() ? 0 : Long.parseLong(line.substring(0, line.indexOf(' ')));
     }
 
-    /** Empty if the thread has ended. */
+    /** Returns an empty string if the thread has ended. */
     private static String read(Path file) throws IOException {
         try {
             return Files.readString(file);

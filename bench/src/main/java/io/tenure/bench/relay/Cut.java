@@ -1,12 +1,12 @@
 package io.tenure.bench.relay;
 
-/** Whether anything travels in one direction. */
+/** How one direction of a link is interrupted. */
 public enum Cut {
-    /** Everything arrives. */
+    /** The link delivers all bytes. */
     NONE,
     /**
-     * Nothing arrives, and nobody is told: what is sent waits, as TCP has it, and arrives in order once the cut is over,
-     * unless an end gives the connection up before.
+     * The link silently delivers nothing. As with TCP retransmission, the bytes arrive in order after the link is
+     * healed, unless one side has closed the connection.
      */
     HOLD,
     /** Connections made in this direction are closed, and so is each new one, as soon as it is made. */

@@ -8,27 +8,27 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One direction of one connection: bytes come in, wait for as long as they travel, and go out in their order; so does the
- * end of the connection. Event loop only.
+ * One direction of one connection. It delays the bytes and the final close, and delivers them in order. Event loop
+ * only.
  */
 final class Pipe {
-    /** Bytes on their way, or the end of the connection if there are none. */
-    private record Parcel(ByteBuf bytes, long arrivalNanos) {}
+    /** Bytes in flight. If {@code bytes} is null, it stands for the close of the connection. */
+    private record Chunk(ByteBuf bytes, long arrivalNanos) {}
 
-    private final Link link;
+    private final RelayLink link;
     private final Channel source;
-    /** Nothing leaves before: the connection is being made until then. */
+    /** When the emulated TCP handshake ends. No bytes leave earlier. */
     private final long openAtNanos;
 
     private Channel sink;
-    private final ArrayDeque<Parcel> travelling = new ArrayDeque<>();
-    private long travellingBytes;
+    private final ArrayDeque<Chunk> inFlight = new ArrayDeque<>();
+    private long inFlightBytes;
     private long lastArrivalNanos;
     private boolean waking;
     private boolean ended;
     private boolean discarding;
 
-    Pipe(Link link, Channel source, long openAtNanos) {
+    Pipe(RelayLink link, Channel source, long openAtNanos) {
         this.link = link;
         this.source = source;
         this.openAtNanos = openAtNanos;
@@ -36,27 +36,23 @@ final class Pipe {
         conditionsChanged();
     }
 
-    /** Names the other end, once there is one. */
-    void flowsInto(Channel channel) {
+    /** Sets the sink, once it is connected. */
+    void setSink(Channel channel) {
         sink = channel;
-        move();
+        deliver();
     }
 
-    /** Takes what the source sent; the buffer is this pipe's from here on. */
+    /** Queues bytes from the source, and takes ownership of the buffer. */
     void take(ByteBuf bytes) {
         if (discarding) {
             bytes.release();
             return;
         }
-        travellingBytes += bytes.readableBytes();
+        inFlightBytes += bytes.readableBytes();
         send(bytes, bytes.readableBytes(), openAtNanos);
     }
 
-    /**
-     * The source is gone.
-     *
-     * @param laterNanos added to the time that this news travels
-     */
+    /** Forwards the close of the source, with an extra delay of {@code laterNanos}. */
     void end(long laterNanos) {
         if (!ended && !discarding) {
             ended = true;
@@ -64,73 +60,73 @@ final class Pipe {
         }
     }
 
-    /** The sink is gone: nothing can arrive any more. */
+    /** Drops all queued and future bytes, because the sink is closed. */
     void discard() {
         discarding = true;
         link.remove(this);
-        for (Parcel parcel : travelling) {
-            if (parcel.bytes != null) {
-                parcel.bytes.release();
+        for (Chunk chunk : inFlight) {
+            if (chunk.bytes != null) {
+                chunk.bytes.release();
             }
         }
-        travelling.clear();
+        inFlight.clear();
     }
 
-    /** The link's conditions, or the sink's readiness, are not what they were. */
+    /** Reacts to a change of the link's conditions or of the sink's writability. */
     void conditionsChanged() {
-        admit();
-        move();
+        updateAutoRead();
+        deliver();
     }
 
     private void send(ByteBuf bytes, int size, long earliestNanos) {
         long arrivalNanos = link.arrivalNanos(size, System.nanoTime(), earliestNanos);
-        lastArrivalNanos = travelling.isEmpty() ? arrivalNanos : Math.max(lastArrivalNanos, arrivalNanos);
-        travelling.add(new Parcel(bytes, lastArrivalNanos));
-        admit();
-        move();
+        lastArrivalNanos = inFlight.isEmpty() ? arrivalNanos : Math.max(lastArrivalNanos, arrivalNanos);
+        inFlight.add(new Chunk(bytes, lastArrivalNanos));
+        updateAutoRead();
+        deliver();
     }
 
-    /** Reads from the source only what may travel. */
-    private void admit() {
-        source.config().setAutoRead(!link.isHeld() && travellingBytes < link.queueBytesMax());
+    /** Stops reading from the source while the link is cut or the queue is full. */
+    private void updateAutoRead() {
+        source.config().setAutoRead(!link.isHeld() && inFlightBytes < link.queueBytesMax());
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel.
-    private void move() {
+    private void deliver() {
         if (sink == null || link.isHeld() || discarding) {
             return;
         }
         boolean wrote = false;
         long now = System.nanoTime();
-        while (!travelling.isEmpty() && travelling.peek().arrivalNanos - now <= 0 && sink.isWritable()) {
-            Parcel parcel = travelling.poll();
-            if (parcel.bytes == null) {
+        while (!inFlight.isEmpty() && inFlight.peek().arrivalNanos - now <= 0 && sink.isWritable()) {
+            Chunk chunk = inFlight.poll();
+            if (chunk.bytes == null) {
                 Channel ending = sink;
                 ending.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
                 return;
             }
-            travellingBytes -= parcel.bytes.readableBytes();
-            sink.write(parcel.bytes, sink.voidPromise());
+            inFlightBytes -= chunk.bytes.readableBytes();
+            sink.write(chunk.bytes, sink.voidPromise());
             wrote = true;
         }
         if (wrote) {
             sink.flush();
-            admit();
+            updateAutoRead();
         }
         wakeAtNext();
     }
 
     private void wakeAtNext() {
-        if (travelling.isEmpty() || waking || !sink.isWritable()) {
+        if (inFlight.isEmpty() || waking || !sink.isWritable()) {
             return;
         }
         waking = true;
-        long waitNanos = travelling.peek().arrivalNanos - System.nanoTime();
+        long waitNanos = inFlight.peek().arrivalNanos - System.nanoTime();
         var unused = sink.eventLoop()
                 .schedule(
                         () -> {
                             waking = false;
-                            move();
+                            deliver();
                         },
                         waitNanos,
                         TimeUnit.NANOSECONDS);

@@ -28,10 +28,9 @@ import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 
 /**
- * A network between places, named as one likes (nodes, sites). For each service that callers of one place reach at another
- * there is a relay, a port on the loopback address; all relays between two places share the conditions of the two
- * directions. While nobody listens at the target, callers of the relay are refused, too. Thread-safe; a change has taken
- * effect when the call returns.
+ * An emulated network between freely named sites, such as nodes or regions. A relay is a loopback port through which
+ * the callers of one site reach a service at another. All relays between two sites share the same conditions. A relay
+ * refuses connections while its target is down. Thread-safe; a change has taken effect when the call returns.
  */
 public final class RelayNet implements AutoCloseable {
     private static final int CONNECT_MILLIS_MAX = 2_000;
@@ -41,7 +40,7 @@ public final class RelayNet implements AutoCloseable {
             transport.newGroup(1, new DefaultThreadFactory("relay", true)).next();
     private final RandomGenerator random;
     /** Event loop only. */
-    private final Map<Route, Link> links = new HashMap<>();
+    private final Map<Route, RelayLink> links = new HashMap<>();
 
     /** The ports of {@link #openForPeers}, by node ID. */
     private final Map<Integer, Integer> peerRelayPorts = new ConcurrentHashMap<>();
@@ -50,57 +49,58 @@ public final class RelayNet implements AutoCloseable {
 
     private record Route(String from, String to) {}
 
-    /** A network in which everything arrives at once; {@code seed} is that of all that is random. */
+    /** Creates a network without delays. {@code seed} determines the jitter and when connections break. */
     public RelayNet(long seed) {
         random = new SplittableRandom(seed);
     }
 
     /**
-     * Opens a relay. The target need not be there yet.
+     * Opens a relay. The target need not be listening yet.
      *
      * @param targetPort where the service listens on the loopback address
-     * @return the port at which callers of the place {@code from} reach the service at {@code to}
+     * @return the port at which callers at the site {@code from} reach the service at {@code to}
      * @throws IOException if there is no free port
      */
     public int open(String from, String to, int targetPort) throws IOException {
         return open(from, to, targetPort, freeAddress());
     }
 
-    /** Does the same with a relay that listens at this address. */
+    /** Opens a relay that listens at the given address. */
     public int open(String from, String to, int targetPort, InetSocketAddress address) throws IOException {
         Bootstrap dialler = dialler();
         InetSocketAddress target = new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort);
-        return openGate(
+        return openPort(
                 address,
                 target,
                 () -> link(from, to).isHeld(),
-                (caller, watch) -> Connection.open(caller, link(from, to), link(to, from), dialler, target, watch));
+                (caller, watch) ->
+                        RelayConnection.open(caller, link(from, to), link(to, from), dialler, target, watch));
     }
 
     /**
      * Opens one relay for all peers of a node, and returns its port. Once the members have changed, nodes take each other's addresses
      * from the log, where a node has only one. So this relay tells its callers apart by the node ID in their handshake.
      *
-     * @param places the place of each node ID
+     * @param sites maps each node ID to its site
      * @throws IOException if there is no free port
      */
-    public int openForPeers(IntFunction<String> places, int node, int peerPort) throws IOException {
+    public int openForPeers(IntFunction<String> sites, int node, int peerPort) throws IOException {
         Bootstrap dialler = dialler();
         InetSocketAddress target = new InetSocketAddress(InetAddress.getLoopbackAddress(), peerPort);
-        String to = places.apply(node);
-        int port = openGate(
+        String to = sites.apply(node);
+        int port = openPort(
                 freeAddress(),
                 target,
                 () -> false,
                 (caller, watch) -> HelloReader.read(caller, this::withRelayAddress, hello -> {
-                    String from = places.apply(hello.getNodeId());
-                    Connection.open(caller, link(from, to), link(to, from), dialler, target, watch);
+                    String from = sites.apply(hello.getNodeId());
+                    RelayConnection.open(caller, link(from, to), link(to, from), dialler, target, watch);
                 }));
         peerRelayPorts.put(node, port);
         return port;
     }
 
-    /** A node states its own address, which its peers try when the relay fails them. That would lead past all delays and cuts. */
+    /** Replaces the address that a node advertises. Its peers would otherwise use it to bypass a relay that is cut. */
     private Hello withRelayAddress(Hello hello) {
         Integer port = peerRelayPorts.get(hello.getNodeId());
         return port == null || hello.getPeerAddress().isEmpty()
@@ -108,13 +108,13 @@ public final class RelayNet implements AutoCloseable {
                 : hello.toBuilder().setPeerAddress("127.0.0.1:" + port).build();
     }
 
-    /** Not a port that systems hand out to connections: it must still be free when the target comes back. */
+    /** Avoids ephemeral ports, because the port must still be free when the target restarts. */
     private static InetSocketAddress freeAddress() throws IOException {
         return new InetSocketAddress(
                 InetAddress.getLoopbackAddress(), FreePorts.find(1).get(0));
     }
 
-    private int openGate(
+    private int openPort(
             InetSocketAddress address,
             InetSocketAddress target,
             BooleanSupplier isHeld,
@@ -128,8 +128,8 @@ public final class RelayNet implements AutoCloseable {
                 .childOption(ChannelOption.AUTO_READ, false);
         CompletableFuture<Void> opened = new CompletableFuture<>();
         loop.execute(() -> {
-            Gate gate = new Gate(server, dialler(), address, target, isHeld, connect);
-            gate.open().addListener(bound -> {
+            RelayPort relayPort = new RelayPort(server, dialler(), address, target, isHeld, connect);
+            relayPort.open().addListener(bound -> {
                 if (bound.isSuccess()) {
                     opened.complete(null);
                 } else {
@@ -163,7 +163,7 @@ public final class RelayNet implements AutoCloseable {
     public record Service(String address, String place, int targetPort) {}
 
     /**
-     * Opens a SOCKS 5 proxy at which callers of one place reach services, and nothing else, by their addresses.
+     * Opens a SOCKS 5 proxy through which the callers of one site can reach exactly these services.
      *
      * @return its port
      * @throws IOException if there is no free port
@@ -179,7 +179,7 @@ public final class RelayNet implements AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel caller) {
-                        caller.pipeline().addLast(new SocksDoor(address -> {
+                        caller.pipeline().addLast(new SocksHandshake(address -> {
                             Service to = byAddress.get(address);
                             return to == null ? null : () -> connect(caller, from, to, dialler);
                         }));
@@ -193,7 +193,7 @@ public final class RelayNet implements AutoCloseable {
     }
 
     private void connect(Channel caller, String from, Service to, Bootstrap dialler) {
-        Connection.open(
+        RelayConnection.open(
                 caller,
                 link(from, to.place()),
                 link(to.place(), from),
@@ -202,25 +202,25 @@ public final class RelayNet implements AutoCloseable {
                 TargetWatch.NONE);
     }
 
-    /** Sets what happens to bytes from one place to another, those on their way included. */
+    /** Sets the conditions from one site to another. A cut also affects the bytes in flight. */
     public void set(String from, String to, LinkConditions conditions) {
         loop.submit(() -> link(from, to).set(conditions)).syncUninterruptibly();
     }
 
-    /** Sets the conditions that hold from now on, and again after each {@link #heal}. */
+    /** Sets the conditions that apply from now on, and again after each {@link #heal}. */
     public void setUsual(String from, String to, LinkConditions conditions) {
         usual.put(new Route(from, to), conditions);
         set(from, to, conditions);
     }
 
-    /** Restores the usual conditions everywhere. Where none were set, everything arrives at once. */
+    /** Restores the conditions of {@link #setUsual}. All other links lose their delays and faults. */
     public void heal() {
         loop.submit(() -> links.forEach((route, link) -> link.set(usual.getOrDefault(route, LinkConditions.FREE))))
                 .syncUninterruptibly();
     }
 
-    private Link link(String from, String to) {
-        return links.computeIfAbsent(new Route(from, to), route -> new Link(random));
+    private RelayLink link(String from, String to) {
+        return links.computeIfAbsent(new Route(from, to), route -> new RelayLink(random));
     }
 
     /** Closes all relays and connections. */

@@ -2,22 +2,22 @@ package io.tenure.bench.relay;
 
 import java.util.function.Consumer;
 
-/** Who is told what a relay's target does. */
+/** Tracks whether the target of a relay is listening. */
 interface TargetWatch {
-    /** Nobody. */
+    /** Assumes that the target is always listening. */
     TargetWatch NONE = new TargetWatch() {
         @Override
-        public void targetIsGone() {}
+        public void onTargetDown() {}
 
         @Override
-        public void whetherThere(Consumer<Boolean> answer) {
-            answer.accept(true);
+        public void probeTarget(Consumer<Boolean> reply) {
+            reply.accept(true);
         }
     };
 
     /** A connection to the target was refused. */
-    void targetIsGone();
+    void onTargetDown();
 
-    /** Tells whether somebody listens at the target, which has just closed a connection. */
-    void whetherThere(Consumer<Boolean> answer);
+    /** Probes a target that has just closed a connection, and passes on whether it still listens. */
+    void probeTarget(Consumer<Boolean> reply);
 }

@@ -1,5 +1,5 @@
 /**
- * A network between places, made of TCP relays on this machine: delay, jitter, bandwidth and cuts for each direction
- * between two places, switched at run time. It needs no privileges and carries what any program sends.
+ * An emulated network of TCP relays on this machine. Each direction between two sites has its own delay, jitter,
+ * bandwidth and partitions, which can change at run time. It needs no privileges and works with any protocol.
  */
 package io.tenure.bench.relay;

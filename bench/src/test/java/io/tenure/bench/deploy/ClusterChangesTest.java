@@ -2,11 +2,9 @@ package io.tenure.bench.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -205,10 +203,6 @@ final class ClusterChangesTest {
     }
 
     private Shell run(String script) throws Exception {
-        return Shell.run(
-                scratch,
-                scratch.resolve("out"),
-                Map.of("repo", Readme.ROOT.toString()),
-                List.of("bash", "-c", CLUSTER + script));
+        return Shell.bash(scratch, Map.of(), CLUSTER + script);
     }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** What can be known of Dockerfile and compose.yaml without Docker. */
+/** Checks the Dockerfile and compose.yaml without running Docker. */
 final class ContainersTest {
     private static final Path FOLDER = Readme.ROOT.resolve("deploy/docker");
 
@@ -128,7 +128,7 @@ final class ContainersTest {
 
     /** Current versions of Compose refuse to build one image several times at once, and would look for it in a registry. */
     @Test
-    void oneServiceBuildsTheImageOfAll() throws Exception {
+    void onlyOneServiceBuildsTheSharedImage() throws Exception {
         Map<String, Object> compose = group(new Load(LoadSettings.builder().build())
                 .loadFromString(Files.readString(FOLDER.resolve("compose.yaml"))));
         Map<String, Object> services = group(compose.get("services"));
@@ -167,11 +167,7 @@ final class ContainersTest {
         script.append("mkdir bin; echo 'JAVA_VERSION=\"17\"' > release\n")
                 .append("printf '#!/bin/sh\\necho \"$@\"' > bin/java; chmod +x bin/java\n")
                 .append("JAVA_HOME=$PWD TENURE_NODES_PER_HOST=1 opt/tenure/bin/tenure --conf node.yaml");
-        Shell ran = Shell.run(
-                image,
-                image.resolve("out"),
-                Map.of("repo", Readme.ROOT.toString()),
-                List.of("bash", "-c", script.toString()));
+        Shell ran = Shell.bash(image, Map.of(), script.toString());
         assertThat(ran.output())
                 .contains("-XX:+AlwaysPreTouch")
                 .endsWith("/opt/tenure/lib/node.jar --conf node.yaml\n");
@@ -181,7 +177,7 @@ final class ContainersTest {
                 .containsExactlyInAnyOrderElementsOf(sent);
     }
 
-    /** Run as they stand but for their ports, against a stand-in for a node. */
+    /** Runs the health checks against a fake node. Only their ports are changed. */
     @Test
     void healthChecksAskLivez(@TempDir Path scratch) throws Exception {
         Load yaml = new Load(LoadSettings.builder().build());
@@ -213,7 +209,7 @@ final class ContainersTest {
                 assertThat(exitCode(scratch, check, closed, closed)).as(check).isOne();
             }
             assertThat(exitCode(scratch, ofImage, closed, open))
-                    .as("of a node without HTTP")
+                    .as("the check of a node without HTTP")
                     .isZero();
         } finally {
             server.stop(0);

@@ -2,7 +2,6 @@ package io.tenure.bench.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +18,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which resources deploy/gcp/cluster.sh takes for its own, what it remembers, and how it recovers. No node runs. */
+/** Checks which resources deploy/gcp/cluster.sh treats as its own, what it saves, and how it recovers. No node runs. */
 @Tag("full")
 @Execution(ExecutionMode.CONCURRENT)
 final class GcpRecoveryTest {
@@ -124,7 +123,7 @@ final class GcpRecoveryTest {
 
     @ParameterizedTest
     @CsvSource({"true, 1", "as_of_030, 0"})
-    void whatOthersHaveAddedStaysWithItsNetwork(String version, int exitCode) throws Exception {
+    void deleteKeepsForeignResourcesAndTheirNetwork(String version, int exitCode) throws Exception {
         String added = "firewall-rules global web network=tenure\ndisks us-east1-b copy labels=tenure=tenure\n";
         good(MAKE + "; " + version + "; printf '" + added + "' >> things; gcp replace-node 0 1 --yes");
         Shell deleted = run("gcp delete --yes");
@@ -267,14 +266,7 @@ final class GcpRecoveryTest {
     }
 
     private Shell run(String line) throws Exception {
-        return Shell.run(
-                scratch,
-                scratch.resolve("out"),
-                Map.of(
-                        "repo",
-                        Readme.ROOT.toString(),
-                        "PATH",
-                        scratch.resolve("deploy/gcp/test").toString()),
-                List.of("bash", "-c", FUNCTIONS + line));
+        return Shell.bash(
+                scratch, Map.of("PATH", scratch.resolve("deploy/gcp/test").toString()), FUNCTIONS + line);
     }
 }

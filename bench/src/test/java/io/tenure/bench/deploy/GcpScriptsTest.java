@@ -7,7 +7,6 @@ import io.tenure.bench.readme.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -19,21 +18,21 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What deploy/gcp/cluster.sh asks of gcloud, by a stand-in that refuses what it does not know. Most of it is waiting for bash. */
+/** Checks the gcloud calls of deploy/gcp/cluster.sh, with a fake gcloud that rejects unknown calls. */
 @Tag("full")
 @Execution(ExecutionMode.CONCURRENT)
 final class GcpScriptsTest {
     private static final String SCRIPT = "deploy/gcp/cluster.sh";
     private static final String GCLOUD = "\"$repo\"/deploy/gcp/test/gcloud";
 
-    /** Of a host; made for this test, and of no other use. */
+    /** A dummy ssh host key. */
     private static final String KEY = "AAAAC3NzaC1lZDI1NTE5AAAAI" + "A".repeat(43);
 
     @TempDir
     Path scratch;
 
     @Test
-    void makingAgainMakesNothing() throws Exception {
+    void aSecondMakeCreatesNoResources() throws Exception {
         good("make --project p-12345 --regions gcp5");
         List<String> things = things();
         assertThat(things).filteredOn(thing -> thing.startsWith("instances ")).hasSize(5);
@@ -156,7 +155,7 @@ final class GcpScriptsTest {
     }
 
     @Test
-    void deployIsShownWithoutMachines() throws Exception {
+    void aDryRunOfDeployNeedsNoMachines() throws Exception {
         Shell shown = run("deploy --dry-run --regions us-east1,europe-west1", "");
         assertThat(shown.exitCode()).as(shown.output()).isZero();
         assertThat(shown.output())
@@ -168,7 +167,7 @@ final class GcpScriptsTest {
     }
 
     @Test
-    void whatMakeHasLeftOutIsMadeByTheNext() throws Exception {
+    void aFailedMakeIsCompletedByTheNextMake() throws Exception {
         run(
                 "make --project p-12345 --machine-type n2-standard-8 --disk-size 50",
                 "compute routers nats create tenure-europe-west1");
@@ -180,15 +179,13 @@ final class GcpScriptsTest {
         List<String> things = things();
         Files.delete(scratch.resolve("tenure-gcp/id"));
         good("make");
-        assertThat(calls("instances add-metadata"))
-                .as("a lost key is made anew")
-                .hasSize(3);
+        assertThat(calls("instances add-metadata")).as("a lost key is replaced").hasSize(3);
         assertThat(things()).isEqualTo(things);
         assertThat(things).filteredOn(thing -> thing.startsWith("nats ")).hasSize(3);
     }
 
     @Test
-    void aDeleteThatFailedIsTakenUpAgain() throws Exception {
+    void aFailedDeleteCanBeRepeated() throws Exception {
         good("make --project p-12345");
         good("make --project p-12345 --name other --state other");
         List<String> others =
@@ -204,7 +201,7 @@ final class GcpScriptsTest {
     }
 
     @Test
-    void nothingIsDeletedUnasked() throws Exception {
+    void nothingIsDeletedWithoutConfirmation() throws Exception {
         good("make --project p-12345");
         List<String> things = things();
         Shell asked = run("delete", "");
@@ -245,13 +242,13 @@ final class GcpScriptsTest {
                         + " operating system need at least 1024 MiB",
                 "check: there is no tenure-gcp/inventory; run " + SCRIPT + " make first"
             })
-    void badInputIsNamed(String inputAndAnswer) throws Exception {
+    void badInputIsExplainedAndCreatesNothing(String inputAndAnswer) throws Exception {
         String[] parts = inputAndAnswer.split(": ", 2);
         Shell shell = run(parts[0], "");
         assertThat(shell.exitCode()).isEqualTo(1);
         assertThat(shell.output()).endsWith(SCRIPT + ": " + parts[1] + "\n");
         assertThat(Files.exists(scratch.resolve("things")) ? things() : List.of())
-                .as("made")
+                .as("created resources")
                 .isEmpty();
     }
 
@@ -269,16 +266,16 @@ final class GcpScriptsTest {
                 "compute networks delete a --project=p-12345: 1: The resource 'networks/global/a' was not found",
                 "compute routers create a --network=b --region=us-east1 --project=p-12345: 1: The resource 'networks/global/b'"
             })
-    void theStandInRefusesWhatGcloudWould(String callAndAnswer) throws Exception {
+    void theFakeGcloudRejectsInvalidCalls(String callAndAnswer) throws Exception {
         String[] parts = callAndAnswer.split(": ", 3);
         Shell shell = bash(GCLOUD + " " + parts[0], "");
         assertThat(shell.exitCode()).as(shell.output()).isEqualTo(Integer.parseInt(parts[1]));
         assertThat(shell.output()).startsWith("ERROR: (gcloud stand-in) " + parts[2]);
     }
 
-    /** What only Google's side refuses, after the disk has been made. */
+    /** Only Google's servers reject these requests, at a point when the disk has already been created. */
     @Test
-    void theStandInRefusesMachinesThatGoogleWouldNotMake() throws Exception {
+    void theFakeGcloudRejectsUnsupportedMachineTypes() throws Exception {
         good("make --project p-12345 --regions us-east1");
         String gcloud = GCLOUD + " ";
         bash(gcloud + "compute instances delete tenure-0 --zone=us-east1-b --project=p-12345", "");
@@ -291,19 +288,19 @@ final class GcpScriptsTest {
     }
 
     @Test
-    void aMachineThatIsMadeAnewIsNotTakenForAnImpostor() throws Exception {
+    void theOldHostKeyOfARecreatedMachineIsRemoved() throws Exception {
         good("make --project p-12345 --regions us-east1,europe-west1");
         String keys = "tenure-0 ssh-ed25519 " + KEY + "\ntenure-1 ssh-ed25519 " + KEY + "\n";
         Path known = Files.writeString(scratch.resolve("tenure-gcp/known_hosts"), keys);
         bash(GCLOUD + " compute instances delete tenure-0 --zone=us-east1-b --project=p-12345", "");
         good("make");
         assertThat(Files.readAllLines(known))
-                .as("of machines that are still there")
+                .as("the keys of the remaining machines")
                 .containsExactly("tenure-1 ssh-ed25519 " + KEY);
     }
 
     @Test
-    void theStandInKnowsWhatThereIs() throws Exception {
+    void theFakeGcloudTracksExistingResources() throws Exception {
         String gcloud = GCLOUD + " compute ";
         String network = "networks create a --subnet-mode=custom --project=p-12345";
         assertThat(bash(gcloud + network, "").exitCode()).isZero();
@@ -326,12 +323,11 @@ final class GcpScriptsTest {
     }
 
     private Shell bash(String line, String failing) throws Exception {
-        Map<String, String> environment = new HashMap<>();
-        environment.put("repo", Readme.ROOT.toString());
-        environment.put("GCLOUD_STANDIN", scratch.toString());
-        environment.put("GCLOUD_STANDIN_FAIL", failing);
-        environment.put("PATH", Readme.ROOT.resolve("deploy/gcp/test").toString());
-        return Shell.run(scratch, scratch.resolve("out"), environment, List.of("bash", "-c", line));
+        String path = Readme.ROOT.resolve("deploy/gcp/test").toString();
+        return Shell.bash(
+                scratch,
+                Map.of("GCLOUD_STANDIN", scratch.toString(), "GCLOUD_STANDIN_FAIL", failing, "PATH", path),
+                line);
     }
 
     private List<String> things() throws IOException {
@@ -350,7 +346,7 @@ final class GcpScriptsTest {
         }
     }
 
-    /** The commands of a dry run, as the stand-in notes them. */
+    /** Returns the gcloud commands of a dry run, in the format in which the fake gcloud records its calls. */
     private static List<String> gcloud(String printed) {
         return withoutMarks(printed).stream()
                 .filter(line -> line.startsWith("gcloud "))

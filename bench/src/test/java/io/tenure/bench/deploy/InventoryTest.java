@@ -2,7 +2,6 @@ package io.tenure.bench.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,15 +27,11 @@ final class InventoryTest {
 
     private Shell settingsOf(byte[] inventory, String locale) throws Exception {
         Files.write(scratch.resolve("inventory"), inventory);
-        return Shell.run(
-                scratch,
-                scratch.resolve("said"),
-                Map.of("repo", Readme.ROOT.toString(), "LC_ALL", locale),
-                List.of("bash", "-c", WRITE_SETTINGS));
+        return Shell.bash(scratch, Map.of("LC_ALL", locale), WRITE_SETTINGS);
     }
 
     @Test
-    void itSaysWhereTheMembersAreAndWhoIsToLead() throws Exception {
+    void addressesRegionsAndPrioritiesReachTheSettings() throws Exception {
         Shell settings = settingsOf("""
                 # The first one leads, if it can.
                 0 us-east1 10.0.0.1 me@first 2222 priority=7 # in the office
@@ -50,9 +45,9 @@ final class InventoryTest {
                         "{id: 1, peer: \"second.example:7101\", client: \"second.example:7201\", region: \"europe-west1\"}");
     }
 
-    /** Each as an editor, a word processor or Windows saves the same list. */
+    /** Editors, word processors and Windows save the same inventory in these forms. */
     @Test
-    void itIsReadInWhateverFormItWasSaved() throws Exception {
+    void commonEncodingsAndLineEndingsAreAccepted() throws Exception {
         String text = "# Our hosts\n0 us-east1 10.0.0.1 # of Zo\u00eb\n1 europe-west1 second.example priority=3\n";
         String expected = settingsOf(text).output();
         assertThat(expected).contains("second.example:7201\", region: \"europe-west1\", priority: 3}\n");
@@ -84,7 +79,7 @@ final class InventoryTest {
                 "0 us-east1                    | inventory:1: the format is: id region address",
                 "0 us-east1 host me@host 22 x  | inventory:1: too many words",
             })
-    void whatIsWrongIsSaid(String line, String message) throws Exception {
+    void anInvalidLineIsReportedWithItsNumber(String line, String message) throws Exception {
         Shell refused = settingsOf(line + "\n");
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.output()).contains(message);

@@ -9,25 +9,23 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A host as ssh sees it: an sshd of its own, on a port of the loopback address, with keys of its own, run by the user of this
- * test. What lies outside of the user's folders is below {@link #root}; commands that would change this machine are stand-ins.
+ * A fake host with its own sshd and keys on a loopback port, run by the current user. Its system directories are below
+ * {@link #root}, and commands that would change this machine are replaced by scripts.
  */
 final class LoopbackHost implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-    /** Where systems keep it; few have the folder in the PATH of a user. */
+    /** The usual locations of sshd, which is rarely in a user's PATH. */
     private static final List<String> SSHD = List.of("/usr/sbin/sshd", "/usr/local/sbin/sshd", "/sbin/sshd");
 
     private final Path folder;
     private final int port;
     private Process sshd;
 
-    /** Prepares; {@code folder} is made. */
+    /** Creates the host's files in {@code folder}, but does not start sshd. */
     LoopbackHost(Path folder, int port) throws IOException {
         this.folder = Files.createDirectories(folder).toRealPath(); // the scripts resolve symbolic links
         this.port = port;
@@ -39,14 +37,14 @@ final class LoopbackHost implements AutoCloseable {
         Files.writeString(authorizedKeys(), "");
         provide("modprobe", "exit 0");
         provide("apt-get", "exit 100");
-        // Three hosts share this machine's cores, and none of their JVMs lives until the second compiler has paid off.
+        // The hosts share this machine's cores, and their JVMs exit before the optimizing compiler would pay off.
         provide(
                 "java",
                 "exec '" + Path.of(System.getProperty("java.home"), "bin", "java")
                         + "' -XX:TieredStopAtLevel=1 \"$@\"");
     }
 
-    /** Whether this machine has what it takes. */
+    /** Returns whether sshd is installed. */
     static boolean isPossible() {
         return SSHD.stream().anyMatch(path -> Files.isExecutable(Path.of(path)));
     }
@@ -55,29 +53,28 @@ final class LoopbackHost implements AutoCloseable {
         return port;
     }
 
-    /** Where commands begin: not at the home of whoever runs the tests. */
+    /** Returns the working directory of ssh commands, which replaces the user's real home directory. */
     Path home() {
         return folder.resolve("home");
     }
 
-    /** What is / to the scripts on this host. */
+    /** Returns the directory that the scripts on this host treat as the file system root. */
     Path root() {
         return folder.resolve("root");
     }
 
-    /** Who may come in. */
     Path authorizedKeys() {
         return folder.resolve("authorized_keys");
     }
 
-    /** A command of this host, in bash. */
+    /** Installs a bash script as a command of this host. */
     void provide(String name, String body) throws IOException {
         Path file = folder.resolve("bin").resolve(name);
         Files.writeString(file, "#!/usr/bin/env bash\nset -euo pipefail\n" + body + "\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    /** Makes it one that systemd runs: with a systemctl that runs what units say. */
+    /** Installs a fake systemd, whose systemctl runs the commands of the unit files. */
     void provideSystemd() throws IOException {
         Files.createDirectories(root().resolve("run/systemd/system"));
         provide("systemctl", "exec '" + Readme.ROOT.resolve("deploy/ssh/test/systemctl") + "' \"$@\"");
@@ -91,7 +88,7 @@ final class LoopbackHost implements AutoCloseable {
     LoopbackHost start() throws IOException, InterruptedException {
         if (Files.notExists(Path.of("/run/sshd"))
                 && System.getProperty("user.name").equals("root")) {
-            Files.createDirectories(Path.of("/run/sshd")); // as its service does; a root's sshd asks for it
+            Files.createDirectories(Path.of("/run/sshd")); // sshd needs this directory when it runs as root.
         }
         Path key = folder.resolve("host_key");
         Shell made = Shell.run(
@@ -119,7 +116,7 @@ final class LoopbackHost implements AutoCloseable {
                         // The default costs ten times as much, and a test connects hundreds of times.
                         "KexAlgorithms curve25519-sha256",
                         "ForceCommand cd " + home() + " && exec bash -c \"$SSH_ORIGINAL_COMMAND\"",
-                        // Else each login would run the .bashrc of whoever runs the tests.
+                        // Otherwise each login would run the current user's .bashrc.
                         "SetEnv HOME=" + home() + " PATH=" + path + " TENURE_PREFIX=" + root(),
                         ""));
         String program = SSHD.stream()
@@ -130,7 +127,7 @@ final class LoopbackHost implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("sshd.out").toFile())
                 .start();
-        Await.await(PATIENCE, () -> (!sshd.isAlive() || isTaken(port)) ? true : null, () -> "no sshd on port " + port);
+        Await.until(() -> !sshd.isAlive() || isTaken(port), () -> "no sshd on port " + port);
         if (!sshd.isAlive()) {
             throw new IOException("sshd ended: " + Files.readString(folder.resolve("sshd.out")));
         }
@@ -141,7 +138,7 @@ final class LoopbackHost implements AutoCloseable {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return socket.isConnected();
         } catch (IOException e) {
-            return false; // refused: nobody listens
+            return false; // The connection was refused.
         }
     }
 
@@ -149,7 +146,9 @@ final class LoopbackHost implements AutoCloseable {
     public void close() {
         if (sshd != null) {
             sshd.destroy();
-            sshd.onExit().orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join();
+            sshd.onExit()
+                    .orTimeout(Await.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
         }
     }
 }

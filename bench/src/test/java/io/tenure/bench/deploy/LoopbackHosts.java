@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Three hosts for one test, and the scripts run against them. */
+/** Starts three fake hosts for one test, and runs scripts against them. */
 final class LoopbackHosts implements AutoCloseable {
     static final int COUNT = 3;
 
@@ -29,7 +29,6 @@ final class LoopbackHosts implements AutoCloseable {
     private final String javaHome;
     private int runs;
 
-    /** Starts them, below {@code scratch}. */
     LoopbackHosts(Path scratch) throws IOException, InterruptedException {
         this.scratch = scratch;
         javaHome = ClassArchive.javaHome(scratch.resolve("jdk"), ClassArchive.BENCH);
@@ -48,7 +47,7 @@ final class LoopbackHosts implements AutoCloseable {
         host.start();
     }
 
-    /** Below which node i has ports P+100+i, P+200+i and those for Redis and HTTP. They are also free for one more node. */
+    /** Returns the value for {@code --base-port}. The ports derived from it are free for four nodes. */
     int basePort() {
         return basePort;
     }
@@ -71,13 +70,13 @@ final class LoopbackHosts implements AutoCloseable {
                 .toList();
     }
 
-    /** For clients. */
+    /** Returns the client addresses of all nodes. */
     String addresses() {
         return String.join(
                 ",", clientPorts().stream().map(port -> "127.0.0.1:" + port).toList());
     }
 
-    /** The files inventory and ssh_config in {@code scratch}, and a key that lets their reader in. */
+    /** Writes the files inventory and ssh_config to {@code scratch}, with a key that all hosts accept. */
     void writeInventory() throws IOException, InterruptedException {
         good("ssh-keygen -q -t ed25519 -N '' -f id", Map.of());
         StringBuilder inventory =
@@ -111,7 +110,7 @@ final class LoopbackHosts implements AutoCloseable {
         Map<String, String> environment = new HashMap<>(more);
         environment.put("repo", Readme.ROOT.toString());
         environment.put("JAVA_HOME", javaHome);
-        environment.put("SSH_AUTH_SOCK", ""); // the agent of whoever runs this test has no part in it
+        environment.put("SSH_AUTH_SOCK", ""); // The current user's ssh agent must not be used.
         Path out = scratch.resolve("out-" + runs++);
         return Shell.run(scratch, out, environment, List.of("bash", "-c", line));
     }
@@ -123,7 +122,7 @@ final class LoopbackHosts implements AutoCloseable {
         return shell.output();
     }
 
-    /** Ends the hosts, and nodes that a failed test has left. */
+    /** Stops the hosts, and kills the nodes that a failed test has left running. */
     @Override
     public void close() throws IOException {
         for (LoopbackHost host : hosts) {

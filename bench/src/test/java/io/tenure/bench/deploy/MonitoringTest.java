@@ -13,12 +13,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What can be known of alert rules and dashboard without a cluster. ReadmeIT sees that their metrics are served. */
+/** Checks the alert rules and the dashboard without a cluster. ReadmeIT checks that nodes serve their metrics. */
 final class MonitoringTest {
     private static final Path FOLDER = Readme.ROOT.resolve("deploy/monitoring");
 
     @Test
-    void promtoolTakesTheRules(@TempDir Path scratch) throws Exception {
+    void promtoolAcceptsTheAlertRules(@TempDir Path scratch) throws Exception {
         assumeTrue(Shell.has("promtool"), "no promtool on this machine");
         Shell checked = Shell.run(FOLDER, scratch.resolve("out"), List.of("promtool", "check", "rules", "alerts.yaml"));
         assertThat(checked.exitCode()).as(checked.output()).isZero();

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which Java deploy/ssh/node.sh takes for a node that systemd runs, and when it reports a cluster as healthy. */
+/** Checks how deploy/ssh/node.sh selects Java, installs and starts a node, and reports the cluster's health. */
 final class NodeScriptTest {
-    /** Says a version, and finds all settings good. */
+    /** A fake java that prints a version and accepts all settings. */
     private static final String JAVA = "case \"$*\" in *-version) echo 'openjdk version \"17.0.1\"' >&2 ;; esac";
 
     @TempDir
@@ -30,9 +30,9 @@ final class NodeScriptTest {
     void copy() throws Exception {
         // The temporary directory of macOS is behind a symbolic link too.
         scratch = Files.createSymbolicLink(scratch.resolve("link"), Files.createDirectory(scratch.resolve("real")));
-        host = new LoopbackHost(scratch.resolve("host"), 0); // nobody comes in by ssh
+        host = new LoopbackHost(scratch.resolve("host"), 0); // No sshd is started.
         host.provideSystemd();
-        host.provide("systemctl", "exit 1"); // no unit runs, and none starts: the files are all that is looked at
+        host.provide("systemctl", "exit 1"); // No unit starts, because the tests check only the files.
         folder = Files.createDirectories(scratch.resolve("host/home/tenure"));
         for (String file : List.of("ssh/node.sh", "local/common.sh", "lib/jvm-options.sh", "jvm.options")) {
             Path original = Readme.ROOT.resolve("deploy").resolve(file);
@@ -47,7 +47,7 @@ final class NodeScriptTest {
     }
 
     @Test
-    void aJavaInAHomeFolderIsNotTakenForAUnit() throws Exception {
+    void aSystemdUnitDoesNotUseAJavaInAHomeDirectory() throws Exception {
         Shell refused = deploy("systemd");
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.output())
@@ -61,7 +61,7 @@ final class NodeScriptTest {
     }
 
     @Test
-    void tcpIsTunedForGoodAndAFailureOnlyWarns() throws Exception {
+    void tcpTuningIsPersistedAndAFailureOnlyWarns() throws Exception {
         java("usr/lib/jvm/java-17/bin");
         host.provide("systemctl", "[ \"$1\" = daemon-reload ]");
         host.provide("modprobe", "exit 1");
@@ -104,11 +104,10 @@ final class NodeScriptTest {
                 1     host:2   %-11s  1     %-6s  -           11    %-6s  0 of 16
                 security stage: require on nodes 0, 1' ;; esac
                 """.formatted(role, leader, commit));
-        Shell checked = Shell.run(
+        Shell checked = Shell.bash(
                 scratch,
-                scratch.resolve("out"),
                 Map.of("JAVA_HOME", scratch.resolve("host").toString()),
-                List.of("bash", "-c", "bash host/home/tenure/node.sh " + command));
+                "bash host/home/tenure/node.sh " + command);
         assertThat(checked.exitCode()).as(checked.output()).isEqualTo(exitCode);
     }
 
@@ -118,15 +117,11 @@ final class NodeScriptTest {
         host.provide(
                 "java",
                 JAVA + "\ncase \"$*\" in *members) cat \"$TENURE_KEY\"; dirname \"$TENURE_KEY\"; exit 3 ;; esac");
-        Shell failed = Shell.run(
+        Shell failed = Shell.bash(
                 scratch,
-                scratch.resolve("out"),
                 Map.of("JAVA_HOME", scratch.resolve("host").toString()),
-                List.of(
-                        "bash",
-                        "-c",
-                        "echo secret > root.key; tar -cf - root.key | bash host/home/tenure/node.sh"
-                                + " --certs root kv host:1 members"));
+                "echo secret > root.key; tar -cf - root.key | bash host/home/tenure/node.sh"
+                        + " --certs root kv host:1 members");
         assertThat(failed.exitCode()).isEqualTo(3);
         assertThat(failed.output()).startsWith("secret\n/");
         assertThat(Path.of(failed.output().lines().toList().get(1))).doesNotExist();

@@ -12,20 +12,19 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.List;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** bench/run-geo.sh in each of its ways, with the jars of this build; short runs, whose figures mean nothing. */
+/** Runs each mode of bench/run-geo.sh with the jars of this build. The runs are too short for meaningful figures. */
 final class RunGeoIT {
     private static final String SHORT = " --seconds 0.5 --warmup 0.2 --rate 50 --out out";
-    /** Eight lines in each of three regions. */
+    /** Eight kinds of operations are measured in each of three regions. */
     private static final int FIGURES = 24;
 
-    /** Five lines in each of three regions. */
+    /** Five kinds of operations are measured in each of three regions. */
     private static final int FIGURES_WITH_READ_LEASES = 15;
 
     private static final String NODE = " --jvm '-Xmx128m -XX:TieredStopAtLevel=1'";
@@ -43,21 +42,17 @@ final class RunGeoIT {
     }
 
     @Test
-    void aMatrixIsEmulatedOnThisMachine() throws Exception {
+    void aLocalRunEmulatesTheLatencyMatrix() throws Exception {
         Files.writeString(
                 scratch.resolve("near.matrix"),
                 "a a rtt=0.2\nb b rtt=0.2\nc c rtt=0.2\na b rtt=20\na c rtt=30\nb c rtt=25 jitter=1 # some\n");
-        Path out = scratch.resolve("said");
-        Shell run = Shell.run(
+
+        Shell run = Shell.bash(
                 scratch,
-                out,
-                Map.of("repo", Readme.ROOT.toString(), "JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"),
-                List.of(
-                        "bash",
-                        "-c",
-                        "\"$repo\"/bench/run-geo.sh --local near.matrix --leader a --read-leases c"
-                                + " --faults transfer,holder --fault-seconds 4"
-                                + SHORT));
+                Map.of("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"),
+                "\"$repo\"/bench/run-geo.sh --local near.matrix --leader a --read-leases c"
+                        + " --faults transfer,holder --fault-seconds 4"
+                        + SHORT);
         assertThat(run.exitCode()).as(run.output()).isZero();
         JsonNode results = results();
         assertThat(results.at("/machine/JVM options of the nodes").asText()).startsWith("-XX:InitialRAMPercentage=3 ");
@@ -105,11 +100,11 @@ final class RunGeoIT {
                         "case \"$*\" in *geo-client*) echo '12:00:00.000 WARN a log line' ;; esac\n"
                                 + ClassArchive.javaScript(ClassArchive.values()));
         String folder = scratch.resolve("tenure-geo").toString();
-        String said = hosts.good(
+        String output = hosts.good(
                 "\"$repo\"/bench/run-geo.sh --inventory inventory --leader region-1 --base-port " + hosts.basePort()
                         + " --dir " + folder + " --adaptive --faults crash --fault-seconds 1" + SHORT + NODE,
                 Map.of());
-        assertThat(said).contains("the leader goes to region-1", "## Tenure, leader in region-1", "WARN a log line");
+        assertThat(output).contains("the leader goes to region-1", "## Tenure, leader in region-1", "WARN a log line");
         assertThat(results().at("/systems/0/figures")).hasSize(FIGURES);
         assertThat(results().at("/systems/0/troubles")).isEmpty();
         assertThat(results().at("/plan/load").asText()).isEqualTo("windows of 0.5 s after 0.2 s of warm-up");
@@ -134,7 +129,7 @@ final class RunGeoIT {
     }
 
     @Test
-    void machinesAreMadeAndDeletedWhereThatIsAskedFor() throws Exception {
+    void aGcpRunCreatesMachinesAndDeletesThemOnlyOnRequest() throws Exception {
         startHosts();
         provideMachines();
         Files.writeString(scratch.resolve("project"), "p-12345\n");
@@ -151,12 +146,12 @@ final class RunGeoIT {
             Shell refused = hosts.run(run + mistake.getKey(), environment);
             assertThat(refused.exitCode()).isEqualTo(1);
             assertThat(refused.output()).contains(mistake.getValue());
-            assertThat(scratch.resolve("calls")).as("of gcloud").doesNotExist();
+            assertThat(scratch.resolve("calls")).as("calls of gcloud").doesNotExist();
         }
 
-        String said =
+        String output =
                 hosts.good(run + " --early-commit --read-lease-prefix config/ --seconds 2 --warmup 0", environment);
-        assertThat(said)
+        assertThat(output)
                 .contains(
                         "node 2 stopped",
                         "the machines are still there, and cost money; this deletes them: deploy/gcp/cluster.sh");
@@ -193,16 +188,12 @@ final class RunGeoIT {
                 . "$repo"/deploy/ssh/common.sh; . "$repo"/bench/geo-hosts.sh
                 results=results out=out; mkdir results; echo measured > results/a.load.json; tidy_up
                 """;
-        Shell ended = Shell.run(
-                scratch,
-                scratch.resolve("said"),
-                Map.of("repo", Readme.ROOT.toString()),
-                List.of("bash", "-c", script));
+        Shell ended = Shell.bash(scratch, Map.of(), script);
         assertThat(ended.output()).contains("out/clients");
         assertThat(scratch.resolve("out/clients/a.load.json")).hasContent("measured");
     }
 
-    /** A machine that is busy makes most take longer, but hardly all of them. */
+    /** Returns the minimum latency, which a busy machine affects least. */
     private static double shortestMillis(JsonNode figures) throws Exception {
         byte[] histogram = Base64.getDecoder().decode(figures.get("histogram").asText());
         return Histogram.decodeFromCompressedByteBuffer(ByteBuffer.wrap(histogram), 0)
@@ -210,11 +201,11 @@ final class RunGeoIT {
                 / 1e6;
     }
 
-    /** Makes hosts what the stand-in's machines are. */
+    /** Prepares the hosts to act as the machines that the fake gcloud creates. */
     private void provideMachines() throws Exception {
         for (LoopbackHost host : hosts.all()) {
             host.provideSystemd();
-            // What the startup script calls; the disk is new.
+            // These commands make the startup script see a blank disk.
             host.provide("blkid", "exit 2");
             host.provide("mkfs.ext4", "printf 'mkfs %s\\n' \"$*\" >> \"$TENURE_PREFIX/disk\"");
             host.provide("mountpoint", "exit 1");

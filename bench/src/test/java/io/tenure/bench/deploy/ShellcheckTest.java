@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
-import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What shellcheck says of the scripts that deploy and measure; it finds what no test run comes through. Newer ones have more advice. */
+/** Runs shellcheck on the scripts, which also covers lines that no test executes. Newer versions may report more. */
 @Tag("full")
 final class ShellcheckTest {
     @TempDir
@@ -23,10 +22,7 @@ final class ShellcheckTest {
 
     @Test
     void scriptsAreClean() throws Exception {
-        assumeTrue(
-                Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "shellcheck"))),
-                "no shellcheck on this machine");
+        assumeTrue(Shell.has("shellcheck"), "no shellcheck on this machine");
         List<String> command = new ArrayList<>(List.of("shellcheck", "-S", "warning", "-x", "-P", "."));
         try (Stream<Path> deploy = Files.walk(Readme.ROOT.resolve("deploy"));
                 Stream<Path> bench = Files.list(Readme.ROOT.resolve("bench"));

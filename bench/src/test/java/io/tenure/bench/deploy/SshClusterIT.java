@@ -110,7 +110,7 @@ final class SshClusterIT {
     }
 
     @Test
-    void whatGoesWrongIsSaid() throws Exception {
+    void failuresExitWithAnExplanation() throws Exception {
         Path bad = Files.writeString(scratch.resolve("bad.yaml"), "heartbeatMillis: 5000\nleaseMillis: 300\n");
         Shell refused = hosts.run(command("deploy --settings " + bad + NODE), Map.of());
         assertThat(refused.exitCode()).isEqualTo(1);
@@ -141,14 +141,17 @@ final class SshClusterIT {
                 .doesNotContain("started");
     }
 
-    /** Nodes with the data and empty ones would each elect a leader; that is found out before a host is touched. */
+    /**
+     * The nodes with data and the empty nodes could each elect a leader, so the script must refuse before it changes a
+     * host.
+     */
     @ParameterizedTest
     @CsvSource({
         "members.txt, 'members 0 1 2', '0 1', '0 1 2'",
         "members.txt, 'members 0 1', '0 1 2', '0 1'",
         "metadata.txt, 'format 2;node 0;committed 7;peer 1 5 1 5;peer 2 6 1 6;write 8', '0 1', '0 1 2'",
     })
-    void otherMembersAreRefusedBeforeAnythingIsCopied(String file, String text, String asked, String old)
+    void aDifferentMemberListIsRefusedBeforeAnythingIsCopied(String file, String text, String asked, String old)
             throws Exception {
         Path noted = Files.createDirectories(scratch.resolve("tenure/data/logs_node_0"))
                 .resolve(file);
@@ -172,7 +175,10 @@ final class SshClusterIT {
         assertThat(scratch.resolve("tenure")).isDirectoryNotContaining("glob:**.{sh,jar}");
     }
 
-    /** All clusters share the paths of systemd's nodes: another one's settings, and later its data, would be gone. */
+    /**
+     * All clusters use the same paths under systemd, so a deployment would overwrite the other cluster's settings and
+     * data.
+     */
     @Test
     void aNodeOfAnotherClusterIsNotReplaced() throws Exception {
         for (LoopbackHost host : hosts.all()) {

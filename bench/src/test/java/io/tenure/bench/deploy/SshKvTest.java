@@ -2,11 +2,9 @@ package io.tenure.bench.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -70,17 +68,9 @@ final class SshKvTest {
 
     private Shell run(String onHost, String line) throws Exception {
         Files.writeString(scratch.resolve("home/tenure/node.sh"), onHost);
-        return Shell.run(
+        return Shell.bash(
                 scratch,
-                scratch.resolve("out"),
-                Map.of(
-                        "repo",
-                        Readme.ROOT.toString(),
-                        "PATH",
-                        scratch.resolve("bin").toString()),
-                List.of(
-                        "bash",
-                        "-c",
-                        "kv() { \"$repo\"/deploy/ssh/cluster.sh kv --inventory inventory -- \"$@\"; }; " + line));
+                Map.of("PATH", scratch.resolve("bin").toString()),
+                "kv() { \"$repo\"/deploy/ssh/cluster.sh kv --inventory inventory -- \"$@\"; }; " + line);
     }
 }

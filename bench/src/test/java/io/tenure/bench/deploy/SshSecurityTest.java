@@ -2,10 +2,8 @@ package io.tenure.bench.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,7 +58,8 @@ final class SshSecurityTest {
         "- -, running=; certs=hosts.certs issue_certificates, require",
         "require require, authority new ours > hosts.certs/ca.pem, require",
     })
-    void aRunningClusterMovesOneStageAndNoneMovesBack(String stages, String setup, String stage) throws Exception {
+    void aRunningClusterAdvancesOneSecurityStageAndNeverGoesBack(String stages, String setup, String stage)
+            throws Exception {
         assertThat(deploy(stages, setup).output()).startsWith("security: {stage: " + stage + ",");
     }
 
@@ -79,7 +78,8 @@ final class SshSecurityTest {
         "require require, further=\"security: {stage: accept}\", this script sets the files and the stage",
         "none none, further=\"security: {openMetrics: true}\", need --secure",
     })
-    void whatWouldBreakOrOpenAClusterIsRefused(String stages, String setup, String message) throws Exception {
+    void aDeploymentThatWouldBreakOrExposeTheClusterIsRefused(String stages, String setup, String message)
+            throws Exception {
         Shell refused = deploy(stages, setup);
         assertThat(refused.exitCode()).isOne();
         assertThat(refused.output()).contains(message);
@@ -109,10 +109,6 @@ final class SshSecurityTest {
     }
 
     private Shell deploy(String stages, String setup) throws Exception {
-        return Shell.run(
-                scratch,
-                scratch.resolve("out"),
-                Map.of("repo", Readme.ROOT.toString()),
-                List.of("bash", "-c", HOSTS + "install " + stages + "\n" + setup + "\ndeploy"));
+        return Shell.bash(scratch, Map.of(), HOSTS + "install " + stages + "\n" + setup + "\ndeploy");
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What deploy/gcp/startup.sh makes of the data disk of a machine. */
+/** Checks how deploy/gcp/startup.sh formats and mounts a machine's data disk. */
 final class StartupScriptTest {
     @TempDir
     Path scratch;
@@ -26,7 +26,7 @@ final class StartupScriptTest {
 
     @BeforeEach
     void prepare() throws Exception {
-        machine = new LoopbackHost(scratch.resolve("machine"), 0); // nobody comes in by ssh
+        machine = new LoopbackHost(scratch.resolve("machine"), 0); // No sshd is started.
         for (String tool : List.of("mkfs.ext4", "mount", "systemctl")) {
             machine.provide(tool, "printf '" + tool + " %s\\n' \"$*\" >> \"$TENURE_PREFIX/did\"");
         }
@@ -37,7 +37,7 @@ final class StartupScriptTest {
     }
 
     @Test
-    void aNewDiskIsMadeReadyOnce() throws Exception {
+    void aNewDiskIsFormattedAndMountedOnce() throws Exception {
         machine.provide("blkid", "exit 2");
         assertThat(start().exitCode()).isZero();
         assertThat(did())
@@ -52,17 +52,17 @@ final class StartupScriptTest {
     }
 
     @Test
-    void aDiskThatCanNotBeReadIsNotWrittenOver() throws Exception {
+    void anUnreadableDiskIsNotFormatted() throws Exception {
         machine.provide("blkid", "exit 4");
         assertThat(start().exitCode()).isNotZero();
         assertThat(machine.root().resolve("did")).doesNotExist();
         assertThat(state()).isEqualTo("failed at: making a file system on the data disk\n");
     }
 
-    /** blkid ends with 2, too, if it could not read, or does not know what is there. */
+    /** blkid also exits with 2 if it cannot read the disk, or does not recognize its contents. */
     @ParameterizedTest
     @ValueSource(ints = {0, 320, 300})
-    void onlyADiskThatReadsAsZerosIsMadeAnew(int mib) throws Exception {
+    void onlyADiskOfZerosIsFormatted(int mib) throws Exception {
         machine.provide("blkid", "exit 2");
         Path disk = machine.root().resolve("dev/disk/by-id/google-tenure-data");
         try (RandomAccessFile sparse = new RandomAccessFile(disk.toFile(), "rw")) {
@@ -80,7 +80,7 @@ final class StartupScriptTest {
     }
 
     @Test
-    void aDiskThatWasJustCreatedIsNotReadToItsEndButOnlyOnce() throws Exception {
+    void aNewDiskSkipsTheFullScanOnlyOnItsFirstBoot() throws Exception {
         script = Files.writeString(
                 scratch.resolve("new.sh"), Files.readString(script).replace("disk_is_new=no", "disk_is_new=yes"));
         machine.provide("blkid", "exit 2");
@@ -104,7 +104,7 @@ final class StartupScriptTest {
     }
 
     @Test
-    void aMountThatFailsIsTold() throws Exception {
+    void aFailedMountIsReported() throws Exception {
         machine.provide("blkid", "echo 'TYPE=ext4'");
         machine.provide("mountpoint", "exit 1");
         machine.provide("mount", "exit 32");

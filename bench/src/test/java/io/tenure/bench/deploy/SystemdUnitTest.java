@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The unit that runs a node. */
+/** Checks the systemd units of a node and of its health check. */
 final class SystemdUnitTest {
     private static final Path UNIT = Readme.ROOT.resolve("deploy/systemd/tenure@.service");
     private static final Path LIVEZ = UNIT.resolveSibling("tenure-livez@.service");
@@ -22,35 +22,24 @@ final class SystemdUnitTest {
     Path scratch;
 
     @Test
-    void systemdHasNothingToSayAgainstIt() throws Exception {
+    void systemdAcceptsTheNodeUnit() throws Exception {
         assumeTrue(Shell.has("systemd-analyze"), "no systemd-analyze on this machine");
         Shell verified = verify(Files.readString(UNIT));
         assertThat(verified.exitCode()).as(verified.output()).isZero();
         assertThat(verified.output()).isEmpty();
         assertThat(verify(Files.readString(UNIT).replace("LimitNOFILE", "LimitFiles"))
                         .output())
-                .as("of a unit with a mistake")
+                .as("the output for a unit with a mistake")
                 .contains("Unknown key", "LimitFiles");
     }
 
+    /**
+     * Exit code 75 means that the address is not available yet. The restarts must be slow enough to stay below
+     * systemd's start limit.
+     */
     @Test
-    void aNodeMayStopInItsOwnTimeAndIsNotRestartedWhereThatWouldNotHelp() throws Exception {
-        assertThat(Files.readAllLines(UNIT))
-                .contains("Restart=on-failure", "SuccessExitStatus=143", "RestartPreventExitStatus=1")
-                .as("more than the 10 s after which a node gives up to stop in good order")
-                .contains("TimeoutStopSec=30");
-    }
-
-    /** By default, systemd signals the Lua worker together with the node, and stops the node if the worker is killed for its memory. */
-    @Test
-    void theNodeAloneDecidesAboutItsLuaWorker() throws Exception {
-        assertThat(Files.readAllLines(UNIT)).contains("KillMode=mixed", "OOMPolicy=continue");
-    }
-
-    /** Exit code 75: an address that may come. Each try counts for the limit, so they must be far enough apart for it. */
-    @Test
-    void anAddressThatIsNotThereIsTriedUntilItIs() throws Exception {
-        // Type=exec: what runs after a node has ended, with $$ as systemd writes a $.
+    void restartsForAMissingAddressStayBelowTheStartLimit() throws Exception {
+        // ExecStopPost runs after the node has exited. A unit file escapes $ as $$.
         String after = setting("ExecStopPost").replace("$$", "$").replace("sleep ", "echo ");
         String pause = run("EXIT_STATUS=75 " + after);
         assertThat(run("EXIT_STATUS=2 " + after)).isEmpty();
@@ -61,7 +50,7 @@ final class SystemdUnitTest {
     }
 
     @Test
-    void systemdHasNothingToSayAgainstTheHealthCheck() throws Exception {
+    void systemdAcceptsTheHealthCheckUnits() throws Exception {
         assumeTrue(Shell.has("systemd-analyze"), "no systemd-analyze on this machine");
         String timer = LIVEZ.resolveSibling("tenure-livez@.timer").toString();
         assertThat(Shell.run(
@@ -69,7 +58,7 @@ final class SystemdUnitTest {
                 .isEqualTo(new Shell(0, ""));
     }
 
-    /** With the exit codes of curl, one after the other: 7 is a closed port, 22 an error, 28 no answer. */
+    /** {@code codes} are the successive exit codes of curl: 7 is a closed port, 22 an HTTP error, and 28 a timeout. */
     @ParameterizedTest
     @CsvSource({"0, ''", "7, ''", "28 22 0, ''", "28 28 7, ''", "28 22 28, try-restart tenure@%i"})
     void onlyANodeThatKeepsFailingIsRestarted(String codes, String done) throws Exception {

@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -28,16 +27,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What deploy/local/up.sh decides before and after its nodes run, in a tree of its own with stand-ins for Maven and, where nodes
- * would start, for Java. Runs that start none end at a port that is taken.
+ * Checks deploy/local/up.sh in a copy of the scripts, with a fake Maven and, if nodes would start, a fake Java. In the
+ * other tests, an occupied port stops the script before it starts a node.
  */
 @Tag("full")
 final class UpScriptTest {
-    /** Ports 100 and 200 above it are those of node 0. */
+    /** How far the ports of node 0 are above the base port. */
     private static final int PEER_OFFSET = 100;
 
     private static final int CLIENT_OFFSET = 200;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
     Path scratch;
@@ -48,7 +46,7 @@ final class UpScriptTest {
     private final Map<String, String> environment = new HashMap<>();
 
     @BeforeEach
-    void plant() throws Exception {
+    void copyScripts() throws Exception {
         tree = scratch.resolve("tenure");
         for (String script : List.of(
                 "build.sh",
@@ -90,7 +88,7 @@ final class UpScriptTest {
     }
 
     @Test
-    void sourcesThatAreOnlyNewerAreBuiltOnce() throws Exception {
+    void touchedSourcesTriggerOnlyOneBuild() throws Exception {
         Files.setLastModifiedTime(
                 tree.resolve("pom.xml"), FileTime.from(Instant.now().plusSeconds(-1)));
         for (String jar : List.of("node/target/node.jar", "client/target/kv.jar")) {
@@ -102,7 +100,7 @@ final class UpScriptTest {
     }
 
     @Test
-    void aNodeIsOutdatedBySourcesOfTheClient() throws Exception {
+    void changedClientSourcesRebuildTheNode() throws Exception {
         Path source = Files.writeString(tree.resolve("client/src/main/Source.java"), "");
         Instant now = Instant.now();
         Files.setLastModifiedTime(source, FileTime.from(now.plusSeconds(10)));
@@ -115,12 +113,13 @@ final class UpScriptTest {
         "members.txt, 'members 0 1 2', 5, 3",
         "members.txt, 'members 0 1 2', 1, 3",
         "members.txt, 'members 0', 3, 1",
-        // Of nodes that note no list: the members that they have met.
+        // Old nodes have no members.txt, so the script uses the peers in their metadata.
         "metadata.txt, 'format 2;node 0;committed 7;peer 1 5 1 5;peer 2 6 1 6;write 8', 5, 3",
         "metadata.txt, 'format 2;node 0;committed 7;peer 1 5 1 5;peer 2 6 1 6;write 8', 1, 3",
         "metadata.txt, 'format 2;node 0;committed 1;write 8', 3, 1",
     })
-    void otherMembersAreRefusedBeforeAnythingIsStarted(String file, String text, int asked, int old) throws Exception {
+    void aDifferentMemberListIsRefusedBeforeAnyNodeStarts(String file, String text, int asked, int old)
+            throws Exception {
         Path noted =
                 Files.createDirectories(scratch.resolve("data/logs_node_0")).resolve(file);
         Files.writeString(noted, text.replace(';', '\n') + "\nchecksum 1\n");
@@ -152,7 +151,7 @@ final class UpScriptTest {
     }
 
     @Test
-    void optionsThatEveryJvmTakesAreGotAlongWithOrNamed() throws Exception {
+    void javaToolOptionsAreRespectedAndConflictsAreReported() throws Exception {
         environment.put("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC");
         assertThat(up("").output()).contains(" is in use").doesNotContain("Conflicting");
         environment.put("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC -XX:+UseParallelGC");
@@ -220,14 +219,13 @@ final class UpScriptTest {
                 .doesNotContain("exited");
     }
 
-    /** Whose output can't be written, or whose last question for the status fails once. */
+    /** The script must survive one failed status request, and must stop the nodes if it cannot write its output. */
     @ParameterizedTest
     @CsvSource({"'', 0", "' > /dev/full', 1"})
-    void noNodeIsLeftUntold(String redirection, int exitCode) throws Exception {
+    void nodesKeepRunningOnlyIfTheScriptReportsSuccess(String redirection, int exitCode) throws Exception {
         assumeTrue(redirection.isEmpty() || Files.exists(Path.of("/dev/full")), "no /dev/full on this machine");
         taken.close();
-        // The first question for the table fails; the node is a process that looks like one, and this test opens its
-        // port.
+        // The first status request fails. The node is a dummy process, whose port this test opens.
         provide("java", """
                 case "$*" in
                   *-version) ;;
@@ -248,7 +246,7 @@ final class UpScriptTest {
             if (exitCode == 0) {
                 assertThat(ended.output()).contains("TABLE", "Running in the background");
                 assertThat(ended.output())
-                        .as("of listeners that are off, and on")
+                        .as("hints for disabled and enabled listeners")
                         .contains("up.sh: warning: node 0: no port 1;", "curl 127.0.0.1:3/keys/name1")
                         .doesNotContain("redis-cli");
                 assertThat(isAlive(pid)).isTrue();
@@ -327,7 +325,7 @@ final class UpScriptTest {
                 .contains("{id: 0,", "{id: 4,")
                 .doesNotContain("{id: 1,");
         assertThat(data.resolve("node0.yaml"))
-                .as("of a node that has missed the change")
+                .as("the settings of a node that has missed the change")
                 .content()
                 .contains("{id: 1,")
                 .doesNotContain("{id: 4,");
@@ -353,8 +351,7 @@ final class UpScriptTest {
 
     private ServerSocket openOnceStarted() {
         try {
-            Await.await(
-                    PATIENCE, () -> Files.exists(scratch.resolve("started")) ? true : null, () -> "no node started");
+            Await.until(() -> Files.exists(scratch.resolve("started")), () -> "no node started");
             return new ServerSocket(basePort + CLIENT_OFFSET, 50, InetAddress.getLoopbackAddress());
         } catch (Exception e) {
             throw new IllegalStateException(e);

@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -31,7 +30,7 @@ public enum ClassArchive {
         void train(String listOption, Path directory) throws IOException, InterruptedException {
             try (ProcessCluster cluster = startNode(directory, listOption);
                     TenureClient client = TenureClient.connect(
-                            ClientOptions.of(cluster.addresses()).withTimeout(PATIENCE))) {
+                            ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT))) {
                 client.set("key", "value");
                 client.get("key");
                 client.delete("key");
@@ -67,7 +66,6 @@ public enum ClassArchive {
         }
     };
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
 
     private final String jar;
@@ -90,7 +88,14 @@ public enum ClassArchive {
 
     /** Returns a cluster plan like {@link ClusterPlan#of} whose nodes use the archive. */
     public static ClusterPlan plan(int nodes, Path directory, String profile) throws IOException, InterruptedException {
-        return ClusterPlan.of(nodes, NODE.jar(), directory, profile).withJvmOption(NODE.option());
+        return plan(nodes, directory, List.of("profile: " + profile));
+    }
+
+    /** Returns a cluster plan with these lines of YAML, whose nodes use the archive. */
+    public static ClusterPlan plan(int nodes, Path directory, List<String> settings)
+            throws IOException, InterruptedException {
+        return new ClusterPlan(nodes, NODE.jar(), directory, settings, JvmOptions.SHORT_LIVED)
+                .withJvmOption(NODE.option());
     }
 
     /**
@@ -161,10 +166,7 @@ public enum ClassArchive {
         ProcessCluster cluster = new ProcessCluster(
                 ClusterPlan.of(1, NODE.jar(), directory, "lan").withJvmOption(option), new AllPorts(1));
         cluster.startAll();
-        Await.await(
-                PATIENCE,
-                () -> (cluster.leader().isPresent() || !cluster.isRunning(0)) ? Boolean.TRUE : null,
-                cluster::describe);
+        Await.until(() -> cluster.leader().isPresent() || !cluster.isRunning(0), cluster::describe);
         assertThat(cluster.isRunning(0)).as(cluster::describe).isTrue();
         return cluster;
     }

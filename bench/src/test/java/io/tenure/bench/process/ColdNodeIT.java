@@ -7,20 +7,18 @@ import io.tenure.client.TenureClient;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node loads for a request, it loads on the thread that renews its lease. */
+/** Requests must not trigger slow class loading, because it would block the thread that renews the lease. */
 final class ColdNodeIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
     Path folder;
 
-    /** A map in a message would, and so would its {@code hashCode} or {@code toString}. */
+    /** A map field in a message would load them, and so would a message's {@code hashCode} or {@code toString}. */
     @Test
     void noRequestLoadsTheDescriptorsOfProtobuf() throws Exception {
         Path logs = Files.createDirectory(folder.resolve("loaded"));
@@ -28,9 +26,9 @@ final class ColdNodeIT {
                 .withJvmOption("-Xlog:class+load:file=" + logs.resolve("%p.txt") + ":none");
         try (ProcessCluster cluster = new ProcessCluster(plan)) {
             cluster.startAll();
-            cluster.awaitLeader(PATIENCE);
+            cluster.awaitLeader(Await.TIMEOUT);
             try (TenureClient client =
-                    TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(PATIENCE))) {
+                    TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT))) {
                 client.set("key", "1");
                 client.add("key", 1);
                 assertThat(client.get("key")).contains("2");

@@ -12,9 +12,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three real processes with small heaps are given more than these hold: they refuse it, go on, and can be started again. */
+/**
+ * Three nodes receive more data than their heaps can store. They must refuse it, keep serving, and be able to restart.
+ */
 final class FullMemoryIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final List<String> HEAP = List.of("-XX:+UseSerialGC", "-Xmx64m", "-XX:TieredStopAtLevel=1");
     private static final int VALUES = 112;
     private static final String VALUE = "x".repeat(1000 << 10);
@@ -23,12 +24,12 @@ final class FullMemoryIT {
     Path folder;
 
     @Test
-    void whatTheHeapDoesNotHoldIsRefusedByName() throws Exception {
+    void writesBeyondTheHeapAreRefusedWithAMemoryError() throws Exception {
         ClusterPlan plan = new ClusterPlan(3, ClusterPlan.nodeJarOfThisBuild(), folder, List.of("profile: geo"), HEAP)
                 .withJvmOption(ClassArchive.NODE.option());
         try (ProcessCluster cluster = new ProcessCluster(plan)) {
             cluster.startAll();
-            cluster.awaitLeader(PATIENCE);
+            cluster.awaitLeader(Await.TIMEOUT);
             ClientOptions options = ClientOptions.of(cluster.addresses()).withTimeout(Duration.ofSeconds(10));
             try (TenureClient client = TenureClient.connect(options)) {
                 int taken = fill(client);
@@ -38,24 +39,26 @@ final class FullMemoryIT {
             }
             for (int id : cluster.ids()) {
                 assertThat(cluster.isRunning(id)).isTrue();
-                assertThat(cluster.terminate(id)).as("as a stop ends").isIn(0, 143);
+                assertThat(cluster.terminate(id))
+                        .as("the exit code of a clean shutdown")
+                        .isIn(0, 143);
             }
             cluster.startAll();
-            cluster.awaitLeader(PATIENCE);
+            cluster.awaitLeader(Await.TIMEOUT);
             try (TenureClient client = TenureClient.connect(options)) {
                 assertThat(client.get("v0")).hasValue(VALUE);
             }
         }
     }
 
-    /** Writes until it is refused; returns how many values were taken. */
+    /** Writes until the cluster refuses, and returns how many values it accepted. */
     private static int fill(TenureClient client) {
         for (int i = 0; i < VALUES; ) {
             try {
                 client.set("v" + i, VALUE);
                 i++;
             } catch (OutcomeUnknownException e) {
-                // A slow machine: the same once more.
+                // The write timed out on a slow machine, so the loop repeats it.
             } catch (NotDoneException e) {
                 if (e.getMessage().contains("is not accepting writes")) {
                     assertThat(e).hasMessageContaining("the memory of node");

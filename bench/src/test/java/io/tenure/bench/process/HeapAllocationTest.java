@@ -28,7 +28,7 @@ final class HeapAllocationTest {
         try (BufferedReader answers = process.inputReader();
                 HeapAllocation heap = awaitJvm(answers)) {
             long before = heap.bytes();
-            tell();
+            sendInput();
             assertThat(answers.readLine()).isEqualTo("done");
             assertThat(heap.bytes() - before)
                     .isBetween((long) BLOCKS * BLOCK_BYTES, (long) (BLOCKS + 10) * BLOCK_BYTES);
@@ -36,12 +36,12 @@ final class HeapAllocationTest {
     }
 
     @Test
-    void aThreadThatEndsTakesNothingAway() throws Exception {
+    void theCountDoesNotDropWhenAThreadEnds() throws Exception {
         start(Ending.class);
         try (BufferedReader answers = process.inputReader();
                 HeapAllocation heap = awaitJvm(answers)) {
             long before = heap.bytes();
-            tell();
+            sendInput();
             assertThat(answers.readLine()).isEqualTo("ended");
             assertThat(heap.bytes()).isGreaterThanOrEqualTo(before);
         }
@@ -57,7 +57,7 @@ final class HeapAllocationTest {
                 .start();
     }
 
-    private void tell() throws IOException {
+    private void sendInput() throws IOException {
         process.getOutputStream().write('\n');
         process.getOutputStream().flush();
     }
@@ -68,33 +68,33 @@ final class HeapAllocationTest {
     }
 
     @Test
-    void leavesOtherProgramsAlone() throws Exception {
+    void aProcessThatIsNotAJvmIsNotSignalled() throws Exception {
         process = new ProcessBuilder("sleep", "60").start();
         assertThat(HeapAllocation.of(process.pid())).isEmpty();
         assertThat(process.isAlive()).isTrue();
     }
 
-    /** Has a thread that has allocated much, and ends when it is told to. */
+    /** A program with a thread that allocates 64 MiB, and terminates when input arrives. */
     static final class Ending {
         private Ending() {}
 
         public static void main(String[] arguments) throws IOException, InterruptedException {
-            Semaphore told = new Semaphore(0);
+            Semaphore input = new Semaphore(0);
             Thread thread = new Thread(() -> {
                 byte[] blocks = new byte[BLOCKS * BLOCK_BYTES];
                 System.out.println(blocks.length > 0 ? "ready" : "not ready");
-                told.acquireUninterruptibly();
+                input.acquireUninterruptibly();
             });
             thread.start();
             while (System.in.read() >= 0) {
-                told.release();
+                input.release();
                 thread.join();
                 System.out.println("ended");
             }
         }
     }
 
-    /** Allocates when it is told to. */
+    /** A program that allocates 64 MiB for each byte of input. */
     static final class Allocating {
         private Allocating() {}
 

@@ -23,7 +23,7 @@ final class JvmOptionsTest {
     Path scratch;
 
     @Test
-    void noScriptUnitOrImageHasACopy() throws Exception {
+    void noScriptUnitOrImageDuplicatesTheJvmOptions() throws Exception {
         List<String> options = Files.readAllLines(FILE).stream()
                 .filter(line -> line.startsWith("-"))
                 .toList();

@@ -30,32 +30,32 @@ class LogArchiveTest {
     }
 
     @Test
-    void whatNodesHaveDeletedIsKept() throws IOException {
+    void aDeletedSegmentStaysInTheArchive() throws IOException {
         try (LogArchive archive = new LogArchive(cluster)) {
-            archive.beforeDamage(data.resolve("logs.txt"));
+            archive.beforeCorruption(data.resolve("logs.txt"));
             compact();
             assertWhole(archive);
         }
     }
 
     @Test
-    void damageIsNotKept() throws IOException {
+    void corruptionDoesNotReachTheArchive() throws IOException {
         try (LogArchive archive = new LogArchive(cluster)) {
-            archive.beforeDamage(rolled);
-            damage(rolled);
-            archive.beforeDamage(rolled);
+            archive.beforeCorruption(rolled);
+            corrupt(rolled);
+            archive.beforeCorruption(rolled);
             compact();
             assertWhole(archive);
         }
     }
 
     @Test
-    void aFileThatTookItsNameIsKeptInstead() throws IOException {
+    void aReplacedSegmentIsArchivedAgain() throws IOException {
         try (LogArchive archive = new LogArchive(cluster)) {
-            archive.beforeDamage(rolled);
+            archive.beforeCorruption(rolled);
             Path other = Files.writeString(data.resolve("other"), "SET a 1 0\nSET b 3 1\n");
             Files.move(other, rolled, StandardCopyOption.REPLACE_EXISTING);
-            archive.beforeDamage(data.resolve("logs.txt"));
+            archive.beforeCorruption(data.resolve("logs.txt"));
             compact();
             assertThat(archive.whole(new ArrayList<>()).lines()).containsExactly("SET a 1 0", "SET b 3 1", "SET c 3 0");
         }
@@ -66,7 +66,7 @@ class LogArchiveTest {
         Files.delete(rolled);
     }
 
-    private static void damage(Path file) throws IOException {
+    private static void corrupt(Path file) throws IOException {
         try (RandomAccessFile access = new RandomAccessFile(file.toFile(), "rw")) {
             access.seek(4);
             access.writeByte('x');

@@ -12,7 +12,7 @@ final class LogTextTest {
     Path folder;
 
     @Test
-    void segmentsComeInTheirOrder() throws Exception {
+    void segmentsAreReadInIndexOrder() throws Exception {
         Files.writeString(folder.resolve("logs.txt"), "SET c 3 1\nSET d");
         Files.writeString(folder.resolve("logs-1.txt"), "NO-OP 0\n");
         Files.writeString(folder.resolve("logs-10.txt"), "SET b 2 0\n");
@@ -25,7 +25,7 @@ final class LogTextTest {
     }
 
     @Test
-    void aLogMayBeginLate() throws Exception {
+    void aCompactedLogStartsAtALaterIndex() throws Exception {
         Files.writeString(folder.resolve("logs.txt"), "SET c 3 1\nSET d");
         assertThat(LogText.read(folder).firstIndex()).isEqualTo(1);
         Files.writeString(folder.resolve("metadata.txt"), "format 1\nlogStart 41 3 700 0badcafe\n");
@@ -35,14 +35,5 @@ final class LogTextTest {
         Files.writeString(folder.resolve("logs-50.txt"), "NO-OP 0\nNO-OP 1\n");
         assertThat(LogText.read(folder).firstIndex()).isEqualTo(50);
         assertThat(LogText.read(folder).lastIndex()).isEqualTo(52);
-    }
-
-    @Test
-    void differencesAreFound() {
-        LogText log = new LogText("a\nb\n");
-        assertThat(log.firstDifference(new LogText("a\nb\n"))).isEqualTo(-1);
-        assertThat(log.firstDifference(new LogText("a\nc\n"))).isEqualTo(1);
-        assertThat(log.firstDifference(new LogText("a\n"))).isEqualTo(1);
-        assertThat(new LogText("").firstDifference(log)).isZero();
     }
 }

@@ -9,7 +9,6 @@ import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -18,9 +17,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** JVMs after 25 deny libraries the memory access of {@code sun.misc.Unsafe}; those from 24 on can be told to. */
+/**
+ * Future JVMs will deny memory access through {@code sun.misc.Unsafe}. From version 24 on, a flag has the same effect.
+ */
 final class NextJdkIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int CAN_DENY = 24;
     private static final Pattern VERSION = Pattern.compile("(?m)^JAVA_VERSION=\"([0-9]+)");
 
@@ -51,16 +51,16 @@ final class NextJdkIT {
                 folder.resolve("node_0.out"));
         node.start();
         try (TenureClient client = TenureClient.connect(
-                ClientOptions.of("127.0.0.1:" + ports.get(1)).withTimeout(PATIENCE))) {
+                ClientOptions.of("127.0.0.1:" + ports.get(1)).withTimeout(Await.TIMEOUT))) {
             client.set("two words", "in escapes\n");
             assertThat(client.get("two words")).as(node.lastWords()).contains("in escapes\n");
-            assertThat(node.terminate(PATIENCE)).isEqualTo(143);
+            assertThat(node.terminate(Await.TIMEOUT)).isEqualTo(143);
         } finally {
             node.kill();
         }
     }
 
-    /** Beside the JDK that runs this, where most systems have all of theirs. */
+    /** Searches next to the current JDK, because most systems keep all JDKs in one directory. */
     private static Optional<Path> newJdk() throws IOException {
         Path own = Path.of(System.getProperty("java.home")).toRealPath();
         try (Stream<Path> all = Files.list(own.getParent())) {
@@ -76,7 +76,7 @@ final class NextJdkIT {
             Matcher version = VERSION.matcher(Files.readString(jdk.resolve("release")));
             return version.find() ? Integer.parseInt(version.group(1)) : 0;
         } catch (IOException e) {
-            return 0; // Not a whole JDK, as some systems keep only parts of one.
+            return 0; // This directory is not a complete JDK.
         }
     }
 }

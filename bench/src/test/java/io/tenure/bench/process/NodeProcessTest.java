@@ -12,9 +12,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With a shell in the place of a node. */
+/** Uses a shell script in place of a node. */
 final class NodeProcessTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     @TempDir
     Path folder;
@@ -47,30 +46,30 @@ final class NodeProcessTest {
     void endsOnTermWithItsExitCode() throws Exception {
         start("trap 'exit 7' TERM; echo ready; while true; do sleep 0.05; done");
         awaitOutput("ready");
-        assertThat(process.terminate(PATIENCE)).isEqualTo(7);
+        assertThat(process.terminate(Await.TIMEOUT)).isEqualTo(7);
     }
 
     @Test
-    void standsStillWhilePaused() throws Exception {
+    void aPausedProcessPrintsNothingUntilResumed() throws Exception {
         start("while true; do echo tick; sleep 0.01; done");
         awaitOutput("tick");
         process.pause();
         assertThat(process.isPaused()).isTrue();
-        // A child may still be about to end; nothing more is printed after that.
+        // The signal may take a moment to stop the output.
         Await.pause(Duration.ofMillis(100));
         long size = Files.size(folder.resolve("out"));
         Await.pause(Duration.ofMillis(200));
         assertThat(Files.size(folder.resolve("out"))).isEqualTo(size);
         process.resume();
-        Await.await(PATIENCE, () -> sizeOfOutput() > size ? Boolean.TRUE : null, () -> "output after CONT");
+        Await.until(() -> sizeOfOutput() > size, () -> "output after CONT");
     }
 
     @Test
-    void outputOfAllRunsStays() throws Exception {
+    void outputIsKeptAcrossRestarts() throws Exception {
         start("echo one run");
-        Await.await(PATIENCE, () -> process.isRunning() ? null : Boolean.TRUE, () -> "the end");
+        Await.until(() -> !process.isRunning(), () -> "the end");
         process.start();
-        Await.await(PATIENCE, () -> process.isRunning() ? null : Boolean.TRUE, () -> "the end");
+        Await.until(() -> !process.isRunning(), () -> "the end");
         assertThat(process.lastWords()).isEqualTo("one run" + System.lineSeparator() + "one run");
         assertThatThrownBy(() -> process.pause())
                 .isInstanceOf(IllegalStateException.class)
@@ -78,10 +77,7 @@ final class NodeProcessTest {
     }
 
     private void awaitOutput(String text) throws InterruptedException {
-        Await.await(
-                PATIENCE,
-                () -> process.lastWords().contains(text) ? Boolean.TRUE : null,
-                () -> text + " in its output");
+        Await.until(() -> process.lastWords().contains(text), () -> text + " in its output");
     }
 
     private long sizeOfOutput() {

@@ -7,8 +7,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -16,10 +14,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three real processes, one of which loses its folder, or gets an old copy of it back. */
+/** One of three node processes loses its data directory, or is restored from an old copy of it. */
 final class RejoinIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final String WAY_OUT = "run \"tenure rejoin --conf FILE\" there";
+    private static final String RECOVERY_HINT = "run \"tenure rejoin --conf FILE\" there";
 
     @TempDir
     Path folder;
@@ -33,11 +30,11 @@ final class RejoinIT {
     void start() throws Exception {
         cluster = new ProcessCluster(ClassArchive.plan(3, folder, "lan"));
         cluster.startAll();
-        leader = cluster.awaitLeader(PATIENCE).id();
+        leader = cluster.awaitLeader(Await.TIMEOUT).id();
         node = (leader + 1) % 3;
         client = TenureClient.connect(cluster.addresses());
         client.set("a", "1");
-        cluster.awaitEqual(PATIENCE);
+        cluster.awaitEqual(Await.TIMEOUT);
     }
 
     @AfterEach
@@ -49,17 +46,22 @@ final class RejoinIT {
     @Test
     void aWipedFolderIsRefusedUntilItRejoins() throws Exception {
         cluster.terminate(node);
-        delete(cluster.dataFolder(node));
+        Directories.remove(cluster.dataFolder(node));
         cluster.start(node);
-        awaitLine(node, "connected with a different data directory than before", WAY_OUT);
+        awaitLine(node, "connected with a different data directory than before", RECOVERY_HINT);
         awaitLine(
-                leader, "refused a peer from", "node " + node + " connected with a different data directory", WAY_OUT);
+                leader,
+                "refused a peer from",
+                "node " + node + " connected with a different data directory",
+                RECOVERY_HINT);
         client.set("b", "2");
-        assertThat(cluster.log(node).lastIndex()).as("nobody speaks with it").isZero();
+        assertThat(cluster.log(node).lastIndex())
+                .as("the refused node receives no entries")
+                .isZero();
 
         ClusterPlan.CommandResult running = cluster.rejoin(node);
         assertThat(running.exitCode()).isEqualTo(1);
-        assertThat(running.said()).hasSize(1).allMatch(line -> line.contains("is in use by process"));
+        assertThat(running.output()).hasSize(1).allMatch(line -> line.contains("is in use by process"));
 
         cluster.terminate(node);
         rejoin();
@@ -73,13 +75,13 @@ final class RejoinIT {
         copy(cluster.dataFolder(node), copy);
         cluster.start(node);
         client.set("b", "2");
-        cluster.awaitEqual(PATIENCE);
+        cluster.awaitEqual(Await.TIMEOUT);
         cluster.terminate(node);
-        delete(cluster.dataFolder(node));
+        Directories.remove(cluster.dataFolder(node));
         copy(copy, cluster.dataFolder(node));
         cluster.start(node);
-        awaitLine(node, "its data directory was restored from an old copy", WAY_OUT);
-        awaitLine(leader, "refused a peer from", "its data directory was restored from an old copy", WAY_OUT);
+        awaitLine(node, "its data directory was restored from an old copy", RECOVERY_HINT);
+        awaitLine(leader, "refused a peer from", "its data directory was restored from an old copy", RECOVERY_HINT);
         cluster.terminate(node);
         rejoin();
     }
@@ -96,30 +98,26 @@ final class RejoinIT {
         cluster.start(node);
         awaitLine(node, "node " + node + " has rejoined");
         client.set("b", "2");
-        cluster.awaitEqual(PATIENCE);
+        cluster.awaitEqual(Await.TIMEOUT);
     }
 
     private void rejoin() throws Exception {
         ClusterPlan.CommandResult done = cluster.rejoin(node);
         assertThat(done.exitCode()).as(done.toString()).isZero();
-        assertThat(done.said()).anyMatch(line -> line.contains("is kept as " + cluster.dataFolder(node) + ".old-1"));
+        assertThat(done.output()).anyMatch(line -> line.contains("is kept as " + cluster.dataFolder(node) + ".old-1"));
         cluster.start(node);
-        cluster.awaitCaughtUp(node, PATIENCE);
+        cluster.awaitCaughtUp(node, Await.TIMEOUT);
         awaitLine(node, "node " + node + " has rejoined");
-        cluster.awaitEqual(PATIENCE);
+        cluster.awaitEqual(Await.TIMEOUT);
         Path metadata = cluster.dataFolder(node).resolve("metadata.txt");
-        Await.await(
-                PATIENCE,
-                () -> holds(metadata, "\nrejoining false\n") ? Boolean.TRUE : null,
-                () -> "that it has rejoined, in " + metadata);
+        Await.until(() -> holds(metadata, "\nrejoining false\n"), () -> "that it has rejoined, in " + metadata);
     }
 
-    /** A line of the node's output with all of this. */
+    /** Waits until the node has printed a line that contains all these parts. */
     private void awaitLine(int id, String... parts) throws InterruptedException {
         NodeOutput output = NodeOutput.fromStart(cluster, id);
-        Await.await(
-                PATIENCE,
-                () -> output.says(parts) ? Boolean.TRUE : null,
+        Await.until(
+                () -> output.hasLine(parts),
                 () -> "a line with " + List.of(parts) + " of node " + id + " in\n" + String.join("\n", output.lines()));
     }
 
@@ -128,14 +126,6 @@ final class RejoinIT {
             return Files.readString(file).contains(text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private static void delete(Path path) throws IOException {
-        try (Stream<Path> files = Files.walk(path)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
         }
     }
 

@@ -21,7 +21,6 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A thousand clients on each port ask for large values and never read them. No node with a heap of 256 MiB runs out of memory. */
 final class SilentClientsIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int CLIENTS = 1000;
 
     /** More than the kernel's socket buffers take, so that the node has to hold the rest. */
@@ -58,19 +56,16 @@ final class SilentClientsIT {
         byte[] key = {'k'};
         try (ProcessCluster cluster = new ProcessCluster(plan, ports)) {
             cluster.startAll();
-            int leader = cluster.awaitLeader(PATIENCE).id();
+            int leader = cluster.awaitLeader(Await.TIMEOUT).id();
             try (TenureClient client =
-                    TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(PATIENCE))) {
+                    TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT))) {
                 client.setBytes(key, value);
                 for (int id : List.of(leader, (leader + 1) % plan.nodes())) {
                     connect(cluster.clientPort(id), nativeRequests());
                     connect(ports.redis(id), redisRequests());
                     connect(ports.http(id), httpRequests());
                     client.setBytes(key, value);
-                    Await.await(
-                            PATIENCE,
-                            () -> (areAllAnswered() || !cluster.isRunning(id)) ? Boolean.TRUE : null,
-                            cluster::describe);
+                    Await.until(() -> areAllAnswered() || !cluster.isRunning(id), cluster::describe);
                     assertThat(cluster.isRunning(id))
                             .as(cluster.process(id).lastWords())
                             .isTrue();

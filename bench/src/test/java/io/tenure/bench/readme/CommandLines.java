@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** Whether command lines name files and options that exist. Asks each Java program for its help, once. */
+/** Checks that command lines name existing files and options. It caches the help text of each Java program. */
 final class CommandLines {
-    /** Programs that are not ours, and the shell's own words. */
+    /** Third-party programs and shell keywords, which are not checked. */
     private static final Set<String> FOREIGN = Set.of("""
             awk cat cd cmp cp curl docker done export for git grep gunzip helm install keytool kill
             kubectl ln micromamba mkdir mvn redis-cli rm sha256sum systemctl tail tar unset useradd""".split("\\s"));
@@ -29,13 +29,15 @@ final class CommandLines {
     private final String java;
     private final Map<List<String>, String> helps = new HashMap<>();
 
-    /** Prepares; {@code directory} is for temporary files. */
+    /** {@code directory} is for temporary files. */
     CommandLines(Path directory) throws IOException, InterruptedException {
         java = ClassArchive.javaHome(directory, ClassArchive.values()) + "/bin/java";
         scratch = directory.resolve("out");
     }
 
-    /** What is wrong with it, variables before it aside; empty if nothing is. */
+    /**
+     * Returns the error in a command line, or an empty string if it is valid. Leading variable assignments are ignored.
+     */
     String problem(String typed) throws IOException, InterruptedException {
         String line = typed.replaceFirst("^([A-Z_]+=(\"[^\"]*\"|\\S*) )+", "")
                 .replaceFirst("^\\w+=\\$\\((.*)\\)$", "$1")
@@ -82,7 +84,7 @@ final class CommandLines {
         return "";
     }
 
-    /** Of the program, and of each command and subcommand that the first arguments name. */
+    /** Returns the help of the program, and of each subcommand that the first arguments name. */
     private String help(List<String> program, List<String> arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(program);
         String latest = helpOf(program);
@@ -99,7 +101,7 @@ final class CommandLines {
         return help.toString();
     }
 
-    /** Scripts tell their options at their beginning; some would build first. */
+    /** A script is read and not run, because it lists its options at the top and might start a build. */
     private String helpOf(List<String> command) throws IOException, InterruptedException {
         if (command.get(0).endsWith(".sh")) {
             return Files.readString(Readme.ROOT.resolve(command.get(0)));

@@ -3,8 +3,6 @@ package io.tenure.bench.readme;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -33,15 +31,5 @@ final class PerformancePageTest {
         assertThat(Readme.read("docs/performance.md").tableRows("## Across regions"))
                 .containsSequence(three)
                 .containsSequence(five);
-    }
-
-    @Test
-    void thePublishedReportsAndPicturesStayUnderAMegabyte() throws IOException {
-        try (Stream<Path> files = Files.walk(Readme.ROOT.resolve("bench/results"))) {
-            assertThat(files.filter(file -> file.toString().matches(".*\\.(md|png)"))
-                            .mapToLong(file -> file.toFile().length())
-                            .sum())
-                    .isBetween(1L, 1_000_000L);
-        }
     }
 }

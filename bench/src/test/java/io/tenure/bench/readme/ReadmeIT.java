@@ -14,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
@@ -32,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReadmeIT {
     private static final int NODES = 3;
 
-    /** Of node 1 for Redis Cluster, which the quick start does without: this test takes it. */
+    /** The Redis Cluster port of node 1. The test occupies it, because the quick start must work without it. */
     private static final int TAKEN_PORT = 7271;
 
     private static final List<String> PARTS = List.of(
@@ -53,7 +52,7 @@ final class ReadmeIT {
     Path scratch;
 
     @Test
-    void quickStartRunsAsItStands() throws Exception {
+    void theQuickStartRunsUnchanged() throws Exception {
         Path copy = scratch.resolve("tenure");
         for (String part : PARTS) {
             copy(Readme.ROOT.resolve(part), copy.resolve(part));
@@ -113,10 +112,7 @@ final class ReadmeIT {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            Await.await(
-                    Duration.ofMinutes(1),
-                    () -> (!node.isAlive() || DefaultPorts.isInUse(7200)) ? true : null,
-                    () -> "node 0 to listen");
+            Await.until(() -> !node.isAlive() || DefaultPorts.isInUse(7200), () -> "node 0 to listen");
             assertThat(node.isAlive()).as(Files.readString(output)).isTrue();
         } finally {
             node.destroyForcibly().waitFor();
@@ -152,7 +148,7 @@ final class ReadmeIT {
         }
     }
 
-    /** Here, as a cluster is up; bench/alerts.sh shows that the alerts fire. */
+    /** This check is here because it needs a running cluster. bench/alerts.sh checks that the alerts fire. */
     private static void checkMetricsAreServed() throws IOException {
         List<String> served;
         try (InputStream metrics =
@@ -173,12 +169,12 @@ final class ReadmeIT {
     }
 
     private static void checkQuickStart(Shell shell) {
-        String said = shell.output();
-        assertThat(shell.exitCode()).as(said).isZero();
-        assertThat(said).doesNotContain("Building").contains("LEADER");
-        assertThat(said.lines()).as("of: get name1").contains("Sam");
+        String output = shell.output();
+        assertThat(shell.exitCode()).as(output).isZero();
+        assertThat(output).doesNotContain("Building").contains("LEADER");
+        assertThat(output.lines()).as("the output of get name1").contains("Sam");
         IntStream.range(0, NODES).forEach(id -> {
-            assertThat(said.lines().filter(line -> line.startsWith("assignment/logs_node_" + id + "/logs.txt:")))
+            assertThat(output.lines().filter(line -> line.startsWith("assignment/logs_node_" + id + "/logs.txt:")))
                     .extracting(line -> line.substring(line.indexOf(':') + 1).replaceFirst(" \\d+$", " <term>"))
                     .containsExactly(
                             "SET name1 Sam <term>", "SET name2 Drake <term>", "SET name3 Aujla\\sSingh <term>");
@@ -186,7 +182,7 @@ final class ReadmeIT {
     }
 
     @Test
-    void everyCommandNamesWhatThereIs() throws Exception {
+    void documentedCommandsUseOnlyExistingFilesAndOptions() throws Exception {
         assertThat(Readme.commands("docs/internals/testing.md")).hasSizeGreaterThan(10);
         CommandLines check = new CommandLines(scratch.resolve("help"));
         SoftAssertions softly = new SoftAssertions();
@@ -200,7 +196,7 @@ final class ReadmeIT {
         softly.assertAll();
     }
 
-    /** With time stamps, by which up.sh sees that there is nothing to build. */
+    /** Preserves the modification times, so that up.sh does not rebuild the jars. */
     private static void copy(Path from, Path to) throws IOException {
         assertThat(from).as("needed by the quick start").exists();
         Files.createDirectories(to.getParent());

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 final class ReadmeTest {
     private static final Path EXAMPLE = Path.of("client/src/test/java/io/tenure/client/SdkExample.java");
 
-    /** The body of its method, as deep as it stands there. */
+    /** Compares the manual with the body of the example's method, which is recognized by its indentation. */
     @Test
-    void theExampleIsTheCodeThatRuns() throws Exception {
+    void theDocumentedSdkExampleMatchesTheTestedCode() throws Exception {
         List<String> lines = Files.readAllLines(Readme.ROOT.resolve(EXAMPLE));
         String indent = " ".repeat(8);
         String body = lines.stream()
@@ -24,7 +24,6 @@ final class ReadmeTest {
                 .isEqualTo(body);
     }
 
-    /** The comparison with other systems has the figures of the committed report. */
     @Test
     void theComparisonHasTheFiguresOfTheReport() throws Exception {
         List<List<String>> headline = Readme.read("bench/results/compare.md").tableRows("## Headline");

@@ -31,7 +31,7 @@ final class ScriptsIT {
     }
 
     @Test
-    void whatGoesWrongIsSaid() throws Exception {
+    void failuresExitWithAnExplanation() throws Exception {
         Shell noFile = script("benchmarks-compare.sh none.json none.json");
         assertThat(noFile.exitCode()).isEqualTo(1);
         assertThat(noFile.output()).isEqualTo("benchmarks-compare: there is no file none.json\n");
@@ -41,15 +41,15 @@ final class ScriptsIT {
         assertThat(noFolder.output()).contains("there is no directory no/such");
     }
 
-    /** With a folder of its own for temporary files, where JMH has its lock: two builds don't meet. */
+    /** Uses a private temporary directory, so that concurrent builds do not compete for JMH's lock file. */
     private Shell script(String line) throws Exception {
         Path folder = Files.createDirectories(scratch.resolve("tmp"));
         String command = "JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=" + folder + " bench/" + line;
         Shell shell = Shell.run(Readme.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
         String own = shell.output()
                 .lines()
-                .filter(said -> !said.startsWith("Picked up JAVA_TOOL_OPTIONS"))
-                .map(said -> said + "\n")
+                .filter(output -> !output.startsWith("Picked up JAVA_TOOL_OPTIONS"))
+                .map(output -> output + "\n")
                 .reduce("", String::concat);
         return new Shell(shell.exitCode(), own);
     }

@@ -5,18 +5,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/**
- * What a command printed, errors included, and its exit code.
- *
- * @param output of both streams
- */
+/** The exit code of a command, and its standard output and standard error combined. */
 public record Shell(int exitCode, String output) {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(3);
 
     /** Whether this machine has the program. */
     public static boolean has(String program) {
@@ -25,15 +22,15 @@ public record Shell(int exitCode, String output) {
     }
 
     /**
-     * Runs it to its end, with the Java that runs this test.
+     * Runs a command with the JDK of this test, and waits until it exits.
      *
-     * @param scratch a file for the output, replaced: a pipe would be held open by what the command leaves running
+     * @param scratch the file for the output; a pipe would be kept open by the command's background processes
      */
     public static Shell run(Path folder, Path scratch, List<String> command) throws IOException, InterruptedException {
         return run(folder, scratch, Map.of(), command);
     }
 
-    /** As {@link #run(Path, Path, List)}, with more in its environment; a PATH stands before that of this process. */
+    /** Runs a command with additional environment variables. A given PATH is prepended to the current one. */
     public static Shell run(Path folder, Path scratch, Map<String, String> more, List<String> command)
             throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command)
@@ -49,12 +46,20 @@ public record Shell(int exitCode, String output) {
         Process process = builder.start();
         process.getOutputStream().close();
         try {
-            if (!process.waitFor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IllegalStateException(command + " does not end; it said: " + Files.readString(scratch));
+            if (!process.waitFor(COMMAND_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new IllegalStateException(command + " timed out; its output: " + Files.readString(scratch));
             }
         } finally {
             process.destroyForcibly();
         }
         return new Shell(process.exitValue(), Files.readString(scratch));
+    }
+
+    /** Runs a bash script in {@code folder}. The variable {@code $repo} is the root of the repository. */
+    public static Shell bash(Path folder, Map<String, String> more, String script)
+            throws IOException, InterruptedException {
+        Map<String, String> environment = new HashMap<>(more);
+        environment.put("repo", Readme.ROOT.toString());
+        return run(folder, folder.resolve("bash.out"), environment, List.of("bash", "-c", script));
     }
 }

@@ -3,6 +3,7 @@ package io.tenure.bench.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.api.redis.RespClient;
+import io.tenure.bench.process.Transfers;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.WriteResult;
@@ -48,7 +49,7 @@ final class EarlyConfirmationTest {
     private int round;
 
     @BeforeAll
-    void start(@TempDir Path directory) throws IOException {
+    void start(@TempDir Path directory) throws IOException, InterruptedException {
         List<Integer> ports = FreePorts.find(8);
         redisPort = ports.get(6);
         httpPort = ports.get(7);
@@ -71,7 +72,7 @@ final class EarlyConfirmationTest {
         near = connect(fromEurope);
         atLeader = connect(fromUs);
         atLeader.add("format", 1);
-        atLeader.transfer(0);
+        Transfers.retry(() -> atLeader.transfer(0));
     }
 
     private static TenureClient connect(List<Integer> ports) {

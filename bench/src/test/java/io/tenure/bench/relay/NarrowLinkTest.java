@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.api.redis.RespClient;
 import io.tenure.bench.process.Await;
+import io.tenure.bench.process.Transfers;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.recipes.FencedLock;
@@ -49,7 +50,7 @@ final class NarrowLinkTest {
     private long node2IdleAtNanos;
 
     @BeforeAll
-    void start(@TempDir Path directory) throws IOException {
+    void start(@TempDir Path directory) throws IOException, InterruptedException {
         ports = FreePorts.find(9);
         for (int id = 0; id < 3; id++) {
             List<Integer> routes = new ArrayList<>();
@@ -66,7 +67,7 @@ final class NarrowLinkTest {
         importer = TenureClient.connect(options);
         other = TenureClient.connect(options);
         other.add("format", 1);
-        other.transfer(0);
+        Transfers.retry(() -> other.transfer(0));
         assertThat(redisAt(2).call("SET", "token", "secret")).isEqualTo("+OK");
         node2IdleAtNanos = System.nanoTime() + Duration.ofSeconds(6).toNanos();
     }
@@ -83,7 +84,7 @@ final class NarrowLinkTest {
 
     /** The SDK and a follower's Redis port together get 20 MB at once, which takes twice the locks' time to live. */
     @Test
-    void anImportCostsNobodyALock() throws IOException {
+    void noLockExpiresDuringABulkImport() throws IOException {
         String ttlMillis = Long.toString(TIME_TO_LIVE.toMillis());
         try (KeepAlive own = new KeepAlive(importer, TIME_TO_LIVE);
                 KeepAlive foreign = new KeepAlive(other, TIME_TO_LIVE)) {

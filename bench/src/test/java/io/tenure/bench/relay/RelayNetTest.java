@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 final class RelayNetTest {
     private static final int TIMEOUT_MILLIS = 20_000;
-    /** Long enough for anything that is not held. */
+    /** If nothing arrives within this time, the link counts as cut. */
     private static final int SILENCE_MILLIS = 300;
 
     private final RelayNet net = new RelayNet(1);
@@ -85,7 +85,7 @@ final class RelayNetTest {
     }
 
     @Test
-    void aNodeAppearsToStateTheAddressOfItsRelay() throws IOException {
+    void theHandshakeIsRewrittenToAdvertiseTheRelay() throws IOException {
         int ofCaller = net.openForPeers(id -> "node" + id, 0, server.getLocalPort());
         port = net.openForPeers(id -> "node" + id, 1, server.getLocalPort());
         byte[] hello = Hello.newBuilder()
@@ -108,30 +108,31 @@ final class RelayNetTest {
     }
 
     @Test
-    void eachWayHasADelayOfItsOwn() throws IOException {
+    void eachDirectionHasItsOwnDelay() throws IOException {
         net.set("a", "b", LinkConditions.delayed(Duration.ofMillis(30)));
         net.set("b", "a", LinkConditions.delayed(Duration.ofMillis(12)));
         Ends ends = connect();
-        double[] there = new double[41];
+        double[] forward = new double[41];
         double[] back = new double[41];
-        for (int i = 0; i < there.length; i++) {
+        for (int i = 0; i < forward.length; i++) {
             long sent = System.nanoTime();
             ends.send(i);
             assertThat(ends.receive()).isEqualTo(i);
             long arrived = System.nanoTime();
             ends.sendBack(i);
             assertThat(ends.receiveBack()).isEqualTo(i);
-            there[i] = (arrived - sent) / 1e6;
+            forward[i] = (arrived - sent) / 1e6;
             back[i] = (System.nanoTime() - arrived) / 1e6;
         }
-        Arrays.sort(there);
+        Arrays.sort(forward);
         Arrays.sort(back);
-        // A busy machine makes trips longer. LinkTest checks the exact times, and WanTest the precision of the timer.
-        assertThat(there[0]).as("least of %s", Arrays.toString(there)).isGreaterThanOrEqualTo(30.0);
+        // A busy machine makes trips longer. RelayLinkTest checks the exact times, and WanTest the precision of the
+        // timer.
+        assertThat(forward[0]).as("least of %s", Arrays.toString(forward)).isGreaterThanOrEqualTo(30.0);
         assertThat(back[0])
                 .as("least of %s", Arrays.toString(back))
                 .isGreaterThanOrEqualTo(12.0)
-                .isLessThan(there[0]);
+                .isLessThan(forward[0]);
     }
 
     @Test
@@ -161,7 +162,7 @@ final class RelayNetTest {
     }
 
     @Test
-    void aCutOneWayHoldsThatWayAlone() throws IOException {
+    void aOneWayCutBlocksOnlyThatDirection() throws IOException {
         Ends ends = connect();
         ends.send(1);
         assertThat(ends.receive()).isEqualTo(1);
@@ -185,7 +186,7 @@ final class RelayNetTest {
     }
 
     @Test
-    void theEndOfAConnectionTravelsLikeEverythingElse() throws IOException {
+    void aCloseIsHeldBackByACutLikeData() throws IOException {
         Ends ends = connect();
         net.set("a", "b", LinkConditions.FREE.with(Cut.HOLD));
         ends.send(7);
@@ -197,11 +198,13 @@ final class RelayNetTest {
     }
 
     @Test
-    void aCutThatClosesEndsWhatWasMadeInThatDirection() throws IOException {
+    void aClosingCutClosesOnlyConnectionsOpenedInItsDirection() throws IOException {
         Ends ends = connect();
         net.set("b", "a", LinkConditions.FREE.with(Cut.CLOSE));
         ends.send(1);
-        assertThat(ends.receive()).as("the other way's cut is not ours").isEqualTo(1);
+        assertThat(ends.receive())
+                .as("a cut in the other direction has no effect")
+                .isEqualTo(1);
         net.set("a", "b", LinkConditions.FREE.with(Cut.CLOSE));
         assertThat(ends.target.getInputStream().read()).isEqualTo(-1);
         assertThat(ends.caller.getInputStream().read()).isEqualTo(-1);
@@ -213,7 +216,7 @@ final class RelayNetTest {
     }
 
     @Test
-    void callersOfWhoIsNotThereAreSentAway() throws IOException {
+    void aConnectionIsClosedIfTheTargetIsDown() throws IOException {
         server.close();
         assertThat(call().getInputStream().read()).isEqualTo(-1);
     }
@@ -221,7 +224,7 @@ final class RelayNetTest {
     @Test
     void callersAreRefusedWhileNobodyListensAndLetInAfterwards() throws IOException {
         Ends ends = connect();
-        // In this order: once the connection ends, the relay looks whether anybody still listens.
+        // The order matters: when the connection closes, the relay probes whether the target still listens.
         server.close();
         ends.target.close();
         assertThat(ends.caller.getInputStream().read()).isEqualTo(-1);
@@ -233,7 +236,7 @@ final class RelayNetTest {
         assertThat(again.receive()).isEqualTo(1);
     }
 
-    /** The relay finds out by trial; what it tried with comes first, and is closed. */
+    /** Skips the relay's probe connection, and then connects as soon as the relay has reopened its port. */
     private Ends connectWhenPossible() throws IOException {
         long deadline = System.nanoTime() + TIMEOUT_MILLIS * 1_000_000L;
         kept(server.accept());
@@ -247,7 +250,7 @@ final class RelayNetTest {
     }
 
     @Test
-    void whoeverHearsOfTheEndOfAProcessIsRefusedARoundTripAfter() throws IOException {
+    void aReconnectToACrashedTargetIsRefusedAfterARoundTrip() throws IOException {
         net.set("b", "a", LinkConditions.delayed(Duration.ofMillis(40)));
         net.set("a", "b", LinkConditions.delayed(Duration.ofMillis(10)));
         Ends ends = connect();
@@ -289,7 +292,7 @@ final class RelayNetTest {
     }
 
     @Test
-    void connectionsBreakAtRandomWhereTheyAreSaidTo() throws IOException {
+    void connectionsBreakIfTheLinkLimitsTheirLifetime() throws IOException {
         net.set("a", "b", new LinkConditions(Duration.ZERO, Duration.ZERO, 0, Duration.ofMillis(50), Cut.NONE));
         for (int i = 0; i < 5; i++) {
             Ends ends = connect();
@@ -327,10 +330,10 @@ final class RelayNetTest {
     }
 
     @Test
-    void nonsenseIsRefused() {
+    void aNegativeDelayIsRefused() {
         assertThatThrownBy(() -> LinkConditions.delayed(Duration.ofMillis(-1)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("delay, jitter, bandwidth and life must not be negative");
+                .hasMessage("delay, jitter, bandwidth and connection lifetime must not be negative");
     }
 
     private static void assertSilent(Socket socket) throws IOException {

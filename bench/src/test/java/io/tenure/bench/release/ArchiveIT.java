@@ -13,7 +13,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The contents of the release archive, and its commands with a real Java runtime. */
 final class ArchiveIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @TempDir
     static Path shared;
@@ -50,7 +48,7 @@ final class ArchiveIT {
     }
 
     @Test
-    void itHasWhatTheManualLists() throws Exception {
+    void theArchiveContainsTheDocumentedFiles() throws Exception {
         String sdk = "sdk/client-" + TenureVersion.current();
         assertThat(List.of(
                         "conf/node0.yaml",
@@ -141,13 +139,13 @@ final class ArchiveIT {
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("TENURE_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
         Process node = builder.start();
-        try (RespClient client =
-                Await.await(PATIENCE, () -> connectIfOpen(ports.get(2)), () -> read(scratch.resolve("node.out")))) {
+        try (RespClient client = Await.await(
+                Await.TIMEOUT, () -> connectIfOpen(ports.get(2)), () -> read(scratch.resolve("node.out")))) {
             assertThat(client.call("EVAL", "return cjson.encode({redis.call('incr', KEYS[1])})", "1", "n"))
                     .isEqualTo("\"[1]\"");
             ProcessHandle worker = node.children().findFirst().orElseThrow();
             node.destroyForcibly();
-            Await.await(PATIENCE, () -> worker.info().command().isEmpty() ? true : null, () -> "the worker still runs");
+            Await.until(() -> worker.info().command().isEmpty(), () -> "the worker still runs");
         } finally {
             node.destroyForcibly().waitFor();
         }
@@ -184,9 +182,8 @@ final class ArchiveIT {
             assertThat(run("tenure demo").output()).startsWith("tenure: a demo is already running in ");
             demo.destroyForcibly().waitFor();
             // An orphan may remain a zombie in a container, and a zombie has no command line.
-            Await.await(
-                    PATIENCE,
-                    () -> nodes.stream().allMatch(node -> node.info().command().isEmpty()) ? true : null,
+            Await.until(
+                    () -> nodes.stream().allMatch(node -> node.info().command().isEmpty()),
                     () -> "nodes are still running");
             assertThat(run("tenure demo --restart 0").output()).startsWith("tenure: no demo is running in ");
         } finally {
@@ -200,8 +197,7 @@ final class ArchiveIT {
         Process demo = startDemoOnFreePorts("--secure");
         try {
             Path output = scratch.resolve("demo.out");
-            Await.await(
-                    PATIENCE, () -> read(output).contains("The cluster is ready") ? true : null, () -> read(output));
+            Await.until(() -> read(output).contains("The cluster is ready"), () -> read(output));
             String printed = read(output)
                     .lines()
                     .filter(line -> line.startsWith("  . ") || line.endsWith(" set greeting hello"))
@@ -210,7 +206,7 @@ final class ArchiveIT {
             Matcher row = Pattern.compile("(?m)^0 +(\\d+) +\\S+ +\\S+:(\\d+) ").matcher(read(output));
             assertThat(row.find()).as(read(output)).isTrue();
             ProcessHandle.of(Long.parseLong(row.group(1))).orElseThrow().destroyForcibly();
-            Await.await(PATIENCE, () -> read(output).contains("Node 0 exited") ? true : null, () -> read(output));
+            Await.until(() -> read(output).contains("Node 0 exited"), () -> read(output));
 
             try (ServerSocket redisPort =
                     new ServerSocket(Integer.parseInt(row.group(2)), 1, InetAddress.getLoopbackAddress())) {
@@ -255,8 +251,7 @@ final class ArchiveIT {
             builder.environment().put("TENURE_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
             Process demo = builder.start();
             Path lastPid = scratch.resolve("tenure-demo/node_2.pid");
-            Await.await(
-                    PATIENCE, () -> (!demo.isAlive() || Files.exists(lastPid)) ? true : null, () -> "no node started");
+            Await.until(() -> !demo.isAlive() || Files.exists(lastPid), () -> "no node started");
             if (!demo.waitFor(0, TimeUnit.SECONDS)) {
                 return demo;
             }

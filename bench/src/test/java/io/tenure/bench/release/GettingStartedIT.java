@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of docs/getting-started.md unchanged, outside the checkout, in a linked directory with a space in its name. */
 final class GettingStartedIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Set<String> OPTIONAL_PROGRAMS = Set.of("sha256sum", "redis-cli", "curl");
 
     @TempDir
@@ -92,7 +90,7 @@ final class GettingStartedIT {
     private void run(PageStep step) throws Exception {
         // A reader types more slowly than a follower catches up, so commands that only look are repeated.
         boolean onlyLooks = step.commands().matches("(cat|grep|kv status\\b).*");
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + Await.TIMEOUT.toNanos();
         Shell ran;
         do {
             ran = Shell.run(
@@ -112,7 +110,7 @@ final class GettingStartedIT {
                 .redirectErrorStream(true)
                 .redirectOutput(scratch.resolve("demo.out").toFile())
                 .start();
-        Await.await(PATIENCE, () -> (!demo.isAlive() || step.isShownIn(demoOutput())) ? true : null, this::demoOutput);
+        Await.until(() -> !demo.isAlive() || step.isShownIn(demoOutput()), this::demoOutput);
         assertThat(demo.isAlive()).as(demoOutput()).isTrue();
     }
 
@@ -120,7 +118,7 @@ final class GettingStartedIT {
         List<ProcessHandle> nodes = demo.descendants().toList();
         assertThat(nodes).as("the nodes, including the restarted one").hasSize(3);
         demo.destroy();
-        assertThat(demo.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(demo.waitFor(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(nodes).noneMatch(ProcessHandle::isAlive);
         assertThat(demoOutput())
                 .contains("The data directory is " + directory.toRealPath().resolve("tenure-demo"))

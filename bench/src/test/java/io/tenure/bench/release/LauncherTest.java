@@ -2,7 +2,6 @@ package io.tenure.bench.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +54,7 @@ final class LauncherTest {
                 "rm app/conf/jvm.options; app/bin/tenure | cannot read the JVM options in",
                 "TENURE_NODES_PER_HOST=0 app/bin/tenure | TENURE_NODES_PER_HOST must be a number from 1 to 99, not '0'"
             })
-    void aProblemIsNamed(String script, String message) throws Exception {
+    void aBrokenInstallationIsExplained(String script, String message) throws Exception {
         Shell refused = run(script);
         assertThat(refused.exitCode()).isOne();
         assertThat(refused.output()).contains(message);
@@ -144,15 +143,17 @@ final class LauncherTest {
     }
 
     private Shell run(String script) throws Exception {
-        return Shell.run(
+        return Shell.bash(
                 scratch,
-                scratch.resolve("printed"),
                 Map.of(
-                        "repo", Readme.ROOT.toString(),
-                        "JAVA_HOME", scratch.resolve("jdk").toString(),
-                        "HOME", scratch.toString(),
-                        "XDG_CACHE_HOME", "",
-                        "version", "17.0.1"),
-                List.of("bash", "-c", script));
+                        "JAVA_HOME",
+                        scratch.resolve("jdk").toString(),
+                        "HOME",
+                        scratch.toString(),
+                        "XDG_CACHE_HOME",
+                        "",
+                        "version",
+                        "17.0.1"),
+                script);
     }
 }

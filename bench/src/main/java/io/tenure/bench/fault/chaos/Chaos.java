@@ -1,5 +1,6 @@
 package io.tenure.bench.fault.chaos;
 
+import io.tenure.bench.check.OperationRecorder;
 import io.tenure.bench.fault.transactions.MixedLoad;
 import io.tenure.bench.process.LogArchive;
 import io.tenure.client.ClientOptions;
@@ -18,80 +19,72 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** Injects one fault after the other under load, and judges what clients and disks tell of it. */
+/** Injects one fault after another under load, and then checks the clients' history and the nodes' files. */
 public final class Chaos {
     private static final String HOT_KEY_PREFIX = "hot";
 
     /** Writes, and as many reads, that must be acknowledged between two faults. */
-    private static final long EACH_BETWEEN = 60;
+    private static final long OPERATIONS_BETWEEN_FAULTS = 60;
     /** Operations that must be acknowledged around each fault. */
     private static final long AROUND_MIN = 100;
 
-    /** Makes about 400 requests a second. */
+    /** With this pause, the {@link MixedLoad} sends about 400 requests per second. */
     private static final Duration MIXED_PAUSE = Duration.ofMillis(150);
 
     private final ChaosPlan plan;
-    private final Arena arena;
-    private final Faults faults;
-    private final Holders holders;
+    private final ChaosContext context;
+    private final FaultInjector faults;
+    private final ReadLeaseHolders holders;
     private final ChaosLoads loads;
     private final ChaosSetup setup;
     private final FaultTable table = new FaultTable();
     private final List<String> violations = new ArrayList<>();
     private final Consumer<String> progress;
-    /** Acknowledged operations when the last fault had been recovered from. */
+    /** The number of acknowledged operations at the end of the last recovery. */
     private long recoveredAt;
 
     /**
-     * What came of it.
-     *
-     * @param violations a sentence each; empty if everything is as it should be
-     * @param holderReads reads that followers served under a read lease, at least
+     * The result of a run. {@code holderReads} is a lower bound of the reads that followers served under a read lease.
      */
     public record Result(
             FaultTable table, History history, List<String> violations, ChaosLoads.Counts counts, long holderReads) {}
 
-    /**
-     * Prepares; the nodes are running.
-     *
-     * @param progress takes a line for each fault
-     */
     private Chaos(ChaosPlan plan, ChaosCluster cluster, LogArchive archive, Consumer<String> progress) {
         this.plan = plan;
         this.progress = progress;
-        this.arena = new Arena(
+        this.context = new ChaosContext(
                 cluster.processes(),
                 archive,
                 cluster.net(),
                 cluster,
-                new Tally(),
-                // Small seeds give java.util.Random much the same beginnings.
+                new OperationRecorder(),
+                // Small seeds would give java.util.Random similar first values.
                 new Random(new SplittableRandom(plan.seed()).nextLong()),
                 plan.lease(),
                 plan.hotKeys(),
                 HOT_KEY_PREFIX);
-        this.faults = new Faults(arena);
-        this.holders = new Holders(arena);
-        this.loads = new ChaosLoads(plan, arena);
+        this.faults = new FaultInjector(context);
+        this.holders = new ReadLeaseHolders(context);
+        this.loads = new ChaosLoads(plan, context);
         this.setup = cluster.setup();
     }
 
     /**
-     * Does it all, on a cluster that is running.
+     * Runs the plan on a cluster whose nodes have been started.
      *
-     * @param progress takes a line for each fault
-     * @throws IllegalStateException if the cluster has no leader, or serves nobody, before the first fault
+     * @param progress receives a line for each fault
+     * @throws IllegalStateException if the cluster is unavailable before the first fault
      */
     public static Result run(ChaosPlan plan, ChaosCluster cluster, Consumer<String> progress)
             throws IOException, InterruptedException {
         try (LogArchive archive = new LogArchive(cluster.processes());
-                MixedLoad mixed = new MixedLoad(cluster.processes(), MIXED_PAUSE, Arena.PATIENCE)) {
+                MixedLoad mixed = new MixedLoad(cluster.processes(), MIXED_PAUSE, ChaosContext.RECOVERY_TIME_MAX)) {
             return new Chaos(plan, cluster, archive, progress).run(mixed);
         }
     }
 
     private Result run(MixedLoad mixed) throws IOException, InterruptedException {
-        arena.cluster().awaitLeader(Arena.PATIENCE);
+        context.cluster().awaitLeader(ChaosContext.RECOVERY_TIME_MAX);
         try (loads;
                 holders) {
             prepare(mixed);
@@ -106,32 +99,32 @@ public final class Chaos {
         if (plan.readLeases() && holders.served() == 0) {
             violations.add("no read was served under a read lease, so this run has not checked read leases");
         }
-        violations.addAll(arena.machines().relayBypasses());
-        History history = arena.tally().history();
-        violations.addAll(mixed.problems(arena.archive(), history));
+        violations.addAll(faults.members().relayBypasses());
+        History history = context.recorder().history();
+        violations.addAll(mixed.problems(context.archive(), history));
         return new Result(table, history, violations, loads.counts(), holders.served());
     }
 
     private void prepare(MixedLoad mixed) throws IOException, InterruptedException {
-        arena.cluster().awaitFormat(Arena.PATIENCE);
+        context.cluster().awaitFormat(ChaosContext.RECOVERY_TIME_MAX);
         if (setup.regions().isPresent() || setup.prefixLeases()) {
-            // Before any client can learn an address that leads past the delays.
-            arena.awaitRecovered();
-            faults.useRelays();
+            // This must happen before a client can learn an address that bypasses the relays.
+            context.awaitRecovered();
+            faults.members().useRelays();
         }
         if (setup.prefixLeases()) {
-            faults.addLearner();
-            arena.awaitRecovered();
+            faults.members().addLearner();
+            context.awaitRecovered();
         }
         loads.start();
-        arena.awaitServed(EACH_BETWEEN);
+        context.awaitServed(OPERATIONS_BETWEEN_FAULTS);
         if (plan.mixed()) {
             // This starts late, so that some keys are older than the format upgrade.
             AtomicInteger clients = new AtomicInteger();
-            mixed.start(() -> ClientOptions.of(arena.machines().addressesFor(clients.getAndIncrement())));
+            mixed.start(() -> ClientOptions.of(context.machines().addressesFor(clients.getAndIncrement())));
         }
         if (plan.readLeases()) {
-            faults.useRelays();
+            faults.members().useRelays();
         }
         restoreHolders();
     }
@@ -154,7 +147,7 @@ public final class Chaos {
                 injected++) {
             if (next.isEmpty()) {
                 List<FaultKind> shuffled = new ArrayList<>(plan.faults());
-                Collections.shuffle(shuffled, arena.random());
+                Collections.shuffle(shuffled, context.random());
                 next.addAll(shuffled);
             }
             if (!inject(next.poll(), seconds(start))) {
@@ -163,25 +156,21 @@ public final class Chaos {
         }
     }
 
-    /**
-     * One fault, and the recovery.
-     *
-     * @return whether the cluster recovered
-     */
+    /** Injects one fault, and returns whether the cluster recovered from it. */
     private boolean inject(FaultKind kind, double at) throws IOException, InterruptedException {
         long begin = System.nanoTime();
-        arena.tally().resetGaps();
+        context.recorder().resetGaps();
         long before = recoveredAt;
-        String whom;
+        String affected;
         try {
-            whom = faults.inject(kind);
-            arena.awaitRecovered();
-            recoveredAt = arena.tally().acknowledged();
+            affected = faults.inject(kind);
+            context.awaitRecovered();
+            recoveredAt = context.recorder().acknowledged();
             restoreHolders();
             if (kind.changesMembers() && setup.regions().isPresent()) {
                 loads.reconnect();
             }
-            arena.awaitServed(EACH_BETWEEN);
+            context.awaitServed(OPERATIONS_BETWEEN_FAULTS);
             if (plan.readLeases()) {
                 holders.count();
             }
@@ -191,9 +180,9 @@ public final class Chaos {
             violations.add(kind.label() + ": " + e.getMessage());
             return false;
         }
-        long around = arena.tally().acknowledged() - before;
-        long writeGap = arena.tally().longestWriteGapNanos();
-        long readGap = arena.tally().longestReadGapNanos();
+        long around = context.recorder().acknowledged() - before;
+        long writeGap = context.recorder().longestWriteGapNanos();
+        long readGap = context.recorder().longestReadGapNanos();
         table.add(kind, around, writeGap, readGap);
         if (around < AROUND_MIN) {
             violations.add(kind.label() + ": only " + around + " operations were acknowledged around it");
@@ -206,7 +195,7 @@ public final class Chaos {
                 seconds(begin),
                 TimeUnit.NANOSECONDS.toMillis(writeGap),
                 TimeUnit.NANOSECONDS.toMillis(readGap),
-                whom));
+                affected));
         return true;
     }
 

@@ -27,7 +27,10 @@ final class ChaosClient implements Target {
     private final List<TenureClient> clients = new ArrayList<>();
     private volatile TenureTarget target;
 
-    /** With {@code isBinary}, it inverts the bits of each ASCII value that it writes, and reads return the word of the log. */
+    /**
+     * With {@code isBinary}, the client inverts the bits of each value that it writes, and returns values in the log's
+     * encoding.
+     */
     ChaosClient(Supplier<String> addresses, ReadMode reads, boolean isBinary) {
         this.addresses = addresses;
         this.reads = reads;

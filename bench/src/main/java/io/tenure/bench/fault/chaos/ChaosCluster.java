@@ -2,7 +2,6 @@ package io.tenure.bench.fault.chaos;
 
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.NodeEnvironment;
-import io.tenure.bench.process.NodeOutput;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.bench.relay.RelayNet;
 import io.tenure.transport.FreePorts;
@@ -16,25 +15,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * Node processes that reach each other through relays and, where asked for, have disks that can be filled: file systems of
- * their own where the machine allows that, else quotas. However it ends, it
- * leaves no process and no mount.
+ * Node processes that connect to each other through relays, and whose disks can be filled. A disk is a small file
+ * system if mounting is allowed, and otherwise a quota. Closing the cluster or exiting the JVM removes all processes
+ * and mounts.
  */
 public final class ChaosCluster implements AutoCloseable {
-    /** Goes among the limits in the settings of nodes that have no file systems of their own, and disks to be filled. */
+    /** The entry of the {@code limits} setting with which a disk can be filled without mounting a file system. */
     public static final String QUOTA = "dataBytesMax: " + QuotaFill.BYTES_MAX;
-
-    private static final String CONNECTED = "connected to node ";
 
     private final RelayNet net;
     private final Map<Integer, SmallDisk> mounted = new TreeMap<>();
     private final Map<Integer, Integer> relayPorts = new TreeMap<>();
     private final Map<Integer, Integer> httpPorts = new TreeMap<>();
-    /** For each node that was added, its output since it has been behind its relay. */
-    private final Map<Integer, NodeOutput> outputsBehindRelay = new TreeMap<>();
 
     private final ChaosSetup setup;
     private final Optional<Geography> geography;
@@ -66,11 +63,10 @@ public final class ChaosCluster implements AutoCloseable {
         geography = setup.regions().map(matrix -> new Geography(matrix, net));
         setup.oldBuild().ifPresent(build -> oldNodes.add(1));
         Runtime.getRuntime().addShutdownHook(hook);
-        boolean done = false;
+
         try {
-            for (int id = 0; id < plan.nodes(); id++) {
-                mount(id);
-                place(id);
+            for (int id : IntStream.range(0, plan.nodes()).toArray()) {
+                prepareMachine(id, map -> map.region(id));
             }
             processes = new ProcessCluster(plan, new NodeEnvironment() {
                 @Override
@@ -102,19 +98,15 @@ public final class ChaosCluster implements AutoCloseable {
                             : all;
                 }
             });
-            done = true;
-        } finally {
-            if (!done) {
-                closeSurroundings();
-            }
+        } catch (IOException | RuntimeException e) {
+            closeRelaysAndDisks();
+            throw e;
         }
     }
 
-    private void place(int id) {
-        geography.ifPresent(map -> map.place(id, map.region(id)));
-    }
-
-    private void mount(int id) throws IOException {
+    /** Gives a node its region and its disk. */
+    private void prepareMachine(int id, Function<Geography, String> region) throws IOException {
+        geography.ifPresent(map -> map.place(id, region.apply(map)));
         if (smallDisks) {
             mounted.put(id, SmallDisk.mount(disk(folder, id)));
         }
@@ -122,7 +114,7 @@ public final class ChaosCluster implements AutoCloseable {
 
     private int relayPort(int id, int peerPort) throws IOException {
         if (!relayPorts.containsKey(id)) {
-            relayPorts.put(id, net.openForPeers(Arena::place, id, peerPort));
+            relayPorts.put(id, net.openForPeers(ChaosContext::place, id, peerPort));
         }
         return relayPorts.get(id);
     }
@@ -147,8 +139,7 @@ public final class ChaosCluster implements AutoCloseable {
     /** Prepares a node that replaces a member once it is started, and returns its ID. */
     int addReplacementOf(int member) throws IOException {
         int id = processes.nextId();
-        mount(id);
-        geography.ifPresent(map -> map.place(id, map.regionOfNode(member)));
+        prepareMachine(id, map -> map.regionOfNode(member));
         if (oldNodes.contains(member)) {
             oldNodes.add(id);
         }
@@ -158,8 +149,7 @@ public final class ChaosCluster implements AutoCloseable {
     /** Prepares a node that stays a learner, and returns its ID. */
     int addLearner() throws IOException {
         int id = processes.nextId();
-        mount(id);
-        place(id);
+        prepareMachine(id, map -> map.region(id));
         learners.add(id);
         return processes.addNode();
     }
@@ -188,35 +178,7 @@ public final class ChaosCluster implements AutoCloseable {
                 .orElse(processes.addresses());
     }
 
-    /**
-     * Notes that an added node has restarted behind its relay. A node can join only with the port that it listens on, so until now its
-     * peers have connected to it directly, and it has learned their real ports from them. Cuts may have missed those links.
-     */
-    void onRestartedBehindRelay(int id) {
-        outputsBehindRelay.put(id, NodeOutput.fromNow(processes, id));
-    }
-
-    /** Describes each node that has reached a current member without its relay. No cut or delay applies to such a connection. */
-    List<String> relayBypasses() {
-        List<String> bypassed = new ArrayList<>();
-        for (int from : processes.ids()) {
-            NodeOutput output = outputsBehindRelay.getOrDefault(from, NodeOutput.fromStart(processes, from));
-            if (!NodeOutput.fromStart(processes, from).says(CONNECTED)) {
-                bypassed.add("node " + from + " has never logged \"" + CONNECTED.strip()
-                        + "\", so its connections cannot be checked");
-            }
-            for (int to : processes.ids()) {
-                String direct = CONNECTED + to + " at 127.0.0.1:" + processes.peerPort(to);
-                if (output.lines().stream().anyMatch(line -> line.endsWith(direct))) {
-                    bypassed.add("node " + from + " " + direct
-                            + " and not through the relay, so network faults may have missed it");
-                }
-            }
-        }
-        return bypassed;
-    }
-
-    /** Whether nodes can have file systems of their own here, below this folder. */
+    /** Returns whether this process may mount file systems below the given directory. */
     public static boolean canMountDisks(Path folder) throws IOException {
         return SmallDisk.isPossible(folder.resolve("probe"));
     }
@@ -225,22 +187,19 @@ public final class ChaosCluster implements AutoCloseable {
         return folder.resolve("disk_" + id);
     }
 
-    /** The nodes. */
     public ProcessCluster processes() {
         return processes;
     }
 
-    /** What lies between them. */
     RelayNet net() {
         return net;
     }
 
-    /** What a node writes to. */
     NodeDisk disk(int id) {
         return smallDisks ? mounted.get(id) : new QuotaFill(processes.dataFolder(id));
     }
 
-    /** Has everything on disk stay when this is closed. */
+    /** Keeps the contents of the mounted disks when the cluster is closed. */
     public void keep() {
         kept = true;
     }
@@ -248,10 +207,10 @@ public final class ChaosCluster implements AutoCloseable {
     @Override
     public void close() throws IOException {
         processes.close();
-        closeSurroundings();
+        closeRelaysAndDisks();
     }
 
-    private void closeSurroundings() throws IOException {
+    private void closeRelaysAndDisks() throws IOException {
         net.close();
         for (SmallDisk disk : mounted.values()) {
             if (kept) {
@@ -263,7 +222,7 @@ public final class ChaosCluster implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            return; // The JVM is going down: the hook does the same as we.
+            return; // The JVM is shutting down, and the hook unmounts the disks.
         }
     }
 }

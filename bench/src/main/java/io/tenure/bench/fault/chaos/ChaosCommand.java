@@ -1,5 +1,6 @@
 package io.tenure.bench.fault.chaos;
 
+import io.tenure.bench.check.ClusterCheck;
 import io.tenure.bench.process.ClusterOptions;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.history.HistoryFile;
@@ -25,14 +26,13 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts a cluster of processes of its own and injects one fault after the other while clients write and read:"
-                    + " kills, stops, restarts, cut and slow links, damaged files, full disks, and replacements of members"
-                    + " during which other nodes fail. Then checks that clients"
-                    + " were told nothing but the truth: the history is linearizable, each acknowledged write is in the"
-                    + " log, none twice, all logs are equal.",
-            "The loads of the command transactions run beside SET and GET, and are judged, too.",
-            "Full disks are small file systems, one for each node, where root may mount them (Linux); else quotas.",
-            "Exit code 1 if anything is not as it should be, and the data then stays; 2 if it could not run."
+            "Starts a local cluster and injects one fault after another under load: crashes, pauses,"
+                    + " restarts, partitions, slow links, corrupt files, full disks, and member replacements. Then"
+                    + " it checks that the history is linearizable, that each acknowledged write is in the log once,"
+                    + " and that all logs are equal.",
+            "The loads of the command 'transactions' run in addition to SET and GET, and are also" + " checked.",
+            "Full disks are emulated with small file systems for root on Linux, and otherwise with" + " quotas.",
+            "The exit code is 1 if a check fails, and the data is then kept. It is 2 if the command could" + " not run."
         },
         exitCodeOnExecutionException = 2)
 public final class ChaosCommand implements Callable<Integer> {
@@ -44,19 +44,19 @@ public final class ChaosCommand implements Callable<Integer> {
             "snapshots: {everyLogBytes: 256 KiB, keepLogBytes: 64 KiB}",
             "dump: {fileBytesMax: 8 MiB, filesKept: 1}");
 
-    @Option(names = "--minutes", paramLabel = "M", description = "no fault begins after these (${DEFAULT-VALUE})")
+    @Option(names = "--minutes", paramLabel = "M", description = "how long to inject faults (${DEFAULT-VALUE})")
     private double minutes = 10;
 
     @Mixin
     private ClusterOptions cluster;
 
-    @Option(names = "--seed", paramLabel = "S", description = "decides which faults come, and when (a random one)")
+    @Option(names = "--seed", paramLabel = "S", description = "seed for the choice of faults (random)")
     private Long seed;
 
     @Option(
             names = "--faults",
             paramLabel = "A,B,...",
-            description = "which; each comes once before one comes again (all)")
+            description = "the faults to inject; all run before any is repeated (all)")
     private String faults;
 
     @Option(names = "--clients", paramLabel = "N", description = "SDK clients (${DEFAULT-VALUE})")
@@ -65,13 +65,13 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(names = "--rate", paramLabel = "R", description = "operations per second (1000, or 200 with --regions)")
     private Double rate;
 
-    @Option(names = "--hot-keys", paramLabel = "N", description = "keys of one half of the clients (${DEFAULT-VALUE})")
+    @Option(names = "--hot-keys", paramLabel = "N", description = "keys that half the clients share (${DEFAULT-VALUE})")
     private int hotKeys = 4;
 
     @Option(names = "--cold-keys", paramLabel = "N", description = "keys of the other half (${DEFAULT-VALUE})")
     private int coldKeys = 5000;
 
-    @Option(names = "--plain", description = "SET and GET alone, so that the cluster never switches formats")
+    @Option(names = "--plain", description = "use only SET and GET, which avoids a format upgrade")
     private boolean plain;
 
     @Option(
@@ -85,7 +85,7 @@ public final class ChaosCommand implements Callable<Integer> {
 
     private ChaosSetup setup;
 
-    @Option(names = "--history", paramLabel = "FILE", description = "keep the history")
+    @Option(names = "--history", paramLabel = "FILE", description = "write the history to this file")
     private Path historyFile;
 
     @Override
@@ -132,7 +132,7 @@ public final class ChaosCommand implements Callable<Integer> {
                     "--clients must be at least 2, --hot-keys and --cold-keys 1, --rate greater than 0");
         }
         if (cluster.nodes() < 3) {
-            throw cluster.usageError("--nodes must be at least 3: fewer can't do without one");
+            throw cluster.usageError("--nodes must be at least 3, so that one node can fail");
         }
         if (parsedFaults().stream().anyMatch(FaultKind::changesMembers) && plain) {
             throw cluster.usageError(
@@ -213,14 +213,6 @@ public final class ChaosCommand implements Callable<Integer> {
             System.out.println("Holders served at least " + result.holderReads()
                     + " reads under their read leases (tenure_read_lease_reads_total).");
         }
-        if (result.violations().isEmpty()) {
-            System.out.println("0 violations: linearizable; every acknowledged write is there, none twice; all logs are"
-                    + " equal.");
-            cluster.deleteIfTemporary(folder);
-            return 0;
-        }
-        result.violations().forEach(violation -> System.out.println("VIOLATION: " + violation));
-        System.out.println("The data stays in " + folder);
-        return 1;
+        return cluster.finish(folder, "VIOLATION", result.violations(), "0 violations: " + ClusterCheck.PASSED);
     }
 }

@@ -19,11 +19,11 @@ final class ChaosLoads implements AutoCloseable {
     private static final int CONFIG_OPS_PER_SECOND = 4;
 
     private final ChaosPlan plan;
-    private final Arena arena;
+    private final ChaosContext context;
     private final List<ChaosClient> clients = new ArrayList<>();
     private final List<Load> loads = new ArrayList<>();
 
-    /** Null unless there is an old build, like its load. */
+    /** This and {@code oldLoad} are null unless the run includes an old build. */
     private OldSdk oldSdk;
 
     private Load oldLoad;
@@ -31,15 +31,15 @@ final class ChaosLoads implements AutoCloseable {
     /** What the clients have counted. {@code writes} and {@code earlyWrites} leave out the old client. */
     record Counts(long errors, long unknown, long writes, long earlyWrites, long oldClientOperations) {}
 
-    ChaosLoads(ChaosPlan plan, Arena arena) {
+    ChaosLoads(ChaosPlan plan, ChaosContext context) {
         this.plan = plan;
-        this.arena = arena;
+        this.context = context;
     }
 
     void start() throws IOException {
-        ChaosSetup setup = arena.machines().setup();
+        ChaosSetup setup = context.machines().setup();
         int hot = plan.clients() / 2;
-        // Some only read: where writes wait, those that write have nothing left to read with.
+        // Some clients only read, because blocked writes use up all request slots of the other clients.
         int readers = hot / 2;
         // The first load uses default reads, so that the history compares its values with those of followers.
         ReadMode reads = plan.readLeases() || setup.earlyCommit() ? ReadMode.FOLLOWER : ReadMode.LEASE;
@@ -58,8 +58,8 @@ final class ChaosLoads implements AutoCloseable {
                             Workload.MIXED,
                             CONFIG_CLIENTS * OUTSTANDING_OF_CLIENT,
                             CONFIG_OPS_PER_SECOND,
-                            Holders.CONFIG_KEYS,
-                            Holders.CONFIG_KEY_PREFIX,
+                            ReadLeaseHolders.CONFIG_KEYS,
+                            ReadLeaseHolders.CONFIG_KEY_PREFIX,
                             0,
                             true),
                     ReadMode.LEASE,
@@ -68,19 +68,19 @@ final class ChaosLoads implements AutoCloseable {
         if (setup.oldBuild().isPresent()) {
             oldSdk = new OldSdk(
                     setup.oldBuild().get().resolve(ChaosSetup.KV_JAR),
-                    arena.machines().addressesFor(0));
-            oldLoad =
-                    new Load(onHotKeys(Workload.MIXED, 2), List.of(oldSdk), "old", new Latencies(), arena.tally()::add);
+                    context.machines().addressesFor(0));
+            oldLoad = new Load(
+                    onHotKeys(Workload.MIXED, 2), List.of(oldSdk), "old", new Latencies(), context.recorder()::add);
             loads.add(oldLoad);
         }
         loads.forEach(Load::start);
     }
 
     private LoadPlan onHotKeys(Workload workload, int count) {
-        return load(workload, count, arena.hotKeyPrefix(), plan.hotKeys(), 0);
+        return load(workload, count, context.hotKeyPrefix(), plan.hotKeys(), 0);
     }
 
-    /** The share of so many clients. */
+    /** Returns the load of {@code count} clients, with their share of the total rate. */
     private LoadPlan load(Workload workload, int count, String keyPrefix, int keys, int valueBytes) {
         return new LoadPlan(
                 workload,
@@ -96,13 +96,13 @@ final class ChaosLoads implements AutoCloseable {
         int first = clients.size();
         for (int i = 0; i < load.outstanding() / OUTSTANDING_OF_CLIENT; i++) {
             int number = first + i;
-            clients.add(new ChaosClient(() -> arena.machines().addressesFor(number), reads, isBinary));
+            clients.add(new ChaosClient(() -> context.machines().addressesFor(number), reads, isBinary));
         }
         loads.add(new Load(
                 load,
                 clients.subList(first, clients.size()),
                 new Latencies(),
-                operation -> arena.tally().add(isBinary ? ChaosClient.asLogged(operation) : operation)));
+                operation -> context.recorder().add(isBinary ? ChaosClient.asLogged(operation) : operation)));
     }
 
     void reconnect() {
@@ -113,11 +113,11 @@ final class ChaosLoads implements AutoCloseable {
     List<String> stop() throws InterruptedException {
         List<String> violations = new ArrayList<>();
         for (Load load : loads) {
-            if (!load.stop(Arena.PATIENCE)) {
-                violations.add("operations without outcome after " + Arena.PATIENCE.toSeconds() + " s");
+            if (!load.stop(ChaosContext.RECOVERY_TIME_MAX)) {
+                violations.add("operations without outcome after " + ChaosContext.RECOVERY_TIME_MAX.toSeconds() + " s");
             }
             if (load.invalid() != null) {
-                violations.add("a node refused an operation for good: "
+                violations.add("a node rejected an operation as invalid: "
                         + load.invalid().getMessage());
             }
         }
@@ -125,7 +125,7 @@ final class ChaosLoads implements AutoCloseable {
             violations.add("no operation of the old client succeeded; the first failure: " + oldLoad.firstError());
         }
         Counts counts = counts();
-        arena.machines()
+        context.machines()
                 .setup()
                 .lackOfEarlyWrites(counts.earlyWrites(), counts.writes())
                 .ifPresent(violations::add);

@@ -4,19 +4,17 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How long, with which faults, under which load.
+ * The duration, faults and load of a chaos run.
  *
- * @param time no fault begins after it, once {@code faultsMin} have been injected
- * @param faultsMin how many faults are injected however long they take
- * @param seed decides the order of faults and who is hit
- * @param faults each is injected once before one is injected again
- * @param lease of the cluster's timing
- * @param clients SDK clients: one half on hot keys, the other on cold ones
- * @param opsPerSecond pace of the load, of all clients together
- * @param hotKeys few keys that half of the clients share
- * @param coldKeys many keys for the others
- * @param mixed whether counters, locks, transactions and deletes run beside SET and GET
- * @param readLeases whether all members hold read leases, and are read from
+ * @param time how long new faults are injected
+ * @param faultsMin how many faults are injected even if that takes longer than {@code time}
+ * @param seed determines the order of the faults and the affected nodes
+ * @param faults the kinds of faults; all are injected before any is repeated
+ * @param lease the duration of a leader lease
+ * @param clients the number of SDK clients; half use the few hot keys, and half the many cold keys
+ * @param opsPerSecond the total rate of all clients
+ * @param mixed whether counters, locks, transactions and deletes run in addition to SET and GET
+ * @param readLeases whether all members have read leases and serve reads
  */
 public record ChaosPlan(
         Duration time,
@@ -30,7 +28,6 @@ public record ChaosPlan(
         int coldKeys,
         boolean mixed,
         boolean readLeases) {
-    /** Keeps a copy of the list. */
     public ChaosPlan {
         faults = List.copyOf(faults);
     }

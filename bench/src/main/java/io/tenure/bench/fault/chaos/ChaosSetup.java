@@ -23,7 +23,7 @@ public record ChaosSetup(
     static final String NODE_JAR = "node/target/node.jar";
     static final String KV_JAR = "client/target/kv.jar";
 
-    /** Says so if too few writes were confirmed early to prove anything. */
+    /** Returns a violation if too few writes were confirmed early for the run to test early commit. */
     Optional<String> lackOfEarlyWrites(long early, long all) {
         return earlyCommit && 4 * early < all
                 ? Optional.of(

@@ -3,37 +3,37 @@ package io.tenure.bench.fault.chaos;
 import java.io.IOException;
 import java.util.List;
 
-/** Disks that are full for a while. */
+/** Fills the disks of nodes temporarily. */
 final class DiskFaults {
     private static final int BLOCKS_LEFT_MAX = 16;
 
-    private final Arena arena;
+    private final ChaosContext context;
 
-    DiskFaults(Arena arena) {
-        this.arena = arena;
+    DiskFaults(ChaosContext context) {
+        this.context = context;
     }
 
     String fullLeader() throws IOException, InterruptedException {
-        return full(List.of(arena.leader().id()));
+        return full(List.of(context.leader().id()));
     }
 
     String fullFollower() throws IOException, InterruptedException {
-        return full(List.of(arena.otherThan(arena.leader().id())));
+        return full(List.of(context.otherThan(context.leader().id())));
     }
 
     String fullAll() throws IOException, InterruptedException {
-        return full(arena.cluster().ids());
+        return full(context.cluster().ids());
     }
 
     private String full(List<Integer> ids) throws IOException, InterruptedException {
         try {
             for (int id : ids) {
-                arena.machines().disk(id).fill(arena.random().nextInt(BLOCKS_LEFT_MAX));
+                context.machines().disk(id).fill(context.random().nextInt(BLOCKS_LEFT_MAX));
             }
-            arena.last();
+            context.waitFaultDuration();
         } finally {
             for (int id : ids) {
-                arena.machines().disk(id).free();
+                context.machines().disk(id).free();
             }
         }
         return "nodes " + ids;

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What can be done to a cluster. */
+/** The faults that a chaos run can inject. */
 public enum FaultKind {
-    /** {@code kill -9} of the leader; started again once another leads. */
+    /** The leader is killed with SIGKILL, and restarted after another node has been elected. */
     KILL_LEADER,
     /** {@code kill -9} of a follower. */
     KILL_FOLLOWER,
@@ -22,9 +22,9 @@ public enum FaultKind {
     PAUSE_FOLLOWER,
     /** SIGSTOP of every node for several leases. */
     PAUSE_ALL,
-    /** SIGTERM of the leader, and started again. */
+    /** The leader is stopped with SIGTERM and restarted. */
     RESTART_LEADER,
-    /** SIGTERM of a follower, and started again. */
+    /** A follower is stopped with SIGTERM and restarted. */
     RESTART_FOLLOWER,
     /** SIGTERM of each node in turn. */
     RESTART_ROLLING,
@@ -32,33 +32,33 @@ public enum FaultKind {
     CUT_FROM_LEADER,
     /** Nothing from a follower to the leader arrives; the other way works. */
     CUT_TO_LEADER,
-    /** The leader and a follower don't reach each other; everybody else reaches both. */
+    /** The leader and one follower are partitioned from each other, but not from the other nodes. */
     PARTIAL_PARTITION,
-    /** The leader reaches no other node, and none reaches it; clients do. */
+    /** The leader is partitioned from all other nodes, but not from the clients. */
     ISOLATE_LEADER,
-    /** A follower reaches no other node, and none reaches it. */
+    /** A follower is partitioned from all other nodes. */
     ISOLATE_FOLLOWER,
     /** Each direction has a delay, jitter and bandwidth of its own. */
     SLOW_LINKS,
-    /** A killed node's last write is half there: part of a line or record, zeros, or records that are missing. */
+    /** A killed node's log ends in a torn write: a partial line, a partial or missing index record, or zeros. */
     TORN_TAIL,
-    /** The log of a stopped node is cut below what it had told to be on its disk. */
+    /** A stopped node's log is truncated, so that it loses entries that it has acknowledged. */
     CUT_LOG,
-    /** The end of the index, or of one of an older part of the log, is missing at a stopped node. */
+    /** An index file of a stopped node is truncated. */
     CUT_INDEX,
-    /** The end of an older part of the log is missing at a stopped node. */
+    /** A rolled log segment of a stopped node is truncated. */
     CUT_ROLLED,
-    /** The end of the snapshot is missing at a stopped node. */
+    /** The snapshot of a stopped node is truncated. */
     CUT_SNAPSHOT,
-    /** A bit of the log of a stopped node is another. */
+    /** A bit is flipped in the log of a stopped node. */
     FLIP_LOG,
-    /** A bit of the index of a stopped node is another. */
+    /** A bit is flipped in an index file of a stopped node. */
     FLIP_INDEX,
-    /** A bit of one copy of the metadata of a stopped node is another. */
+    /** A bit is flipped in one copy of a stopped node's metadata. */
     FLIP_METADATA,
-    /** A bit of the snapshot of a stopped node is another. */
+    /** A bit is flipped in the snapshot of a stopped node. */
     FLIP_SNAPSHOT,
-    /** A bit of the log of a running node is another: found while it works. */
+    /** A bit is flipped in the log of a running node, whose scrub must find it. */
     FLIP_LIVE,
     /** The leader's disk is full for a while. */
     FULL_DISK_LEADER,
@@ -68,31 +68,31 @@ public enum FaultKind {
     FULL_DISK_ALL,
     /** The leader is replaced by a new node, while other nodes are killed, stopped or isolated. */
     REPLACE_LEADER,
-    /** A follower is replaced in the same way. */
+    /** A follower is replaced by a new node, while other nodes fail. */
     REPLACE_FOLLOWER,
-    /** A node is killed for good, and is replaced in the same way. */
+    /** A node is killed permanently and replaced by a new node, while other nodes fail. */
     REPLACE_DEAD,
     /** A follower's read lease is switched off and on again, each time while that follower is isolated, stopped, or healthy. */
     SWITCH_READ_LEASE,
-    /** The prefixes of a follower's or learner's read lease change twice, in the same circumstances. */
+    /**
+     * The prefixes of a member's read lease change twice, each time while that member is isolated, stopped, or healthy.
+     */
     CHANGE_PREFIXES;
 
-    /** As the command line and the table have it: {@code kill-leader}. */
+    /** Returns the name for the command line and the report, such as {@code kill-leader}. */
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Whether it fills a disk. */
     public boolean fillsDisk() {
         return label().startsWith("full-disk");
     }
 
-    /** Whether it changes the members, and so the storage format. */
+    /** Returns whether this fault changes the members, which also upgrades the storage format. */
     public boolean changesMembers() {
         return label().startsWith("replace");
     }
 
-    /** The labels of all, in order. */
     public static String labels() {
         return Arrays.stream(values()).map(FaultKind::label).collect(Collectors.joining(", "));
     }

@@ -6,11 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What the faults of each kind did. */
+/** The statistics of a chaos run, with one row for each kind of fault. */
 public final class FaultTable {
     private final Map<FaultKind, Row> rows = new EnumMap<>(FaultKind.class);
 
-    /** The faults of one kind. */
     private static final class Row {
         private int times;
         private long aroundMin = Long.MAX_VALUE;
@@ -20,11 +19,11 @@ public final class FaultTable {
     }
 
     /**
-     * Notes one fault.
+     * Records one fault.
      *
      * @param around operations that were acknowledged before, during and after it
-     * @param writeGapNanos longest time without an acknowledged write, from the fault until all was well again
-     * @param readGapNanos the same of reads
+     * @param writeGapNanos the longest time without an acknowledged write, from the fault until the recovery
+     * @param readGapNanos the longest such time without an acknowledged read
      */
     public void add(FaultKind kind, long around, long writeGapNanos, long readGapNanos) {
         Row row = row(kind);
@@ -34,7 +33,7 @@ public final class FaultTable {
         row.readGapNanosMax = Math.max(row.readGapNanosMax, readGapNanos);
     }
 
-    /** Notes that the cluster did not do what it should in or after a fault. */
+    /** Records that the cluster did not recover from a fault. */
     public void addViolation(FaultKind kind) {
         row(kind).violations++;
     }
@@ -43,12 +42,12 @@ public final class FaultTable {
         return rows.computeIfAbsent(kind, first -> new Row());
     }
 
-    /** How many faults of all kinds there were. */
+    /** Returns the total number of injected faults. */
     public int times() {
         return rows.values().stream().mapToInt(row -> row.times).sum();
     }
 
-    /** How often a fault of this kind was noted. */
+    /** Returns how often this kind of fault was injected. */
     public int times(FaultKind kind) {
         return rows.containsKey(kind) ? rows.get(kind).times : 0;
     }
@@ -58,7 +57,7 @@ public final class FaultTable {
         return rows.values().stream().mapToLong(row -> row.aroundMin).min().orElse(0);
     }
 
-    /** The table as text: a head, and a line for each kind that was injected. Gaps are in milliseconds. */
+    /** Formats a header, and a line for each kind of fault that was injected. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
         lines.add("fault               times  fewest acknowledged  longest gap  longest gap  violations");

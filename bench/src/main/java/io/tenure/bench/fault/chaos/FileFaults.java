@@ -10,86 +10,88 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
 /**
- * Damage to files. A node that is damaged has been killed, and whatever it had told the others is on theirs before: a fault
- * hits one disk at a time, so nothing may be lost.
+ * Corrupts the files of one node at a time. A killed node's files are corrupted only after the other nodes have
+ * committed all entries, so the cluster must not lose any data.
  */
 final class FileFaults {
-    private final Arena arena;
+    private final ChaosContext context;
     private final ProcessCluster cluster;
 
-    private interface Work {
-        String on(Damage damage) throws IOException;
+    private interface Corruption {
+        String on(FileCorrupter corrupter) throws IOException;
     }
 
-    FileFaults(Arena arena) {
-        this.arena = arena;
-        this.cluster = arena.cluster();
+    FileFaults(ChaosContext context) {
+        this.context = context;
+        this.cluster = context.cluster();
     }
 
     String tornTail() throws IOException, InterruptedException {
-        return damagedLog(Damage.Target.LOG, Damage::tearTail);
+        return corruptLog(FileCorrupter.Target.LOG, FileCorrupter::tearTail);
     }
 
     String cutLog() throws IOException, InterruptedException {
-        return damagedLog(Damage.Target.LOG, Damage::cutLog);
+        return corruptLog(FileCorrupter.Target.LOG, FileCorrupter::cutLog);
     }
 
     String cutIndex() throws IOException, InterruptedException {
-        return damagedLog(Damage.Target.INDEX, cutOf(Damage.Target.INDEX));
+        return corruptLog(FileCorrupter.Target.INDEX, cutOf(FileCorrupter.Target.INDEX));
     }
 
     String cutRolled() throws IOException, InterruptedException {
-        return damaged(Damage.Target.ROLLED, cutOf(Damage.Target.ROLLED));
+        return corrupt(FileCorrupter.Target.ROLLED, cutOf(FileCorrupter.Target.ROLLED));
     }
 
     String cutSnapshot() throws IOException, InterruptedException {
-        return damaged(Damage.Target.SNAPSHOT, cutOf(Damage.Target.SNAPSHOT));
+        return corrupt(FileCorrupter.Target.SNAPSHOT, cutOf(FileCorrupter.Target.SNAPSHOT));
     }
 
     String flipLog() throws IOException, InterruptedException {
-        return damagedLog(Damage.Target.LOG, flipOf(Damage.Target.LOG));
+        return corruptLog(FileCorrupter.Target.LOG, flipOf(FileCorrupter.Target.LOG));
     }
 
     String flipIndex() throws IOException, InterruptedException {
-        return damagedLog(Damage.Target.INDEX, flipOf(Damage.Target.INDEX));
+        return corruptLog(FileCorrupter.Target.INDEX, flipOf(FileCorrupter.Target.INDEX));
     }
 
     String flipMetadata() throws IOException, InterruptedException {
-        return damaged(Damage.Target.METADATA, flipOf(Damage.Target.METADATA));
+        return corrupt(FileCorrupter.Target.METADATA, flipOf(FileCorrupter.Target.METADATA));
     }
 
     String flipSnapshot() throws IOException, InterruptedException {
-        return damaged(Damage.Target.SNAPSHOT, flipOf(Damage.Target.SNAPSHOT));
+        return corrupt(FileCorrupter.Target.SNAPSHOT, flipOf(FileCorrupter.Target.SNAPSHOT));
     }
 
-    private static Work flipOf(Damage.Target target) {
-        return damage -> damage.flip(target).toString();
+    private static Corruption flipOf(FileCorrupter.Target target) {
+        return corrupter -> corrupter.flip(target).toString();
     }
 
-    private static Work cutOf(Damage.Target target) {
-        return damage -> damage.cut(target);
+    private static Corruption cutOf(FileCorrupter.Target target) {
+        return corrupter -> corrupter.cut(target);
     }
 
-    private String damaged(Damage.Target target, Work work) throws IOException, InterruptedException {
+    private String corrupt(FileCorrupter.Target target, Corruption corruption)
+            throws IOException, InterruptedException {
         int id = awaitFile(target);
-        String what = damageStopped(id, work);
+        String what = killAndCorrupt(id, corruption);
         cluster.start(id);
-        cluster.awaitCaughtUp(id, Arena.PATIENCE);
+        cluster.awaitCaughtUp(id, ChaosContext.RECOVERY_TIME_MAX);
         return what;
     }
 
     /**
-     * Of what a node wrote last before it was killed nothing that is left proves that it was forced: damage there looks like a
-     * torn end, and the node comes back without. Then it must be refused, and is told to rejoin, as its operator would. If it can
-     * tell that something is missing, it rejoins by itself.
+     * Corrupts the log of a killed node. Nothing on disk proves that its last entries were synced, so corruption there
+     * looks like a torn write, and the node restarts without them. The cluster must then refuse the node, and this
+     * method runs {@code tenure rejoin} as an operator would. A node that detects the loss rejoins by itself.
      */
-    private String damagedLog(Damage.Target target, Work work) throws IOException, InterruptedException {
+    private String corruptLog(FileCorrupter.Target target, Corruption corruption)
+            throws IOException, InterruptedException {
         int id = awaitFile(target);
-        String what = damageStopped(id, work);
+        String what = killAndCorrupt(id, corruption);
         NodeOutput output = NodeOutput.fromNow(cluster, id);
         cluster.start(id);
-        if (isBack(id, output)) {
-            if (!output.says("node " + id + " is rejoining, because")) {
+        if (awaitCaughtUpOrRefused(id, output)) {
+            if (!output.hasLine("node " + id + " is rejoining, because")) {
                 return what;
             }
             awaitRejoined(id, output);
@@ -98,41 +100,44 @@ final class FileFaults {
         cluster.terminate(id);
         ClusterPlan.CommandResult rejoin = cluster.rejoin(id);
         if (rejoin.exitCode() != 0) {
-            throw new IllegalStateException(String.join("; ", rejoin.said()));
+            throw new IllegalStateException(String.join("; ", rejoin.output()));
         }
         cluster.start(id);
         awaitRejoined(id, output);
         return what + ", refused until it rejoined";
     }
 
-    /** Fewer than half may have forgotten what they promised: the next fault must not come before. */
+    /**
+     * The next fault must wait for the rejoin, because only a minority of the nodes may have lost their state at a
+     * time.
+     */
     private void awaitRejoined(int id, NodeOutput output) throws InterruptedException {
         Await.await(
-                Arena.PATIENCE,
-                () -> output.says("node " + id + " has rejoined") ? Boolean.TRUE : null,
+                ChaosContext.RECOVERY_TIME_MAX,
+                () -> output.hasLine("node " + id + " has rejoined") ? Boolean.TRUE : null,
                 () -> "node " + id + " to have rejoined. " + cluster.describe());
     }
 
-    private String damageStopped(int id, Work work) throws IOException, InterruptedException {
+    private String killAndCorrupt(int id, Corruption corruption) throws IOException, InterruptedException {
         cluster.kill(id);
-        cluster.awaitCommittedWithout(id, Arena.PATIENCE);
-        return "node " + id + ", " + work.on(damage(id));
+        cluster.awaitCommittedWithout(id, ChaosContext.RECOVERY_TIME_MAX);
+        return "node " + id + ", " + corruption.on(corrupter(id));
     }
 
-    /** Waits until the node is as far as its leader is once it answers, or refused; whether the former. */
-    private boolean isBack(int id, NodeOutput output) throws InterruptedException {
-        Await.await(Arena.PATIENCE, () -> committed(id), cluster::describe);
-        int leader = cluster.awaitLeader(Arena.PATIENCE).id();
-        long target = Await.await(Arena.PATIENCE, () -> committed(leader), cluster::describe);
+    /** Waits until the node has caught up (true), or has been refused because it lost entries (false). */
+    private boolean awaitCaughtUpOrRefused(int id, NodeOutput output) throws InterruptedException {
+        Await.await(ChaosContext.RECOVERY_TIME_MAX, () -> committed(id), cluster::describe);
+        int leader = cluster.awaitLeader(ChaosContext.RECOVERY_TIME_MAX).id();
+        long target = Await.await(ChaosContext.RECOVERY_TIME_MAX, () -> committed(leader), cluster::describe);
         return Await.await(
-                Arena.PATIENCE,
-                () -> output.says("node " + id + " has lost entries that it had acknowledged")
+                ChaosContext.RECOVERY_TIME_MAX,
+                () -> output.hasLine("node " + id + " has lost entries that it had acknowledged")
                         ? Boolean.FALSE
                         : hasCommitted(id, target) ? Boolean.TRUE : null,
                 () -> "node " + id + " at index " + target + ", or refused. " + cluster.describe());
     }
 
-    /** Null if it does not answer. */
+    /** Returns the node's commit index, or null if the node does not respond. */
     private Long committed(int id) {
         return cluster.report(id).map(NodeStatus::getCommitIndex).orElse(null);
     }
@@ -142,44 +147,46 @@ final class FileFaults {
         return committed != null && committed >= index;
     }
 
-    /** A flip under the eyes of a running node, which has to find it and to put it right. */
+    /** Flips a bit in the log of a running node, which must detect and repair it. */
     String flipLive() throws IOException, InterruptedException {
-        int id = awaitFile(Damage.Target.ROLLED);
-        Damage.Flip flip = damage(id).flip(Damage.Target.ROLLED);
+        int id = awaitFile(FileCorrupter.Target.ROLLED);
+        FileCorrupter.Flip flip = corrupter(id).flip(FileCorrupter.Target.ROLLED);
         Await.await(
-                Arena.PATIENCE, () -> isUndone(flip) ? Boolean.TRUE : null, () -> "node " + id + " to repair " + flip);
+                ChaosContext.RECOVERY_TIME_MAX,
+                () -> isRepaired(flip) ? Boolean.TRUE : null,
+                () -> "node " + id + " to repair " + flip);
         return "node " + id + ", " + flip;
     }
 
-    /** Waits until some node has such a file; which one. */
-    private int awaitFile(Damage.Target target) throws InterruptedException {
+    /** Waits until a node has a file of this kind, and returns that node. */
+    private int awaitFile(FileCorrupter.Target target) throws InterruptedException {
         return Await.await(
-                Arena.PATIENCE,
-                () -> arena.others(-1).stream()
+                ChaosContext.RECOVERY_TIME_MAX,
+                () -> context.others(-1).stream()
                         .filter(id -> has(id, target))
                         .findFirst()
                         .orElse(null),
                 () -> "a file of kind " + target + " at any node");
     }
 
-    private boolean has(int id, Damage.Target target) {
+    private boolean has(int id, FileCorrupter.Target target) {
         try {
-            return !damage(id).files(target).isEmpty();
+            return !corrupter(id).files(target).isEmpty();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static boolean isUndone(Damage.Flip flip) {
+    private static boolean isRepaired(FileCorrupter.Flip flip) {
         try {
-            return flip.isUndone();
+            return flip.isRepaired();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private Damage damage(int id) {
+    private FileCorrupter corrupter(int id) {
         Path folder = cluster.dataFolder(id);
-        return new Damage(folder, arena.random(), arena.archive()::beforeDamage);
+        return new FileCorrupter(folder, context.random(), context.archive()::beforeCorruption);
     }
 }

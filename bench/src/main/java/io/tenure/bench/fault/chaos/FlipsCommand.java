@@ -1,5 +1,6 @@
 package io.tenure.bench.fault.chaos;
 
+import io.tenure.bench.check.ClusterCheck;
 import io.tenure.bench.process.ClusterOptions;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.ProcessCluster;
@@ -19,10 +20,10 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts a cluster of processes of its own and flips single bits in the files of one stopped node (log, index,"
-                    + " snapshot, metadata) while clients write and read: node.jar verify must find each, and the node must"
-                    + " be back in a minute, unaided. At last the same entry rots on two nodes.",
-            "Exit code 1 if anything is not as it should be; the data then stays."
+            "Starts a local cluster under load, and flips single bits in the log, index, snapshot and"
+                    + " metadata of a stopped node. 'tenure verify' must detect each flip, and the node must recover"
+                    + " by itself within a minute. Finally, the same log entry is corrupted on two nodes.",
+            "The exit code is 1 if a check fails, and the data is then kept."
         })
 public final class FlipsCommand implements Callable<Integer> {
     private static final int SEEDS = 1_000_000;
@@ -34,10 +35,10 @@ public final class FlipsCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster;
 
-    @Option(names = "--times", paramLabel = "N", description = "how many bits (${DEFAULT-VALUE})")
+    @Option(names = "--times", paramLabel = "N", description = "number of flips (${DEFAULT-VALUE})")
     private int times = 50;
 
-    @Option(names = "--seed", paramLabel = "S", description = "decides which bits (a random one)")
+    @Option(names = "--seed", paramLabel = "S", description = "seed for the choice of bits (random)")
     private Long seed;
 
     @Option(names = "--rate", paramLabel = "R", description = "operations per second (${DEFAULT-VALUE})")
@@ -52,32 +53,24 @@ public final class FlipsCommand implements Callable<Integer> {
             throw cluster.usageError("--times, --keys and --rate must be greater than 0");
         }
         if (cluster.nodes() != 3) {
-            throw cluster.usageError("--nodes must be 3: an entry rots on two of three");
+            throw cluster.usageError("--nodes must be 3, because an entry is corrupted on two of three nodes");
         }
         long drawn = seed != null ? seed : ThreadLocalRandom.current().nextInt(SEEDS);
         ClusterPlan plan = cluster.plan("flips", SETTINGS, JVM_OPTIONS);
         System.out.println("seed " + drawn + ", data in " + plan.folder());
-        Flips.Result result;
+        BitFlips.Result result;
         try (ProcessCluster processes = new ProcessCluster(plan)) {
             processes.startAll();
-            result = new Flips(processes, drawn, System.out::println).run(times, NODE, rate, keys);
+            result = new BitFlips(processes, drawn, System.out::println).run(times, NODE, rate, keys);
         }
         System.out.printf(
                 Locale.ROOT,
-                "%d flips, longest way back %.1f s; %d writes and %d reads acknowledged%n",
+                "%d flips, longest recovery %.1f s; %d writes and %d reads acknowledged%n",
                 times,
                 result.longestSeconds(),
                 result.history().count(Operation.Kind.WRITE, Operation.Outcome.OK),
                 result.history().count(Operation.Kind.READ, Operation.Outcome.OK));
-        if (result.problems().isEmpty()) {
-            System.out.println(
-                    "Each was found and put right; linearizable; every acknowledged write is there, none twice;"
-                            + " all logs are equal.");
-            cluster.deleteIfTemporary(plan.folder());
-            return 0;
-        }
-        result.problems().forEach(problem -> System.out.println("PROBLEM: " + problem));
-        System.out.println("The data stays in " + plan.folder());
-        return 1;
+        return cluster.finish(
+                plan.folder(), "PROBLEM", result.problems(), "Each flip was repaired, " + ClusterCheck.PASSED);
     }
 }

@@ -23,7 +23,7 @@ final class Geography {
         this.net = net;
     }
 
-    /** Consecutive numbers get the regions in turn. */
+    /** Assigns regions to node or client numbers round-robin. */
     String region(int number) {
         return matrix.regions().get(number % matrix.regions().size());
     }
@@ -33,14 +33,14 @@ final class Geography {
     }
 
     synchronized void place(int id, String region) {
-        regionsByNode.forEach((other, itsRegion) -> link(id, region, Arena.place(other), itsRegion));
+        regionsByNode.forEach((other, itsRegion) -> link(id, region, ChaosContext.place(other), itsRegion));
         matrix.regions().forEach(ofClients -> link(id, region, clients(ofClients), ofClients));
         regionsByNode.put(id, region);
     }
 
     private void link(int id, String region, String otherPlace, String otherRegion) {
-        net.setUsual(Arena.place(id), otherPlace, matrix.way(region, otherRegion));
-        net.setUsual(otherPlace, Arena.place(id), matrix.way(otherRegion, region));
+        net.setUsual(ChaosContext.place(id), otherPlace, matrix.way(region, otherRegion));
+        net.setUsual(otherPlace, ChaosContext.place(id), matrix.way(otherRegion, region));
     }
 
     /** The address at which the clients of a region reach a node. */
@@ -48,14 +48,17 @@ final class Geography {
         return "127.0.0.1:"
                 + clientRelayPorts.computeIfAbsent(new Route(region, id), route -> {
                     try {
-                        return net.open(clients(region), Arena.place(id), clientPort);
+                        return net.open(clients(region), ChaosContext.place(id), clientPort);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
                 });
     }
 
-    /** Clients also try the address in the member list. It has the route from the farthest region, which is a shortcut for nobody. */
+    /**
+     * Returns the address for the member list. Clients also try it, so it has the delay of the farthest region and is
+     * never a shortcut.
+     */
     String advertisedAddress(int id, int clientPort) {
         String farthest = Collections.max(
                 matrix.regions(),

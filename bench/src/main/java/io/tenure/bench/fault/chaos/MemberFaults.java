@@ -1,6 +1,7 @@
 package io.tenure.bench.fault.chaos;
 
 import io.tenure.bench.process.Await;
+import io.tenure.bench.process.NodeOutput;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.bench.process.ReadLeases;
 import io.tenure.client.ClientOptions;
@@ -12,29 +13,39 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Replaces a member over slow links, or switches its read lease, and breaks nodes while that is in progress. */
 final class MemberFaults {
-    private final Arena arena;
+    private static final String CONNECTED = "connected to node ";
+
+    private final ChaosContext context;
     private final ProcessCluster cluster;
     private final ProcessFaults processes;
     private final LinkFaults links;
 
-    MemberFaults(Arena arena, ProcessFaults processes, LinkFaults links) {
-        this.arena = arena;
-        this.cluster = arena.cluster();
+    /**
+     * The output of each added node since it was moved behind its relay. A node can join only with its real port, so its
+     * earlier connections were direct.
+     */
+    private final Map<Integer, NodeOutput> outputsBehindRelay = new TreeMap<>();
+
+    MemberFaults(ChaosContext context, ProcessFaults processes, LinkFaults links) {
+        this.context = context;
+        this.cluster = context.cluster();
         this.processes = processes;
         this.links = links;
     }
 
     String replaceLeader() throws IOException, InterruptedException {
         useRelays();
-        return replace(arena.leader().id());
+        return replace(context.leader().id());
     }
 
     String replaceFollower() throws IOException, InterruptedException {
         useRelays();
-        return replace(voterOtherThan(arena.leader().id()));
+        return replace(voterOtherThan(context.leader().id()));
     }
 
     String replaceDead() throws IOException, InterruptedException {
@@ -45,45 +56,45 @@ final class MemberFaults {
     }
 
     private int voterOtherThan(int id) {
-        return arena.others(id).stream()
-                .filter(other -> !arena.machines().learners().contains(other))
+        return context.others(id).stream()
+                .filter(other -> !context.machines().learners().contains(other))
                 .findFirst()
                 .orElseThrow();
     }
 
     /** Call {@link #useRelays} first. */
     void addLearner() throws IOException, InterruptedException {
-        int added = arena.machines().addLearner();
+        int added = context.machines().addLearner();
         cluster.start(added);
-        cluster.awaitMembers(cluster.ids(), arena.machines().learners(), Arena.PATIENCE);
-        cluster.awaitCaughtUp(added, Arena.PATIENCE);
+        cluster.awaitMembers(cluster.ids(), context.machines().learners(), ChaosContext.RECOVERY_TIME_MAX);
+        cluster.awaitCaughtUp(added, ChaosContext.RECOVERY_TIME_MAX);
         moveBehindRelay(added);
     }
 
     /** The holder first gets prefixes that are written all the time, and then some that are written seldom. */
     String changePrefixes() throws IOException, InterruptedException {
-        int holder = arena.otherThan(arena.leader().id());
+        int holder = context.otherThan(context.leader().id());
         List<String> steps = new ArrayList<>();
-        for (List<List<String>> choices : List.of(Holders.BUSY_PREFIXES, Holders.QUIET_PREFIXES)) {
-            List<String> prefixes = choices.get(arena.random().nextInt(choices.size()));
+        for (List<List<String>> choices : List.of(ReadLeaseHolders.BUSY_PREFIXES, ReadLeaseHolders.QUIET_PREFIXES)) {
+            List<String> prefixes = choices.get(context.random().nextInt(choices.size()));
             String state = changeLease(holder, () -> ReadLeases.setPrefixes(cluster, List.of(holder), prefixes));
             steps.add((prefixes.isEmpty() ? "all keys" : prefixes) + " while " + state);
-            arena.last();
+            context.waitFaultDuration();
         }
         return "node " + holder + ": " + String.join(", ", steps);
     }
 
     String switchReadLease() throws IOException, InterruptedException {
-        int holder = arena.otherThan(arena.leader().id());
+        int holder = context.otherThan(context.leader().id());
         String off = changeLease(holder, () -> ReadLeases.set(cluster, List.of(holder), false));
-        arena.last();
-        String on = changeLease(holder, () -> Holders.switchOn(arena, holder));
+        context.waitFaultDuration();
+        String on = changeLease(holder, () -> ReadLeaseHolders.switchOn(context, holder));
         return "node " + holder + ": off while " + off + ", on while " + on;
     }
 
-    /** A holder that is isolated or stopped does not hear of the change, and the writes after it must not pass its lease. */
+    /** An isolated or paused holder misses the change, so later writes must still wait for its old lease. */
     private String changeLease(int id, Runnable change) throws IOException, InterruptedException {
-        int way = arena.random().nextInt(3);
+        int way = context.random().nextInt(3);
         if (way == 0) {
             change.run();
             return "healthy";
@@ -91,14 +102,14 @@ final class MemberFaults {
         if (way == 1) {
             links.isolate(id);
             change.run();
-            arena.last();
-            arena.net().heal();
+            context.waitFaultDuration();
+            context.net().heal();
             return "isolated";
         }
         cluster.pause(id);
         try {
             change.run();
-            arena.last();
+            context.waitFaultDuration();
         } finally {
             cluster.resume(id);
         }
@@ -107,22 +118,23 @@ final class MemberFaults {
 
     /** Call {@link #useRelays} first, or the join would write the leader's real port into the log. */
     private String replace(int old) throws IOException, InterruptedException {
-        int added = arena.machines().addReplacementOf(old);
+        int added = context.machines().addReplacementOf(old);
         links.slowDown();
         cluster.start(added);
         Await.await(
-                Arena.PATIENCE,
+                ChaosContext.RECOVERY_TIME_MAX,
                 () -> cluster.report(added)
                         .filter(status -> status.getMembersCount() > 0)
                         .orElse(null),
                 () -> "node " + added + " to join. " + cluster.describe());
-        Await.pause(Duration.ofNanos(arena.random().nextLong(2 * arena.lease().toNanos())));
-        String broken = breakSome(arena.others(old));
-        arena.net().heal();
+        Await.pause(
+                Duration.ofNanos(context.random().nextLong(2 * context.lease().toNanos())));
+        String broken = breakSome(context.others(old));
+        context.net().heal();
         cluster.awaitMembers(
                 cluster.ids().stream().filter(id -> id != old).toList(),
-                arena.machines().learners(),
-                Arena.PATIENCE);
+                context.machines().learners(),
+                ChaosContext.RECOVERY_TIME_MAX);
         cluster.retire(old);
         moveBehindRelay(added);
         return "node " + old + " by node " + added + "; " + broken;
@@ -133,12 +145,12 @@ final class MemberFaults {
         cluster.changePeerPort(added);
         useRelays();
         processes.restarted(added);
-        arena.machines().onRestartedBehindRelay(added);
+        outputsBehindRelay.put(added, NodeOutput.fromNow(cluster, added));
     }
 
     /** {@code ids} are in random order. */
     private String breakSome(List<Integer> ids) throws IOException, InterruptedException {
-        return switch (arena.random().nextInt(4)) {
+        return switch (context.random().nextInt(4)) {
             case 0 -> "killed " + processes.killed(ids.subList(0, 1));
             case 1 -> "killed " + processes.killed(ids);
             case 2 -> "paused " + processes.paused(ids.subList(0, 1));
@@ -146,17 +158,39 @@ final class MemberFaults {
         };
     }
 
-    /** Enters the relay address of each member into the log, because a member's real address would lead past every later cut. */
+    /**
+     * Writes each member's relay address into the member list, because its real address would bypass later partitions.
+     */
     void useRelays() throws IOException {
-        try (TenureClient client =
-                TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(Arena.PATIENCE))) {
+        try (TenureClient client = TenureClient.connect(
+                ClientOptions.of(cluster.addresses()).withTimeout(ChaosContext.RECOVERY_TIME_MAX))) {
             for (Member member : client.members()) {
                 client.changeMembers(MemberChange.update(member.id())
-                        .withPeerAddress(arena.machines().relayAddress(member.id()))
-                        .withClientAddress(arena.machines().advertisedAddress(member.id())));
+                        .withPeerAddress(context.machines().relayAddress(member.id()))
+                        .withClientAddress(context.machines().advertisedAddress(member.id())));
             }
         } catch (TenureException e) {
             throw new IllegalStateException(e.getMessage() + ". " + cluster.describe(), e);
         }
+    }
+
+    /** Describes each node that has reached a current member without its relay. No cut or delay applies to such a connection. */
+    List<String> relayBypasses() {
+        List<String> bypassed = new ArrayList<>();
+        for (int from : cluster.ids()) {
+            NodeOutput output = outputsBehindRelay.getOrDefault(from, NodeOutput.fromStart(cluster, from));
+            if (!NodeOutput.fromStart(cluster, from).hasLine(CONNECTED)) {
+                bypassed.add("node " + from + " has never logged \"" + CONNECTED.strip()
+                        + "\", so its connections cannot be checked");
+            }
+            for (int to : cluster.ids()) {
+                String direct = CONNECTED + to + " at 127.0.0.1:" + cluster.peerPort(to);
+                if (output.lines().stream().anyMatch(line -> line.endsWith(direct))) {
+                    bypassed.add("node " + from + " " + direct
+                            + " and not through the relay, so network faults may have missed it");
+                }
+            }
+        }
+        return bypassed;
     }
 }

@@ -2,14 +2,13 @@ package io.tenure.bench.fault.chaos;
 
 import java.io.IOException;
 
-/** What a node writes to, and can be filled under its eyes. */
+/** A node's disk, which can be filled while the node runs. */
 interface NodeDisk {
-    /** Size of a block. */
     long BLOCK_BYTES = 4096;
 
-    /** Leaves room for so many more blocks at most. */
+    /** Fills the disk until at most {@code blocksLeft} blocks are free. */
     void fill(int blocksLeft) throws IOException;
 
-    /** Makes room again. */
+    /** Undoes {@link #fill}. */
     void free() throws IOException;
 }

@@ -1,40 +1,38 @@
 package io.tenure.bench.fault.chaos;
 
-import io.tenure.bench.fault.failover.StubbornReader;
+import io.tenure.bench.fault.failover.PinnedReader;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.bench.process.ProcessCluster.Leader;
 import java.io.IOException;
 import java.util.List;
 
-/** Signals to processes. */
+/** Kills, pauses and restarts node processes. */
 final class ProcessFaults {
-    /** Java's exit code when it ends on SIGTERM without having been told another. */
-    private static final int EXIT_OF_TERM = 143;
 
-    private final Arena arena;
+    private final ChaosContext context;
     private final ProcessCluster cluster;
 
-    ProcessFaults(Arena arena) {
-        this.arena = arena;
-        this.cluster = arena.cluster();
+    ProcessFaults(ChaosContext context) {
+        this.context = context;
+        this.cluster = context.cluster();
     }
 
     String killLeader() throws IOException, InterruptedException {
-        Leader leader = arena.leader();
+        Leader leader = context.leader();
         cluster.kill(leader.id());
-        cluster.awaitLeader(Arena.PATIENCE, leader.term());
-        arena.last();
+        cluster.awaitLeader(ChaosContext.RECOVERY_TIME_MAX, leader.term());
+        context.waitFaultDuration();
         cluster.start(leader.id());
         return "node " + leader.id() + ", leader of term " + leader.term();
     }
 
     String killFollower() throws IOException, InterruptedException {
-        return killed(List.of(arena.otherThan(arena.leader().id())));
+        return killed(List.of(context.otherThan(context.leader().id())));
     }
 
     String killTwo() throws IOException, InterruptedException {
-        int leader = arena.leader().id();
-        return killed(List.of(leader, arena.otherThan(leader)));
+        int leader = context.leader().id();
+        return killed(List.of(leader, context.otherThan(leader)));
     }
 
     String killAll() throws IOException, InterruptedException {
@@ -45,7 +43,7 @@ final class ProcessFaults {
         for (int id : ids) {
             cluster.kill(id);
         }
-        arena.last();
+        context.waitFaultDuration();
         for (int id : ids) {
             cluster.start(id);
         }
@@ -53,17 +51,17 @@ final class ProcessFaults {
     }
 
     String pauseLeader() throws IOException, InterruptedException {
-        Leader leader = arena.leader();
-        try (StubbornReader reader = arena.askOnly(leader.id())) {
+        Leader leader = context.leader();
+        try (PinnedReader reader = context.pinReaderTo(leader.id())) {
             paused(List.of(leader.id()));
             reader.finish();
             return "node " + leader.id() + ", leader of term " + leader.term() + ", which answered " + reader.answered()
-                    + " reads of its own";
+                    + " direct reads";
         }
     }
 
     String pauseFollower() throws IOException, InterruptedException {
-        return paused(List.of(arena.otherThan(arena.leader().id())));
+        return paused(List.of(context.otherThan(context.leader().id())));
     }
 
     String pauseAll() throws IOException, InterruptedException {
@@ -75,7 +73,7 @@ final class ProcessFaults {
             for (int id : ids) {
                 cluster.pause(id);
             }
-            arena.last();
+            context.waitFaultDuration();
         } finally {
             for (int id : ids) {
                 if (cluster.isRunning(id)) {
@@ -87,27 +85,23 @@ final class ProcessFaults {
     }
 
     String restartLeader() throws IOException, InterruptedException {
-        return restarted(arena.leader().id());
+        return restarted(context.leader().id());
     }
 
     String restartFollower() throws IOException, InterruptedException {
-        return restarted(arena.otherThan(arena.leader().id()));
+        return restarted(context.otherThan(context.leader().id()));
     }
 
     String restartRolling() throws IOException, InterruptedException {
         for (int id : cluster.ids()) {
             restarted(id);
-            cluster.awaitCaughtUp(id, Arena.PATIENCE);
+            cluster.awaitCaughtUp(id, ChaosContext.RECOVERY_TIME_MAX);
         }
         return "nodes " + cluster.ids();
     }
 
     String restarted(int id) throws IOException, InterruptedException {
-        int code = cluster.terminate(id);
-        if (code != 0 && code != EXIT_OF_TERM) {
-            throw new IllegalStateException(
-                    "node " + id + " ended with exit code " + code + " on SIGTERM. " + cluster.describe());
-        }
+        cluster.stop(id);
         cluster.start(id);
         return "node " + id;
     }

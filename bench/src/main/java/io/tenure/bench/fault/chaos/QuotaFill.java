@@ -6,17 +6,13 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * Uses up the quota that a node has for its folder ({@code limits.dataBytesMax}), by a file with nothing in it. Works
- * everywhere, and for everybody.
- */
+/** Uses up a node's disk quota ({@code limits.dataBytesMax}) with a sparse file. This needs no privileges. */
 final class QuotaFill implements NodeDisk {
     static final long BYTES_MAX = 1L << 30;
 
     private final Path folder;
     private final Path ballast;
 
-    /** Of the folder that holds the node's log. */
     QuotaFill(Path folder) {
         this.folder = folder;
         this.ballast = folder.resolve("ballast");

@@ -11,10 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/**
- * A file system of its own, in memory, whose size can be changed while it is in use: made smaller to what it holds, it is
- * full. Linux only, and only for root. One thread at a time.
- */
+/** A tmpfs mount that is made full by shrinking it to its contents. It needs Linux and root. Not thread-safe. */
 final class SmallDisk implements NodeDisk, AutoCloseable {
     private static final long SIZE_BYTES = 1L << 30;
     private static final int ATTEMPTS_MAX = 100;
@@ -25,28 +22,19 @@ final class SmallDisk implements NodeDisk, AutoCloseable {
         this.folder = folder;
     }
 
-    /**
-     * Mounts one.
-     *
-     * @throws IOException if that is not possible here, with what the system says
-     */
     static SmallDisk mount(Path folder) throws IOException {
         Files.createDirectories(folder);
         run("mount", "-t", "tmpfs", "-o", "size=" + SIZE_BYTES, "tenure-chaos", folder.toString());
         return new SmallDisk(folder);
     }
 
-    /**
-     * Sees whether that is possible here, by doing it.
-     *
-     * @param folder that is made, and gone afterwards
-     */
+    /** Tries a mount on {@code folder}, which is created and deleted again. */
     static boolean isPossible(Path folder) throws IOException {
         try {
             mount(folder).close();
             return true;
         } catch (IOException e) {
-            return false; // Another system, or not root.
+            return false; // This is not Linux, or the user is not root.
         } finally {
             Files.delete(folder);
         }
@@ -61,7 +49,7 @@ final class SmallDisk implements NodeDisk, AutoCloseable {
                 resize(usedBytes() + blocksLeft * BLOCK_BYTES);
                 return;
             } catch (IOException e) {
-                refusal = e; // More was written in between.
+                refusal = e; // The node has written more since the usage was read.
             }
         }
         throw refusal;
@@ -90,7 +78,7 @@ final class SmallDisk implements NodeDisk, AutoCloseable {
         run("mount", "-o", "remount,size=" + bytes, folder.toString());
     }
 
-    /** Keeps what is there in an ordinary folder of the same name, once this is closed. */
+    /** Unmounts the disk, and keeps its contents in an ordinary directory with the same name. */
     void closeAndKeep() throws IOException {
         Path copy = folder.resolveSibling(folder.getFileName() + ".kept");
         try (Stream<Path> all = Files.walk(folder)) {
@@ -103,13 +91,13 @@ final class SmallDisk implements NodeDisk, AutoCloseable {
         Files.move(copy, folder);
     }
 
-    /** Unmounts it; what it held is gone. */
+    /** Unmounts the disk, which discards its contents. */
     @Override
     public void close() throws IOException {
         run("umount", folder.toString());
     }
 
-    /** For a shutdown hook: it goes as soon as nobody uses it any more. */
+    /** Unmounts the disk lazily. The shutdown hook uses this, because nodes may still have files open. */
     void abandon() {
         try {
             run("umount", "-l", folder.toString());
@@ -121,10 +109,10 @@ final class SmallDisk implements NodeDisk, AutoCloseable {
     private static void run(String... command) throws IOException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         try {
             if (process.waitFor() != 0) {
-                throw new IOException(String.join(" ", List.of(command)) + ": " + said);
+                throw new IOException(String.join(" ", List.of(command)) + ": " + output);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -1,96 +1,87 @@
 package io.tenure.bench.fault.failover;
 
+import io.tenure.bench.check.OperationRecorder;
 import io.tenure.bench.load.Latencies;
 import io.tenure.bench.load.Load;
 import io.tenure.bench.load.LoadPlan;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.load.TenureTarget;
 import io.tenure.bench.load.Workload;
+import io.tenure.bench.process.Await;
 import io.tenure.history.History;
-import io.tenure.history.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
-/** Plays a scenario again and again under load, and tells what clients saw of it. */
+/** Repeats a failover scenario under load, and measures its effect on the clients. */
 public final class Failover {
-    private final Testbed testbed;
+    private final FailoverCluster testbed;
     private final FailoverPlan plan;
-    private final Queue<Operation> operations = new ConcurrentLinkedQueue<>();
-    private final ClientView view = new ClientView();
+
+    private final OperationRecorder recorder = new OperationRecorder();
 
     /**
-     * What came of it.
+     * The result of all rounds.
      *
-     * @param history all operations of clients
-     * @param problems a sentence each; empty if no operation failed
-     * @param stubbornReads answered by a leader that was taken away in between
+     * @param problems empty if no operation failed
+     * @param pinnedReads how many reads of a {@link PinnedReader} the old leaders served
      */
-    public record Result(List<Round> rounds, History history, List<String> problems, long stubbornReads) {}
+    public record Result(List<FailoverRound> rounds, History history, List<String> problems, long pinnedReads) {}
 
-    /** Prepares; the cluster's nodes have been started. */
-    public Failover(Testbed testbed, FailoverPlan plan) {
+    /** The cluster must have been started. */
+    public Failover(FailoverCluster testbed, FailoverPlan plan) {
         this.testbed = testbed;
         this.plan = plan;
     }
 
     /**
-     * Does it all.
+     * Runs all rounds, and passes each result to {@code progress}.
      *
-     * @param progress takes each round when it is over
-     * @throws IllegalStateException if there is no leader, no success, or a node does not come back, in a minute
+     * @throws IllegalStateException if the cluster does not recover in time
      */
-    public Result run(Consumer<Round> progress) throws IOException, InterruptedException {
-        List<Round> rounds = new ArrayList<>();
+    public Result run(Consumer<FailoverRound> progress) throws IOException, InterruptedException {
+        List<FailoverRound> rounds = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         List<TenureTarget> targets = new ArrayList<>();
-        long stubbornReads;
-        try (RoundPlay play = new RoundPlay(testbed, plan, view, operations::add)) {
-            play.awaitLeader();
+        long pinnedReads;
+        try (RoundRunner runner = new RoundRunner(testbed, plan, recorder)) {
+            testbed.processes().awaitLeader(Await.TIMEOUT);
             List<Load> loads = List.of(
                     load(Workload.SET, plan.writers(), plan.named("w"), targets),
                     load(Workload.GET, plan.readers(), plan.named("r"), targets));
             loads.forEach(Load::start);
             for (int number = 1; number <= plan.times(); number++) {
-                Round round = play.play(number);
+                FailoverRound round = runner.run(number);
                 rounds.add(round);
                 progress.accept(round);
             }
             for (Load load : loads) {
                 problems.addAll(end(load));
             }
-            stubbornReads = play.stubbornReads();
+            pinnedReads = runner.pinnedReads();
         } finally {
             targets.forEach(Target::close);
         }
-        History history = new History();
-        operations.forEach(history::add);
-        return new Result(rounds, history, problems, stubbornReads);
+
+        return new Result(rounds, recorder.history(), problems, pinnedReads);
     }
 
     private Load load(Workload workload, int clients, String prefix, List<TenureTarget> targets) {
         List<TenureTarget> own = new ArrayList<>();
         for (int i = 0; i < clients; i++) {
-            own.add(TenureTarget.connect(testbed.addresses()));
+            own.add(TenureTarget.connect(testbed.processes().addresses()));
         }
         targets.addAll(own);
         double opsPerSecond = plan.opsPerSecond() * clients / (plan.writers() + plan.readers());
-        LoadPlan loadPlan = new LoadPlan(workload, clients, opsPerSecond, plan.keys(), RoundPlay.KEY_PREFIX, 0, true);
-        return new Load(loadPlan, own, prefix, new Latencies(), this::took);
-    }
-
-    private void took(Operation operation) {
-        operations.add(operation);
-        view.took(operation);
+        LoadPlan loadPlan = new LoadPlan(workload, clients, opsPerSecond, plan.keys(), RoundRunner.KEY_PREFIX, 0, true);
+        return new Load(loadPlan, own, prefix, new Latencies(), recorder::add);
     }
 
     private static List<String> end(Load load) throws InterruptedException {
         List<String> problems = new ArrayList<>();
-        if (!load.stop(RoundPlay.PATIENCE)) {
-            problems.add("operations without outcome after " + RoundPlay.PATIENCE.toSeconds() + " s");
+        if (!load.stop(Await.TIMEOUT)) {
+            problems.add("operations without outcome after " + Await.TIMEOUT.toSeconds() + " s");
         }
         if (load.errors() + load.unknown() > 0) {
             problems.add("clients saw " + load.errors() + " errors and " + load.unknown()

@@ -1,5 +1,7 @@
 package io.tenure.bench.fault.failover;
 
+import io.tenure.bench.check.ClusterCheck;
+import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterOptions;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.JvmOptions;
@@ -25,15 +27,13 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts a cluster of processes of its own for each scenario, plays the scenario again and again under load,"
-                    + " measures how long clients wait, and checks that they were told nothing but the truth: the history"
-                    + " is linearizable, each acknowledged write is in the log, none twice, no operation failed, all logs"
-                    + " are equal.",
-            "Exit code 1 if anything is not as it should be; the data then stays."
+            "Starts a local cluster for each scenario, repeats the scenario under load, and measures how"
+                    + " long clients wait. Then it checks that no operation failed, that the history is"
+                    + " linearizable, that each acknowledged write is in the log once, and that all logs are equal.",
+            "The exit code is 1 if a check fails, and the data is then kept."
         })
 public final class FailoverCommand implements Callable<Integer> {
     private static final int LEASES_OF_A_PAUSE = 3;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @Mixin
     private ClusterOptions cluster;
@@ -44,18 +44,18 @@ public final class FailoverCommand implements Callable<Integer> {
             split = ",",
             description = {
                 "one or more of: crash (kill -9 of the leader), silent (kill -STOP of the leader), stop (SIGTERM of the"
-                        + " leader), transfer (as kv transfer does), partition (the leader is cut off), heal (a leader that"
-                        + " was cut off is back), rolling (all nodes are stopped and started, one by one) (crash)"
+                        + " leader), transfer (kv transfer), partition (the leader is isolated), heal (an isolated"
+                        + " leader reconnects), rolling (a rolling restart); the default is crash"
             })
-    private List<Scenario> scenarios = List.of(Scenario.CRASH);
+    private List<FailoverScenario> scenarios = List.of(FailoverScenario.CRASH);
 
-    @Option(names = "--times", paramLabel = "N", description = "how often each (${DEFAULT-VALUE})")
+    @Option(names = "--times", paramLabel = "N", description = "rounds per scenario (${DEFAULT-VALUE})")
     private int times = 20;
 
     @Option(
             names = "--clients",
             paramLabel = "N",
-            description = "SDK clients, one half writes and one reads; as many operations may wait (${DEFAULT-VALUE})")
+            description = "SDK clients, of which half write and half read (${DEFAULT-VALUE})")
     private int clients = 48;
 
     @Option(names = "--rate", paramLabel = "R", description = "operations per second; 0: no limit (${DEFAULT-VALUE})")
@@ -64,16 +64,19 @@ public final class FailoverCommand implements Callable<Integer> {
     @Option(
             names = "--settle",
             paramLabel = "SECONDS",
-            description = "load before each round, so that no node has only just started (${DEFAULT-VALUE})")
+            description = "warm-up time under load before each round (${DEFAULT-VALUE})")
     private int settleSeconds = 10;
 
     @Option(names = "--keys", paramLabel = "N", description = "keys that all clients share (${DEFAULT-VALUE})")
     private int keys = 10_000;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "write the figures there, too")
+    @Option(names = "--json", paramLabel = "FILE", description = "also write the results to this file")
     private Path jsonFile;
 
-    @Option(names = "--history", paramLabel = "FILE", description = "keep the history of the only scenario")
+    @Option(
+            names = "--history",
+            paramLabel = "FILE",
+            description = "write the history to this file (one scenario only)")
     private Path historyFile;
 
     @Override
@@ -83,14 +86,14 @@ public final class FailoverCommand implements Callable<Integer> {
                     "--times and --keys must be at least 1, --clients 2, --rate and --settle not negative");
         }
         if (historyFile != null && scenarios.size() > 1) {
-            throw cluster.usageError("--history is for one scenario");
+            throw cluster.usageError("--history needs exactly one scenario");
         }
         ClusterPlan clusterPlan = cluster.plan("failover", List.of(), JvmOptions.deployed(cluster.nodes()));
         ProcessOptions.warnIfInMemory(clusterPlan);
         FailoverReport report = new FailoverReport();
         boolean isGood = true;
-        for (Scenario scenario : scenarios) {
-            isGood &= play(scenario, below(clusterPlan, FailoverReport.name(scenario)), report);
+        for (FailoverScenario scenario : scenarios) {
+            isGood &= run(scenario, below(clusterPlan, FailoverReport.name(scenario)), report);
         }
         System.out.println();
         System.out.print(report.toTable());
@@ -110,7 +113,7 @@ public final class FailoverCommand implements Callable<Integer> {
                 plan.nodes(), plan.nodeJar(), plan.folder().resolve(name), plan.settings(), plan.jvmOptions());
     }
 
-    private boolean play(Scenario scenario, ClusterPlan clusterPlan, FailoverReport report)
+    private boolean run(FailoverScenario scenario, ClusterPlan clusterPlan, FailoverReport report)
             throws IOException, InterruptedException {
         int writers = clients / 2;
         Duration pause = Duration.ofMillis(LEASES_OF_A_PAUSE * cluster.leaseMillis());
@@ -120,10 +123,10 @@ public final class FailoverCommand implements Callable<Integer> {
         System.out.println("round  before         after          done ms  writes ms  reads ms  failed");
         List<String> problems = new ArrayList<>();
         Failover.Result result;
-        try (ProcessTestbed testbed = ProcessTestbed.start(clusterPlan, scenario.needsCuts())) {
+        try (FailoverCluster testbed = FailoverCluster.start(clusterPlan, scenario.needsCuts())) {
             result = new Failover(testbed, plan).run(FailoverCommand::print);
             problems.addAll(result.problems());
-            problems.addAll(testbed.problems(result.history(), PATIENCE));
+            problems.addAll(testbed.problems(result.history(), Await.TIMEOUT));
         }
         if (historyFile != null) {
             try (BufferedWriter out = Files.newBufferedWriter(historyFile)) {
@@ -135,7 +138,7 @@ public final class FailoverCommand implements Callable<Integer> {
         return problems.isEmpty();
     }
 
-    private static void print(Round round) {
+    private static void print(FailoverRound round) {
         System.out.printf(
                 Locale.ROOT,
                 "%5d  node %d term %-3d node %d term %-3d %7.0f  %9.0f  %8.0f  %6d%n",
@@ -155,13 +158,11 @@ public final class FailoverCommand implements Callable<Integer> {
         long reads = result.history().count(Operation.Kind.READ, Operation.Outcome.OK);
         System.out.printf(Locale.ROOT, "%d writes and %d reads", writes, reads);
         System.out.println(
-                result.stubbornReads() > 0
-                        ? "; " + result.stubbornReads() + " of the reads by clients that kept asking the old leader"
+                result.pinnedReads() > 0
+                        ? "; " + result.pinnedReads() + " of the reads by clients that kept asking the old leader"
                         : "");
         if (problems.isEmpty()) {
-            System.out.println(
-                    "Linearizable; every acknowledged write is there, none twice; no client saw an error; all"
-                            + " logs are equal.");
+            System.out.println("No operation failed, " + ClusterCheck.PASSED);
         }
         problems.forEach(problem -> System.out.println("PROBLEM: " + problem));
     }

@@ -4,18 +4,16 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * What happens, how often, under which load. Writers and readers are SDK clients with default options, each with one operation
- * under way at most.
+ * A failover scenario and its load. Writers and readers are SDK clients with default options, and each has at most one
+ * operation in flight.
  *
- * @param writers clients that write
- * @param readers clients that read under the lease
- * @param opsPerSecond pace, of all clients together; 0 for as fast as it goes
- * @param keys keys that all clients share
- * @param pause how long a leader stays suspended or cut off at least
- * @param settle load before each round: a JVM that has just started compiles its code while it should take over
+ * @param opsPerSecond the total rate of all clients; 0 for no limit
+ * @param keys the number of keys that all clients share
+ * @param pause the minimum time for which a leader stays suspended or partitioned
+ * @param settle how long the load runs before each round, so that JIT compilation does not slow down the failover
  */
 public record FailoverPlan(
-        Scenario scenario,
+        FailoverScenario scenario,
         int times,
         int writers,
         int readers,
@@ -23,7 +21,7 @@ public record FailoverPlan(
         int keys,
         Duration pause,
         Duration settle) {
-    /** A name for clients in a history, and for what they write, that no other scenario on the same cluster has. */
+    /** Prefixes a client's name with the scenario, which keeps names and values unique if scenarios share a cluster. */
     String named(String client) {
         return scenario.name().toLowerCase(Locale.ROOT) + '-' + client;
     }

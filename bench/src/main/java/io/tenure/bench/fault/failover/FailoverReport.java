@@ -10,49 +10,48 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
-/** Figures of scenarios that were played: medians, and all values, as a table and as JSON. */
+/** Formats the results of failover scenarios as a table and as JSON. */
 final class FailoverReport {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private static final Figure DONE = new Figure("new leader after, ms", "done_ms", Round::doneMillis);
+    private static final Figure DONE = new Figure("new leader after, ms", "done_ms", FailoverRound::doneMillis);
     private static final List<Figure> FIGURES = List.of(
-            new Figure("longest gap in writes, ms", "write_gap_ms", Round::writeGapMillis),
-            new Figure("longest gap in reads, ms", "read_gap_ms", Round::readGapMillis),
+            new Figure("longest gap in writes, ms", "write_gap_ms", FailoverRound::writeGapMillis),
+            new Figure("longest gap in reads, ms", "read_gap_ms", FailoverRound::readGapMillis),
             DONE,
-            new Figure("failed operations", "failures", Round::failures));
+            new Figure("failed operations", "failures", FailoverRound::failures));
 
-    private final List<Played> all = new ArrayList<>();
+    private final List<ScenarioResult> all = new ArrayList<>();
 
-    /** A scenario and what came of it. */
-    private record Played(FailoverPlan plan, List<Round> rounds, List<String> problems) {}
+    private record ScenarioResult(FailoverPlan plan, List<FailoverRound> rounds, List<String> problems) {}
 
-    /** A figure of a round. */
-    private record Figure(String title, String key, ToDoubleFunction<Round> value) {
-        String title(Scenario scenario) {
-            boolean endsWithAll = scenario == Scenario.HEAL || scenario == Scenario.ROLLING;
+    /** A value that is measured in each round, with its title in the table and its JSON key. */
+    private record Figure(String title, String key, ToDoubleFunction<FailoverRound> value) {
+        String title(FailoverScenario scenario) {
+            boolean endsWithAll = scenario == FailoverScenario.HEAL || scenario == FailoverScenario.ROLLING;
             return equals(DONE) && endsWithAll ? "all caught up after, ms" : title;
         }
 
-        List<Double> sorted(Played played) {
-            return played.rounds.stream().map(value::applyAsDouble).sorted().toList();
+        List<Double> sorted(ScenarioResult result) {
+            return result.rounds.stream().map(value::applyAsDouble).sorted().toList();
         }
     }
 
-    void add(FailoverPlan plan, List<Round> rounds, List<String> problems) {
-        all.add(new Played(plan, List.copyOf(rounds), List.copyOf(problems)));
+    void add(FailoverPlan plan, List<FailoverRound> rounds, List<String> problems) {
+        all.add(new ScenarioResult(plan, List.copyOf(rounds), List.copyOf(problems)));
     }
 
-    /** A line a figure: median, then all values from the smallest on. */
+    /** Returns a row for each figure, with the median and all values in ascending order. */
     String toTable() {
         StringBuilder table = new StringBuilder("| scenario | figure | median | all |\n|---|---|---|---|\n");
-        for (Played played : all) {
+        for (ScenarioResult result : all) {
             for (Figure figure : FIGURES) {
-                List<Double> sorted = figure.sorted(played);
+                List<Double> sorted = figure.sorted(result);
                 table.append(String.format(
                         Locale.ROOT,
                         "| %s | %s | %s | %s |%n",
-                        name(played.plan.scenario()),
-                        figure.title(played.plan.scenario()),
+                        name(result.plan.scenario()),
+                        figure.title(result.plan.scenario()),
                         text(median(sorted)),
                         sorted.stream().map(FailoverReport::text).collect(Collectors.joining(" "))));
             }
@@ -63,32 +62,32 @@ final class FailoverReport {
     String toJson(String profile, int nodes) {
         ObjectNode top = JSON.createObjectNode().put("profile", profile).put("nodes", nodes);
         ArrayNode scenarios = top.putArray("scenarios");
-        for (Played played : all) {
+        for (ScenarioResult result : all) {
             ObjectNode scenario = scenarios
                     .addObject()
-                    .put("scenario", name(played.plan.scenario()))
-                    .put("writers", played.plan.writers())
-                    .put("readers", played.plan.readers())
-                    .put("ops_s", played.plan.opsPerSecond())
-                    .put("keys", played.plan.keys());
+                    .put("scenario", name(result.plan.scenario()))
+                    .put("writers", result.plan.writers())
+                    .put("readers", result.plan.readers())
+                    .put("ops_s", result.plan.opsPerSecond())
+                    .put("keys", result.plan.keys());
             ObjectNode medians = scenario.putObject("median");
             for (Figure figure : FIGURES) {
-                medians.put(figure.key, tenths(median(figure.sorted(played))));
+                medians.put(figure.key, tenths(median(figure.sorted(result))));
             }
             ArrayNode rounds = scenario.putArray("rounds");
-            for (Round round : played.rounds) {
+            for (FailoverRound round : result.rounds) {
                 ObjectNode each = rounds.addObject();
                 for (Figure figure : FIGURES) {
                     each.put(figure.key, tenths(figure.value.applyAsDouble(round)));
                 }
             }
             ArrayNode problems = scenario.putArray("problems");
-            played.problems.forEach(problems::add);
+            result.problems.forEach(problems::add);
         }
         return top.toPrettyString();
     }
 
-    static String name(Scenario scenario) {
+    static String name(FailoverScenario scenario) {
         return scenario.name().toLowerCase(Locale.ROOT);
     }
 

@@ -1,5 +1,6 @@
 package io.tenure.bench.fault.members;
 
+import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.LogText;
 import io.tenure.bench.process.NodeEnvironment;
@@ -42,21 +43,21 @@ public final class Crashes {
         FINAL_LINE
     }
 
-    /** Who is killed. */
+    /** The nodes that are killed. */
     public enum Victim {
-        /** It stays down until the next leader has completed the change. */
+        /** The leader stays down until its successor has completed the change. */
         LEADER,
         NEW_NODE,
         ALL
     }
 
-    /** Whom the new node replaces. */
+    /** The member that the new node replaces. */
     public enum Replaced {
         FOLLOWER,
         LEADER
     }
 
-    /** One replacement with one kill. Only the first of a cluster can hit the format upgrade. */
+    /** One replacement with one kill. Only a cluster's first case can coincide with the format upgrade. */
     public record Case(Step step, Victim victim, Replaced replaced) {}
 
     private final ProcessCluster cluster;
@@ -72,7 +73,8 @@ public final class Crashes {
     }
 
     /**
-     * Plays the cases on one cluster, and returns what is wrong. A case whose kill misses its step is repeated.
+     * Runs the cases on one cluster, and returns the violations. A case is repeated if its kill misses the intended
+     * step.
      *
      * @throws IllegalStateException if a change is not completed in time
      */
@@ -91,7 +93,7 @@ public final class Crashes {
             List<String> problems = new ArrayList<>();
             for (Case each : cases) {
                 int attemptsLeft = each.step == Step.FORMAT_UPGRADE ? 1 : ATTEMPTS_MAX;
-                while (attemptsLeft > 0 && crashes.play(each) != each.step) {
+                while (attemptsLeft > 0 && crashes.runCase(each) != each.step) {
                     attemptsLeft--;
                 }
                 if (attemptsLeft == 0) {
@@ -103,10 +105,10 @@ public final class Crashes {
         }
     }
 
-    /** Returns the step that the kill has hit. */
-    private Step play(Case wanted) throws IOException, InterruptedException {
+    /** Returns the step during which the nodes were actually killed. */
+    private Step runCase(Case wanted) throws IOException, InterruptedException {
         if (wanted.step == Step.SNAPSHOT_TRANSFER) {
-            loaded.await("compacted logs", () -> cluster.ids().stream().allMatch(this::isCompacted));
+            cluster.await("compacted logs", () -> cluster.ids().stream().allMatch(this::isCompacted));
         }
         loaded.awaitWrites(0.2);
         List<Integer> before = loaded.leaderLast();
@@ -114,7 +116,7 @@ public final class Crashes {
         int added = cluster.addNode("--replaces", Integer.toString(old));
         net.set(NODES, "to " + NODES, SLOW);
         cluster.start(added);
-        loaded.await("the step " + wanted.step, () -> hasReached(wanted.step, added));
+        cluster.await("the step " + wanted.step, () -> hasReached(wanted.step, added));
         net.set(NODES, "to " + NODES, SLOW.with(Cut.HOLD));
         List<Integer> victims = victims(wanted.victim, added);
         victims.forEach(id -> cluster.process(id).destroy());
@@ -153,17 +155,16 @@ public final class Crashes {
         for (int id : restarted) {
             cluster.start(id);
         }
-        loaded.awaitVoters(cluster.ids().stream().filter(id -> id != old).toList());
-        cluster.retire(old);
+        loaded.retireOnceReplaced(old);
         for (int id : cluster.ids()) {
             if (!cluster.isRunning(id)) {
                 cluster.start(id);
             }
-            cluster.awaitCaughtUp(id, LoadedCluster.PATIENCE);
+            cluster.awaitCaughtUp(id, Await.TIMEOUT);
         }
     }
 
-    /** A change may need no snapshot, and then the wait ends with the joint line. */
+    /** A change may need no snapshot. The wait for a snapshot then ends at the joint configuration. */
     private boolean hasReached(Step step, int added) {
         return !holders(step, added).isEmpty()
                 || (step == Step.SNAPSHOT_TRANSFER && hasReached(Step.JOINT_LINE, added));

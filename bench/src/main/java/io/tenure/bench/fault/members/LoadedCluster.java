@@ -1,6 +1,7 @@
 package io.tenure.bench.fault.members;
 
 import io.tenure.bench.check.ClusterCheck;
+import io.tenure.bench.check.OperationRecorder;
 import io.tenure.bench.load.Latencies;
 import io.tenure.bench.load.Load;
 import io.tenure.bench.load.LoadPlan;
@@ -21,18 +22,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** A cluster under a steady load of writes and a tenth as many reads, and the steps that an operator takes on it. Not thread-safe. */
 public final class LoadedCluster implements AutoCloseable {
-    /** How long any one step may take. */
-    public static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** What the keys of the load begin with. */
     public static final String KEY_PREFIX = "load";
 
     private static final int KEYS = 2_000;
@@ -43,29 +37,27 @@ public final class LoadedCluster implements AutoCloseable {
     private final ProcessCluster cluster;
     private final double writesPerSecond;
     private final LogArchive archive;
-    private final Queue<Operation> operations = new ConcurrentLinkedQueue<>();
+    private final OperationRecorder operations = new OperationRecorder();
     private final Latencies writeLatencies = new Latencies();
-    private final List<Load> allWrites = new ArrayList<>();
-    private final List<Load> allReads = new ArrayList<>();
+    private final List<Load> loads = new ArrayList<>();
+    private final List<Load> running = new ArrayList<>();
     private TenureClient operator;
     private TenureTarget target;
     private Load writes;
-    private Load reads;
-    private boolean hasAllOutcomes = true;
 
     /** Starts the nodes and the load. The clients are given the addresses of the founding members only. */
     public LoadedCluster(ProcessCluster cluster, double writesPerSecond) throws IOException, InterruptedException {
         this(cluster, writesPerSecond, Credentials.NONE);
     }
 
-    /** The same with credentials for the operator and the load. */
+    /** Starts the nodes and the load, with credentials for all clients. */
     public LoadedCluster(ProcessCluster cluster, double writesPerSecond, Credentials credentials)
             throws IOException, InterruptedException {
         this.cluster = cluster;
         this.writesPerSecond = writesPerSecond;
         cluster.startAll();
         for (int id : cluster.ids()) {
-            cluster.awaitCaughtUp(id, PATIENCE);
+            cluster.awaitCaughtUp(id, Await.TIMEOUT);
         }
         archive = new LogArchive(cluster);
         operator = connectOperator(credentials);
@@ -74,23 +66,23 @@ public final class LoadedCluster implements AutoCloseable {
     }
 
     private TenureClient connectOperator(Credentials credentials) {
-        return TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(PATIENCE), credentials);
+        return TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT), credentials);
     }
 
     private void startLoad(Credentials credentials) {
         target = TenureTarget.connect(cluster.addresses(), credentials);
         writes = start(Workload.SET, writesPerSecond, writeLatencies);
-        reads = start(Workload.GET, writesPerSecond / WRITES_PER_READ, new Latencies());
-        allWrites.add(writes);
-        allReads.add(reads);
+        start(Workload.GET, writesPerSecond / WRITES_PER_READ, new Latencies());
     }
 
     private Load start(Workload workload, double perSecond, Latencies latencies) {
         LoadPlan plan = new LoadPlan(workload, OUTSTANDING_MAX, perSecond, KEYS, KEY_PREFIX, VALUE_BYTES, true);
         // Values are made of the client's name, so each client needs its own.
-        String name = workload.name() + "x".repeat(allWrites.size());
+        String name = workload.name() + "x".repeat(loads.size() / 2);
         Load load = new Load(plan, List.of(target), name, latencies, operations::add);
         load.start();
+        loads.add(load);
+        running.add(load);
         return load;
     }
 
@@ -102,17 +94,16 @@ public final class LoadedCluster implements AutoCloseable {
 
     /** Moves the load to a new client with these credentials. The new client starts before the old one stops. */
     public void moveLoad(Credentials credentials) throws InterruptedException {
-        List<Load> loads = List.of(writes, reads);
+        List<Load> oldLoads = List.copyOf(running);
+        running.clear();
         TenureTarget old = target;
         try (old) {
             startLoad(credentials);
-            stop(loads);
-        }
-    }
-
-    private void stop(List<Load> loads) throws InterruptedException {
-        for (Load load : loads) {
-            hasAllOutcomes &= load.stop(PATIENCE);
+            for (Load load : oldLoads) {
+                if (!load.stop(Await.TIMEOUT)) {
+                    throw new IllegalStateException("some operations of the previous client have no outcome");
+                }
+            }
         }
     }
 
@@ -122,7 +113,7 @@ public final class LoadedCluster implements AutoCloseable {
     }
 
     int leader() throws InterruptedException {
-        return cluster.awaitLeader(PATIENCE).id();
+        return cluster.awaitLeader(Await.TIMEOUT).id();
     }
 
     /** All nodes, with the leader last. */
@@ -140,10 +131,10 @@ public final class LoadedCluster implements AutoCloseable {
             ids[i] = cluster.addNode();
             cluster.start(ids[i]);
             // IDs must rise, so the next node may join only after this one.
-            cluster.awaitCaughtUp(ids[i], PATIENCE);
+            cluster.awaitCaughtUp(ids[i], Await.TIMEOUT);
         }
         operator.changeMembers(MemberChange.add(ids));
-        awaitVoters(cluster.ids());
+        cluster.awaitVoters(cluster.ids(), Await.TIMEOUT);
     }
 
     /** Removes members in one change, and stops them. */
@@ -152,18 +143,19 @@ public final class LoadedCluster implements AutoCloseable {
         for (int id : ids) {
             cluster.retire(id);
         }
-        awaitVoters(cluster.ids());
+        cluster.awaitVoters(cluster.ids(), Await.TIMEOUT);
     }
 
     /** Replaces a member by a new node that runs {@code join --replaces}, and stops it. */
     void replace(int old) throws IOException, InterruptedException {
         cluster.start(cluster.addNode("--replaces", Integer.toString(old)));
-        awaitVoters(cluster.ids().stream().filter(id -> id != old).toList());
-        cluster.retire(old);
+        retireOnceReplaced(old);
     }
 
-    void awaitVoters(List<Integer> ids) throws InterruptedException {
-        cluster.awaitVoters(ids, PATIENCE);
+    /** Waits until all other nodes are the voters, and then stops this node. */
+    void retireOnceReplaced(int old) throws InterruptedException {
+        cluster.awaitVoters(cluster.ids().stream().filter(id -> id != old).toList(), Await.TIMEOUT);
+        cluster.retire(old);
     }
 
     /** Restarts the running nodes one at a time, the leader last, and waits for each to catch up. */
@@ -179,19 +171,13 @@ public final class LoadedCluster implements AutoCloseable {
     public void restart(int id) throws IOException, InterruptedException {
         cluster.terminate(id);
         cluster.start(id);
-        cluster.awaitCaughtUp(id, PATIENCE);
-    }
-
-    /** Waits for a condition, and fails with the state of all nodes if it does not come about. */
-    public void await(String what, BooleanSupplier condition) throws InterruptedException {
-        Await.await(
-                PATIENCE, () -> condition.getAsBoolean() ? Boolean.TRUE : null, () -> what + ". " + cluster.describe());
+        cluster.awaitCaughtUp(id, Await.TIMEOUT);
     }
 
     /** Waits until as many more writes are acknowledged as the load issues in this time. */
     public void awaitWrites(double seconds) throws InterruptedException {
         long goal = writes.done() + (long) (seconds * writesPerSecond);
-        await("acknowledged writes", () -> writes.done() >= goal);
+        cluster.await("acknowledged writes", () -> writes.done() >= goal);
     }
 
     /** The longest wait of a write that has ended since the last call, counted from when the write was due. */
@@ -203,34 +189,33 @@ public final class LoadedCluster implements AutoCloseable {
     }
 
     /**
-     * Stops the load, and returns what is wrong with the history, the logs and the snapshots.
+     * Stops the load, and returns the violations in the history, the logs and the snapshots.
      *
      * @param mayFail whether the cluster was without a majority, so that operations were allowed to fail
      */
     public List<String> finish(boolean mayFail, Consumer<String> progress) throws IOException, InterruptedException {
         List<String> problems = new ArrayList<>();
         long failed = 0;
-        stop(List.of(writes, reads));
-        if (!hasAllOutcomes) {
-            problems.add("some operations have no outcome after " + PATIENCE.toSeconds() + " s");
-        }
-        for (Load load : Stream.concat(allWrites.stream(), allReads.stream()).toList()) {
+        for (Load load : loads) {
+            if (running.remove(load) && !load.stop(Await.TIMEOUT)) {
+                problems.add("some operations have no outcome after " + Await.TIMEOUT.toSeconds() + " s");
+            }
             long failures = load.errors() + load.unknown() + load.notIssued();
             if (load.invalid() != null || (failures > 0 && !mayFail)) {
                 problems.add(failures + " operations failed, the first with " + load.firstError());
             }
             failed += failures;
         }
+        History history = operations.history();
         progress.accept(String.format(
                 Locale.ROOT,
                 "%,d writes and %,d reads were acknowledged, and %,d operations failed",
-                allWrites.stream().mapToLong(Load::done).sum(),
-                allReads.stream().mapToLong(Load::done).sum(),
+                history.count(Operation.Kind.WRITE, Operation.Outcome.OK),
+                history.count(Operation.Kind.READ, Operation.Outcome.OK),
                 failed));
-        History history = new History();
-        operations.forEach(history::add);
+
         problems.addAll(ClusterCheck.problems(
-                cluster, archive, history, PATIENCE, key -> !key.startsWith(KEY_PREFIX), log -> List.of()));
+                cluster, archive, history, Await.TIMEOUT, key -> !key.startsWith(KEY_PREFIX), log -> List.of()));
         return problems;
     }
 
@@ -240,8 +225,9 @@ public final class LoadedCluster implements AutoCloseable {
         operator.close();
         archive.close();
         try {
-            writes.stop(Duration.ofSeconds(1));
-            reads.stop(Duration.ofSeconds(1));
+            for (Load load : running) {
+                load.stop(Duration.ofSeconds(1));
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

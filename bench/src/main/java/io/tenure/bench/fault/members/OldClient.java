@@ -1,5 +1,6 @@
 package io.tenure.bench.fault.members;
 
+import io.tenure.bench.process.Await;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -25,20 +26,20 @@ final class OldClient implements AutoCloseable {
         input = process.outputWriter(StandardCharsets.UTF_8);
     }
 
-    /** Has it read, list the nodes and write, and waits until the cluster has the write. */
+    /** Runs get, status and set in the shell, and waits until the cluster has the write. */
     void use(LoadedCluster loaded) throws IOException, InterruptedException {
         String value = Integer.toString(++writes);
         input.write("get " + KEY + "\nstatus\nset " + KEY + " " + value + "\n");
         input.flush();
-        loaded.await(
-                "a write of the old client; see " + output,
-                () -> loaded.operator().get(KEY).orElse("").equals(value));
+        Await.until(
+                () -> loaded.operator().get(KEY).orElse("").equals(value),
+                () -> "a write of the old client; see " + output);
     }
 
-    /** Ends its input, and returns whether all its commands have succeeded. */
+    /** Closes the shell's input, and returns whether all its commands have succeeded. */
     boolean finish() throws IOException, InterruptedException {
         input.close();
-        return process.waitFor(LoadedCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS) && process.exitValue() == 0;
+        return process.waitFor(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS) && process.exitValue() == 0;
     }
 
     @Override

@@ -17,11 +17,11 @@ public final class Resizing {
             "profile: lan", "limits: {segmentBytes: 1 MiB}", "snapshots: {everyLogBytes: 4 MiB, keepLogBytes: 2 MiB}");
 
     /**
-     * What a run has found.
+     * The result of a run.
      *
-     * @param problems failed operations, and all that is wrong with the history or the logs
-     * @param inChanges the longest wait of a write while the members changed
-     * @param inRestart the same in the rolling restart
+     * @param problems failed operations, and violations in the history or the logs
+     * @param inChanges the longest write latency while the members changed
+     * @param inRestart the longest write latency during the rolling restart
      */
     public record Result(List<String> problems, Duration inChanges, Duration inRestart) {}
 

@@ -1,7 +1,9 @@
 package io.tenure.bench.fault.members;
 
+import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.process.Transfers;
 import io.tenure.client.members.MemberChange;
 import io.tenure.client.recipes.FencedLock;
 import io.tenure.client.recipes.HeldKey;
@@ -53,9 +55,9 @@ public final class Upgrades {
     }
 
     /**
-     * Kills a member, upgrades the others, and replaces the dead one. Returns what is wrong.
+     * Kills a member, upgrades the others, and replaces the dead one. Returns the violations.
      *
-     * @param newer its program and its settings are those after the upgrade
+     * @param newer the jar and the settings after the upgrade
      */
     public static List<String> replaceDeadMember(ClusterPlan older, ClusterPlan newer, Consumer<String> progress)
             throws IOException, InterruptedException {
@@ -76,7 +78,7 @@ public final class Upgrades {
 
     /**
      * Upgrades a cluster once and rolls it back, while an old client stays connected. The cluster starts in format 3.
-     * If the older release reads format 4, the newer one enters that before the rollback. Returns what is wrong.
+     * If the older release reads format 4, the newer one enters that before the rollback. Returns the violations.
      */
     public static List<String> upgradeAndRollBack(
             ClusterPlan older, ClusterPlan newer, Path oldKvJar, Consumer<String> progress)
@@ -102,7 +104,7 @@ public final class Upgrades {
     }
 
     /**
-     * Upgrades, rolls back, upgrades again, and grows to five members, while an old client stays connected. Returns what is wrong.
+     * Upgrades, rolls back, upgrades again, and grows to five members, while an old client stays connected. Returns the violations.
      *
      * @param holdsLock whether a lock is held throughout, which puts the old cluster into format 2
      */
@@ -145,7 +147,7 @@ public final class Upgrades {
         check("the second upgrade", format, client, lock);
         loaded.grow(2);
         check("growing to five", 3, client, lock);
-        loaded.operator().transfer(cluster.nextId() - 1);
+        Transfers.retry(() -> loaded.operator().transfer(cluster.nextId() - 1));
         check("a transfer to a new member", 3, client, lock);
         if (olderReadsFormat3) {
             restartAs(older);
@@ -154,7 +156,7 @@ public final class Upgrades {
         restartAs(newer);
         check("a rolling restart", 3, client, lock);
         if (!olderReadsFormat3) {
-            startOldProgram();
+            startOldVersion();
         }
     }
 
@@ -185,21 +187,21 @@ public final class Upgrades {
                 + lock.map(held -> ", fencing token " + held.token()).orElse(""));
     }
 
-    /** The old program must refuse a data directory in format 3, and leave it as it is. */
-    private void startOldProgram() throws IOException, InterruptedException {
+    /** The old version must refuse a data directory in format 3, and leave it as it is. */
+    private void startOldVersion() throws IOException, InterruptedException {
         int founder = 0;
         cluster.terminate(founder);
         Map<Path, String> before = files(founder);
         cluster.changeNodeJar(older.nodeJar());
         cluster.start(founder);
-        loaded.await("the old program to refuse format 3", () -> !cluster.isRunning(founder));
-        require(cluster.terminate(founder) != 0, "the old program has ended without an error");
-        require(files(founder).equals(before), "the old program has changed a data directory in format 3");
-        List<String> said = cluster.process(founder).lastWords().lines().toList();
-        progress.accept("the old program refuses format 3: " + said.get(said.size() - 1));
+        cluster.await("the old version to refuse format 3", () -> !cluster.isRunning(founder));
+        require(cluster.terminate(founder) != 0, "the old version has ended without an error");
+        require(files(founder).equals(before), "the old version has changed a data directory in format 3");
+        List<String> output = cluster.process(founder).lastWords().lines().toList();
+        progress.accept("the old version refuses format 3: " + output.get(output.size() - 1));
         cluster.changeNodeJar(newer.nodeJar());
         cluster.start(founder);
-        cluster.awaitCaughtUp(founder, LoadedCluster.PATIENCE);
+        cluster.awaitCaughtUp(founder, Await.TIMEOUT);
     }
 
     /** A fingerprint of each file of a node, except the lock file, into which each start writes its process ID. */

@@ -19,20 +19,20 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts nodes as processes of its own and sends random and mutated frames to their ports, some behind a good"
-                    + " handshake. Then every node must run, role, term, leader and log be as before, memory, threads and"
-                    + " files not have grown, a good request work, and verify find nothing.",
-            "Exit code 1 if anything is not as it should be; the data then stays."
+            "Starts a local cluster and sends random and mutated frames to its ports, some after a valid"
+                    + " handshake. Afterwards, all nodes must be running with the same leader, term and log, must"
+                    + " not have leaked memory, threads or files, and must serve requests.",
+            "The exit code is 1 if a check fails, and the data is then kept."
         })
 public final class FuzzPortsCommand implements Callable<Integer> {
     private static final int WARM_UP_PART = 10;
     private static final long WARM_UP_FRAMES_MIN = 2_000;
 
-    /** Exit code of a process that ends on TERM: 128 and the signal's number. */
+    /** The exit code after SIGTERM, which is 128 plus the signal number. */
     private static final int TERMINATED = 143;
 
-    /** Of one in 128 buffers; nodes look for none by default. */
-    private static final String LEAKS_ARE_TOLD = "-Dio.netty.leakDetection.level=simple";
+    /** Makes Netty check one in 128 buffers for leaks. Nodes turn that off by default. */
+    private static final String LEAK_DETECTION = "-Dio.netty.leakDetection.level=simple";
 
     @Mixin
     private ProcessOptions processes;
@@ -43,7 +43,7 @@ public final class FuzzPortsCommand implements Callable<Integer> {
     @Option(names = "--nodes", paramLabel = "N", description = "node processes (${DEFAULT-VALUE})")
     private int nodes = 3;
 
-    @Option(names = "--seed", paramLabel = "S", description = "of what is sent (${DEFAULT-VALUE})")
+    @Option(names = "--seed", paramLabel = "S", description = "seed for the frames (${DEFAULT-VALUE})")
     private long seed = 1;
 
     @Option(names = "--profile", paramLabel = "NAME", description = "timing of the nodes (${DEFAULT-VALUE})")
@@ -56,12 +56,12 @@ public final class FuzzPortsCommand implements Callable<Integer> {
         }
         ClusterPlan plan = processes
                 .plan("ports", nodes + 1, List.of("profile: " + profile))
-                .withJvmOption(LEAKS_ARE_TOLD);
+                .withJvmOption(LEAK_DETECTION);
         PortPlan portPlan = new PortPlan(frames, Math.max(WARM_UP_FRAMES_MIN, frames / WARM_UP_PART), seed);
         List<Integer> ids = IntStream.range(0, nodes).boxed().toList();
         List<String> problems = new ArrayList<>();
         try (ProcessCluster cluster = new ProcessCluster(plan)) {
-            problems.addAll(new PortFuzz(cluster, ids, portPlan, System.out::println).run());
+            problems.addAll(new PortFuzzRun(cluster, ids, portPlan, System.out::println).run());
             for (int id : ids) {
                 int exitCode = cluster.terminate(id);
                 if (exitCode != TERMINATED) {
@@ -70,13 +70,7 @@ public final class FuzzPortsCommand implements Callable<Integer> {
                 problems.addAll(cluster.verify(id));
             }
         }
-        problems.forEach(problem -> System.out.println("PROBLEM: " + problem));
-        if (!problems.isEmpty()) {
-            System.out.println("The data stays in " + plan.folder());
-            return 1;
-        }
-        System.out.println("Nothing changed; every node runs, and verify finds nothing.");
-        processes.deleteIfTemporary(plan.folder());
-        return 0;
+        return processes.finish(
+                plan.folder(), "PROBLEM", problems, "No node has crashed or changed, and all files are intact.");
     }
 }

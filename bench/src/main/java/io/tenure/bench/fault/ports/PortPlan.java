@@ -1,10 +1,9 @@
 package io.tenure.bench.fault.ports;
 
 /**
- * How the ports are fuzzed.
+ * The size and the seed of a fuzzing run.
  *
- * @param frames at each of the two ports, over all nodes
- * @param warmUpFrames at each port before the nodes are measured for the first time
- * @param seed of everything that is sent
+ * @param frames the number of frames for all client ports together, and also for all peer ports
+ * @param warmUpFrames the number of such frames before the baseline of the resource usage is measured
  */
 public record PortPlan(long frames, long warmUpFrames, long seed) {}

@@ -17,52 +17,54 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * The scenarios, in their order, on one cluster of five nodes that is not yet started. Each but the first begins with all
- * nodes up, whatever became of the one before it. One thread.
+ * Runs the assignment's scenarios on one cluster of five nodes. The first scenario starts the cluster. Each later one
+ * first restarts all stopped nodes, so it can run even if its predecessor failed. Not thread-safe.
  */
 public final class AssignmentScenarios implements AutoCloseable {
-    /** How many nodes they are written for. */
     public static final int NODES = 5;
 
-    /** Within which calls must fail when there is no leader to be had. */
+    /** The time within which calls must fail if no leader can be elected. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
 
-    /** For a busy machine, on top of any limit in time. */
+    /** The allowance for a busy machine, which is added to time limits. */
     private static final Duration SLACK = Duration.ofSeconds(5);
 
     private final ProcessCluster cluster;
-    private final Timing timing;
-    private final Duration patience;
+    private final ScenarioTiming timing;
+    private final Duration timeout;
     private final TenureClient client;
 
-    /** All that was acknowledged, in this order. No key is written twice. */
+    /** All acknowledged writes, in order. No key is written twice. */
     private final Map<String, String> written = new LinkedHashMap<>();
 
-    /** Prepares. The cluster remains its maker's to close. */
-    public AssignmentScenarios(ProcessCluster cluster, Timing timing) {
+    /** The caller remains responsible for closing the cluster. */
+    public AssignmentScenarios(ProcessCluster cluster, ScenarioTiming timing) {
         this.cluster = cluster;
         this.timing = timing;
-        this.patience = timing.patience();
-        this.client = TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(patience));
+        this.timeout = timing.timeout();
+        this.client = TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(timeout));
     }
 
-    /** All of them, to be played in this order. */
-    public List<Scenario> all() {
+    /** Returns the scenarios in the order in which they must run. */
+    public List<AssignmentScenario> all() {
         return List.of(
-                new Scenario("0. Five nodes start: a leader, and its NO-OP in all logs", this::start),
-                new Scenario(
+                new AssignmentScenario("0. Five nodes start: a leader, and its NO-OP in all logs", this::start),
+                new AssignmentScenario(
                         "1. 3 SET and 3 GET: sets in every log, reads at once and without a trace", this::writeAndRead),
-                new Scenario("2. Two followers down, 3 SET and 3 GET, both back: they catch up", this::followersDown),
-                new Scenario("3. Leader down: the next one waits for its lease; back, it follows", this::leaderDown),
-                new Scenario(
+                new AssignmentScenario(
+                        "2. Two followers down, 3 SET and 3 GET, both back: they catch up", this::followersDown),
+                new AssignmentScenario(
+                        "3. Leader down: the next one waits for its lease; back, it follows", this::leaderDown),
+                new AssignmentScenario(
                         "4. Three followers down: reads within the lease, then the leader steps down",
                         this::leaseLapses),
-                new Scenario("5. All but two followers down: calls fail in time, nobody leads", this::twoLeft));
+                new AssignmentScenario(
+                        "5. All but two followers down: calls fail in time, nobody leads", this::twoLeft));
     }
 
     private List<String> start() throws IOException, InterruptedException {
         cluster.startAll();
-        Leader leader = cluster.awaitLeader(patience);
+        Leader leader = cluster.awaitLeader(timeout);
         String noOp = "NO-OP " + leader.term();
         awaitLogs(lines -> lines.contains(noOp), noOp);
         for (int id : cluster.ids()) {
@@ -71,14 +73,14 @@ public final class AssignmentScenarios implements AutoCloseable {
         }
         List<String> evidence = new ArrayList<>(DumpWatch.fromStart(cluster, leader.id())
                 .await(
-                        patience,
+                        timeout,
                         "Node " + leader.id() + " election timer timed out, Starting election.",
                         "Node " + leader.id() + " became the leader for term " + leader.term(),
                         "Node " + leader.id() + " (leader) committed the entry NO-OP to the state machine."));
         for (int id : others(leader.id(), NODES - 1)) {
             evidence.addAll(DumpWatch.fromStart(cluster, id)
                     .await(
-                            patience,
+                            timeout,
                             "Node " + id + " accepted AppendEntries RPC from " + leader.id() + ".",
                             "Node " + id + " committed the entry NO-OP to the state machine"));
         }
@@ -89,19 +91,19 @@ public final class AssignmentScenarios implements AutoCloseable {
         Leader leader = allUp();
         DumpWatch dump = DumpWatch.fromNow(cluster, leader.id());
         Map<String, String> pairs = write("one", 3);
-        long entries = cluster.awaitEqual(patience);
+        long entries = cluster.awaitEqual(timeout);
         long started = System.nanoTime();
         read(pairs);
         Duration took = Duration.ofNanos(System.nanoTime() - started);
         List<String> reads = pairs.keySet().stream()
                 .map(key -> "Node " + leader.id() + " (leader) received an GET " + key + " request.")
                 .toList();
-        List<String> evidence = new ArrayList<>(dump.await(patience, reads.toArray(String[]::new)));
+        List<String> evidence = new ArrayList<>(dump.await(timeout, reads.toArray(String[]::new)));
         long beats = heartbeatsBetween(dump.lines(), leader.id(), reads.get(0), reads.get(2));
         long due = took.dividedBy(timing.heartbeat()) + 1;
         check(beats <= due, beats + " heartbeats during reads that took " + took.toMillis() + " ms");
         evidence.add("3 reads in " + took.toMillis() + " ms, heartbeats meanwhile: " + beats);
-        check(cluster.awaitEqual(patience) == entries, "reads lengthened the log");
+        check(cluster.awaitEqual(timeout) == entries, "reads lengthened the log");
         verifyLogs();
         evidence.addAll(commits(dump, leader.id(), pairs, true));
         return evidence;
@@ -118,14 +120,14 @@ public final class AssignmentScenarios implements AutoCloseable {
         read(pairs);
         List<String> evidence = new ArrayList<>();
         for (int id : down) {
-            evidence.addAll(leaderDump.await(patience, "Error occurred while sending RPC to Node " + id + "."));
+            evidence.addAll(leaderDump.await(timeout, "Error occurred while sending RPC to Node " + id + "."));
         }
         List<DumpWatch> dumps =
                 down.stream().map(id -> DumpWatch.fromNow(cluster, id)).toList();
         for (int id : down) {
             cluster.start(id);
         }
-        cluster.awaitEqual(patience);
+        cluster.awaitEqual(timeout);
         verifyLogs();
         for (int i = 0; i < down.size(); i++) {
             evidence.addAll(commits(dumps.get(i), down.get(i), pairs, false));
@@ -146,26 +148,26 @@ public final class AssignmentScenarios implements AutoCloseable {
         Leader next = old;
         Duration elected;
         do {
-            next = cluster.awaitLeader(patience, next.term());
+            next = cluster.awaitLeader(timeout, next.term());
             elected = Duration.ofNanos(System.nanoTime() - killed);
         } while (!leadsUntil(writes, next));
         Map<String, String> pairs = writes.join();
         read(pairs);
-        List<String> office = new ArrayList<>(List.of(
+        List<String> leadership = new ArrayList<>(List.of(
                 "Node " + next.id() + " election timer timed out, Starting election.",
                 "Node " + next.id() + " became the leader for term " + next.term(),
                 "New Leader waiting for Old Leader Lease to timeout.",
                 "Node " + next.id() + " (leader) committed the entry NO-OP to the state machine."));
         // An election can by chance take longer than what was left of the lease.
         if (elected.compareTo(timing.lease().minus(timing.heartbeat())) > 0) {
-            office.remove(2);
+            leadership.remove(2);
         }
-        List<String> evidence = new ArrayList<>(dumps[next.id()].await(patience, office.toArray(String[]::new)));
+        List<String> evidence = new ArrayList<>(dumps[next.id()].await(timeout, leadership.toArray(String[]::new)));
         evidence.add("a new leader " + elected.toMillis() + " ms after the kill");
         cluster.start(old.id());
-        cluster.awaitEqual(patience);
+        cluster.awaitEqual(timeout);
         Await.await(
-                patience,
+                timeout,
                 () -> cluster.report(old.id())
                         .filter(report -> report.getRole().equals("FOLLOWER"))
                         .orElse(null),
@@ -176,10 +178,13 @@ public final class AssignmentScenarios implements AutoCloseable {
         return evidence;
     }
 
-    /** A candidate who has lost takes that for a split vote, and may depose a winner who is slow to be heard. */
+    /**
+     * Returns whether the leader keeps its term until {@code done} completes. A losing candidate may depose a slow
+     * winner.
+     */
     private boolean leadsUntil(CompletableFuture<?> done, Leader leader) throws InterruptedException {
         return Await.await(
-                patience,
+                timeout,
                 () -> {
                     boolean isDone = done.isDone();
                     return cluster.leader()
@@ -200,12 +205,12 @@ public final class AssignmentScenarios implements AutoCloseable {
             lastKill = System.nanoTime();
             cluster.kill(id);
         }
-        // No majority is left to ask: only the lease can answer this.
+        // The leader has lost its majority, so only its lease allows this read.
         read(pairs);
         Duration read = Duration.ofNanos(System.nanoTime() - lastKill);
         check(read.compareTo(timing.lease()) < 0, "the read took " + read.toMillis() + " ms, as long as the lease");
         Await.await(
-                patience,
+                timeout,
                 () -> cluster.report(leader.id())
                         .filter(report -> !report.getRole().equals("LEADER"))
                         .orElse(null),
@@ -214,7 +219,7 @@ public final class AssignmentScenarios implements AutoCloseable {
         check(end.compareTo(timing.lease().dividedBy(2)) > 0, "stepped down after " + end.toMillis() + " ms");
         check(end.compareTo(timing.lease().plus(SLACK)) < 0, "stepped down after " + end.toMillis() + " ms");
         List<String> evidence = new ArrayList<>(dump.await(
-                patience,
+                timeout,
                 "Node " + leader.id() + " (leader) received an GET " + key + " request.",
                 "Leader " + leader.id() + " lease renewal failed. Stepping Down.",
                 leader.id() + " Stepping down"));
@@ -238,9 +243,9 @@ public final class AssignmentScenarios implements AutoCloseable {
         for (int i = 0; i < left.size(); i++) {
             int id = left.get(i);
             DumpWatch dump = dumps.get(i);
-            // Both tried in vain, more than once.
+            // Each remaining node starts at least two elections, and wins none.
             String attempt = "Node " + id + " election timer timed out, Starting election.";
-            evidence.addAll(dump.await(patience, attempt, attempt));
+            evidence.addAll(dump.await(timeout, attempt, attempt));
             check(
                     dump.lines().stream().noneMatch(line -> line.contains(" became the leader for term ")),
                     "node " + id + " became leader without a majority");
@@ -257,12 +262,12 @@ public final class AssignmentScenarios implements AutoCloseable {
     }
 
     private List<String> failingCalls() throws InterruptedException {
-        try (TenureClient hasty =
+        try (TenureClient shortTimeoutClient =
                 TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(CALL_TIMEOUT))) {
             long started = System.nanoTime();
-            CompletableFuture<?> write = hasty.setAsync("nobody", "hears");
+            CompletableFuture<?> write = shortTimeoutClient.setAsync("nobody", "hears");
             CompletableFuture<?> read =
-                    hasty.getAsync(written.keySet().iterator().next());
+                    shortTimeoutClient.getAsync(written.keySet().iterator().next());
             CompletableFuture<Void> both = CompletableFuture.allOf(write, read);
             Await.await(
                     CALL_TIMEOUT.plus(SLACK),
@@ -286,18 +291,18 @@ public final class AssignmentScenarios implements AutoCloseable {
 
     // ------------------------------------------------------------------ steps
 
-    /** Starts what is down and waits until all nodes have the same log. */
+    /** Restarts the stopped nodes, and waits until all nodes have the same log. */
     private Leader allUp() throws IOException, InterruptedException {
         for (int id : cluster.ids()) {
             if (!cluster.isRunning(id)) {
                 cluster.start(id);
             }
         }
-        cluster.awaitLeader(patience);
-        // Commits, so that nothing older is under way any more.
+        cluster.awaitLeader(timeout);
+        // Once this write is committed, no earlier entry is still in flight.
         write("up", 1);
-        cluster.awaitEqual(patience);
-        return cluster.awaitLeader(patience);
+        cluster.awaitEqual(timeout);
+        return cluster.awaitLeader(timeout);
     }
 
     private List<Integer> others(int than, int count) {
@@ -323,7 +328,7 @@ public final class AssignmentScenarios implements AutoCloseable {
         });
     }
 
-    /** All that was acknowledged stands in every log, in this order, once, and no other write or read does. */
+    /** Checks that every log contains exactly the acknowledged writes, in order, apart from NO-OPs. */
     private void verifyLogs() throws IOException {
         List<String> expected = written.entrySet().stream()
                 .map(pair -> "SET " + pair.getKey() + " " + pair.getValue())
@@ -340,7 +345,7 @@ public final class AssignmentScenarios implements AutoCloseable {
     private void awaitLogs(Predicate<List<String>> condition, String what) throws InterruptedException {
         for (int id : cluster.ids()) {
             Await.await(
-                    patience,
+                    timeout,
                     () -> condition.test(lines(id)) ? Boolean.TRUE : null,
                     () -> what + " in logs.txt of node " + id + ". " + cluster.describe());
         }
@@ -357,7 +362,7 @@ public final class AssignmentScenarios implements AutoCloseable {
     private List<String> commits(DumpWatch dump, int id, Map<String, String> pairs, boolean leader)
             throws InterruptedException {
         return dump.await(
-                patience,
+                timeout,
                 pairs.entrySet().stream()
                         .map(pair -> "Node " + id + (leader ? " (leader)" : "") + " committed the entry SET "
                                 + pair.getKey() + " " + pair.getValue() + " to the state machine"
@@ -371,9 +376,9 @@ public final class AssignmentScenarios implements AutoCloseable {
                 .count();
     }
 
-    private static void check(boolean condition, String otherwise) {
+    private static void check(boolean condition, String message) {
         if (!condition) {
-            throw new IllegalStateException(otherwise);
+            throw new IllegalStateException(message);
         }
     }
 

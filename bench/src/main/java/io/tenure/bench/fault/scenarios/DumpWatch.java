@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 
 /** The statements that a node adds to its dump.txt from some moment on. */
 final class DumpWatch {
-    private static final Pattern OF_OFFICE = Pattern.compile("(?i)election|became|stepping|vote|old leader|NO-OP");
+    private static final Pattern LEADERSHIP_LINE =
+            Pattern.compile("(?i)election|became|stepping|vote|old leader|NO-OP");
 
     private final ProcessCluster cluster;
     private final int id;
@@ -39,23 +40,23 @@ final class DumpWatch {
         }
     }
 
-    /** What was added so far. */
+    /** Returns the lines that have been added so far. */
     List<String> lines() {
         List<String> all = all();
         return all.subList(Math.min(skip, all.size()), all.size());
     }
 
     /**
-     * Waits until these statements stand there in this order, whatever may stand between them.
-     *
-     * @return lines of evidence
+     * Waits until these statements appear in this order, possibly with others between them. Returns them for the
+     * report.
      */
-    List<String> await(Duration patience, String... statements) throws InterruptedException {
+    List<String> await(Duration timeout, String... statements) throws InterruptedException {
         Await.await(
-                patience,
+                timeout,
                 () -> missing(statements) == null ? Boolean.TRUE : null,
-                () -> "\"" + missing(statements) + "\" in dump.txt of node " + id + ", which tells of its office: "
-                        + lines().stream().filter(OF_OFFICE.asPredicate()).toList() + cluster.describe());
+                () -> "\"" + missing(statements) + "\" in dump.txt of node " + id
+                        + ", whose lines about leadership are: "
+                        + lines().stream().filter(LEADERSHIP_LINE.asPredicate()).toList() + cluster.describe());
         List<String> evidence = new ArrayList<>();
         for (String statement : statements) {
             evidence.add("node " + id + " dump.txt: " + statement);
@@ -63,7 +64,7 @@ final class DumpWatch {
         return evidence;
     }
 
-    /** The first of the statements that does not follow those before it; null if all do. */
+    /** Returns the first statement that has not appeared in order, or null if all have. */
     private String missing(String... statements) {
         int found = 0;
         for (String line : lines()) {

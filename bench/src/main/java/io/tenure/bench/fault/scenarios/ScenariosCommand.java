@@ -18,17 +18,14 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts five node processes and plays the six scenarios of the assignment: nodes are killed and started again,"
-                    + " and logs.txt and dump.txt must say what they should. Prints PASS or FAIL of each, with what the"
-                    + " files say.",
-            "Exit code 1 if one fails; the data then stays."
+            "Starts five nodes and runs the six scenarios of the course assignment, which kill and"
+                    + " restart nodes. Prints PASS or FAIL for each, with evidence from logs.txt and dump.txt.",
+            "The exit code is 1 if a check fails, and the data is then kept."
         })
 public final class ScenariosCommand implements Callable<Integer> {
-    /** By which timing. */
+    /** Selects one of the constants of {@link ScenarioTiming}. */
     enum Profile {
-        /** That of the assignment. */
         ASSIGNMENT,
-        /** That of the tests. */
         SHORT
     }
 
@@ -42,12 +39,12 @@ public final class ScenariosCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Timing timing = profile == Profile.ASSIGNMENT ? Timing.ASSIGNMENT : Timing.SHORT;
+        ScenarioTiming timing = profile == Profile.ASSIGNMENT ? ScenarioTiming.ASSIGNMENT : ScenarioTiming.SHORT;
         ClusterPlan plan = options.plan("scenarios", AssignmentScenarios.NODES, timing.settings());
         int failed = 0;
         try (ProcessCluster cluster = new ProcessCluster(plan);
                 AssignmentScenarios scenarios = new AssignmentScenarios(cluster, timing)) {
-            for (Scenario scenario : scenarios.all()) {
+            for (AssignmentScenario scenario : scenarios.all()) {
                 failed += passes(scenario) ? 0 : 1;
             }
         }
@@ -60,12 +57,12 @@ public final class ScenariosCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static boolean passes(Scenario scenario) throws IOException, InterruptedException {
+    private static boolean passes(AssignmentScenario scenario) throws IOException, InterruptedException {
         long start = System.nanoTime();
         List<String> lines;
         boolean passed;
         try {
-            lines = scenario.play().run();
+            lines = scenario.steps().run();
             passed = true;
         } catch (IllegalStateException | TenureException e) {
             lines = e.getMessage().lines().toList();

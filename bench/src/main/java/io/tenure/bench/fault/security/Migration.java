@@ -2,16 +2,19 @@ package io.tenure.bench.fault.security;
 
 import io.tenure.bench.fault.members.LoadedCluster;
 import io.tenure.bench.process.AllPorts;
+import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterCertificates;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.NodeOutput;
 import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.process.Transfers;
 import io.tenure.client.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Follows "Secure a running cluster" and "Change the CA" of docs/security.md, on a cluster under load. */
@@ -28,9 +31,9 @@ final class Migration {
     private Credentials user = Credentials.NONE;
 
     /**
-     * What to run.
+     * The configuration of a run.
      *
-     * @param firstNodeJar the program that the nodes run until the stage "accept"
+     * @param firstNodeJar the jar that the nodes run until the stage "accept"
      * @param stepSeconds how long the load runs after each step
      */
     record Plan(ClusterPlan cluster, Path firstNodeJar, double writesPerSecond, double stepSeconds) {}
@@ -57,7 +60,7 @@ final class Migration {
         this.progress = progress;
     }
 
-    /** Returns what is wrong. */
+    /** Returns the violations. */
     static List<String> run(Plan plan, Consumer<String> progress) throws IOException, InterruptedException {
         ClusterCertificates certificates = new ClusterCertificates(plan.cluster());
         Path newCertificates = certificates.issue("new-certs");
@@ -87,8 +90,9 @@ final class Migration {
         loaded.moveLoad(user);
         endStep("the move of the clients to TLS and a token");
         for (int id : cluster.ids()) {
-            loaded.await(
-                    "node " + id + " to count no plaintext connection", () -> hasNumber(id, "plaintextConnections", 0));
+            cluster.await(
+                    "node " + id + " to count no plaintext connection",
+                    () -> cluster.metric(id, "plaintextConnections").equals(Optional.of(0L)));
         }
         restartIn("require");
     }
@@ -119,13 +123,13 @@ final class Migration {
         for (int id : cluster.ids()) {
             NodeOutput output = NodeOutput.fromNow(cluster, id);
             replacement.apply(id);
-            loaded.await("node " + id + " to reload its files", () -> output.says("reloaded the certificates"));
+            cluster.await("node " + id + " to reload its files", () -> output.hasLine("reloaded the certificates"));
             loaded.awaitWrites(plan.stepSeconds() / cluster.ids().size());
         }
         // Open connections prove nothing about the new files, so the load must follow the leader to another node.
         List<Integer> ids = cluster.ids();
-        int leader = cluster.awaitLeader(LoadedCluster.PATIENCE).id();
-        loaded.operator().transfer(ids.get((ids.indexOf(leader) + 1) % ids.size()));
+        int leader = cluster.awaitLeader(Await.TIMEOUT).id();
+        Transfers.retry(() -> loaded.operator().transfer(ids.get((ids.indexOf(leader) + 1) % ids.size())));
         endStep(step);
     }
 
@@ -133,7 +137,7 @@ final class Migration {
         redis.connect(ports.redis(loaded.leaderLast().get(0)), user);
         loaded.awaitWrites(plan.stepSeconds());
         progress.accept("after " + step + ": term "
-                + cluster.awaitLeader(LoadedCluster.PATIENCE).term() + ", the longest wait of a write was "
+                + cluster.awaitLeader(Await.TIMEOUT).term() + ", the longest wait of a write was "
                 + loaded.takeLongestWait().toMillis() + " ms");
     }
 
@@ -142,11 +146,5 @@ final class Migration {
                 .filter(other -> other != id)
                 .findFirst()
                 .orElseThrow();
-    }
-
-    private boolean hasNumber(int id, String name, long value) {
-        return cluster.report(id).stream()
-                .flatMap(status -> status.getNumbersList().stream())
-                .anyMatch(number -> number.getName().equals(name) && number.getValue() == value);
     }
 }

@@ -1,6 +1,7 @@
 package io.tenure.bench.fault.security;
 
 import io.tenure.bench.fault.members.LoadedCluster;
+import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterCertificates;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.ProcessCluster;
@@ -22,7 +23,7 @@ final class Reconnects {
 
     private Reconnects() {}
 
-    /** Returns what is wrong. */
+    /** Returns the violations. */
     static List<String> run(ClusterPlan plan, int clients, int rounds, Consumer<String> progress)
             throws IOException, InterruptedException {
         ClusterCertificates certificates = new ClusterCertificates(plan);
@@ -33,11 +34,11 @@ final class Reconnects {
                 loaded.awaitWrites(SETTLE_SECONDS);
                 List<String> problems = new ArrayList<>();
                 for (int round = 1; round <= rounds; round++) {
-                    ProcessCluster.Leader before = cluster.awaitLeader(LoadedCluster.PATIENCE);
+                    ProcessCluster.Leader before = cluster.awaitLeader(Await.TIMEOUT);
                     loaded.takeLongestWait();
                     Duration took = connectAtOnce(cluster.address(before.id()), user, clients, problems);
                     loaded.awaitWrites(SETTLE_SECONDS);
-                    long term = cluster.awaitLeader(LoadedCluster.PATIENCE).term();
+                    long term = cluster.awaitLeader(Await.TIMEOUT).term();
                     progress.accept("round " + round + ": " + clients + " clients took " + took.toMillis()
                             + " ms, term " + term + ", the longest wait of a write was "
                             + loaded.takeLongestWait().toMillis() + " ms");
@@ -54,8 +55,7 @@ final class Reconnects {
     /** Returns how long it took until each client had read a key. */
     private static Duration connectAtOnce(String address, Credentials user, int count, List<String> problems) {
         List<TenureClient> clients = new ArrayList<>();
-        try (TenureClient first =
-                TenureClient.connect(ClientOptions.of(address).withTimeout(LoadedCluster.PATIENCE), user)) {
+        try (TenureClient first = TenureClient.connect(ClientOptions.of(address).withTimeout(Await.TIMEOUT), user)) {
             // A client connects as soon as its thread is free. All are created in a callback on that thread, so they
             // begin together.
             long startNanos = first.getAsync(LoadedCluster.KEY_PREFIX)

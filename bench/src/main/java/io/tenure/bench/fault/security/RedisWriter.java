@@ -1,7 +1,7 @@
 package io.tenure.bench.fault.security;
 
 import io.tenure.api.redis.RespClient;
-import io.tenure.bench.fault.members.LoadedCluster;
+import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterCertificates;
 import io.tenure.client.security.Credentials;
 import java.io.IOException;
@@ -36,7 +36,7 @@ final class RedisWriter implements AutoCloseable {
         this.port = port;
         Socket socket = ClusterCertificates.sockets(credentials).createSocket("127.0.0.1", port);
         client = new RespClient(socket);
-        socket.setSoTimeout((int) LoadedCluster.PATIENCE.toMillis());
+        socket.setSoTimeout((int) Await.TIMEOUT.toMillis());
         if (credentials.tokenFile().isPresent()) {
             String token = Files.readString(credentials.tokenFile().get()).strip();
             expect("+OK", "AUTH", ClusterCertificates.USER, token);

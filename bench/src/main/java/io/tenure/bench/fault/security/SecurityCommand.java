@@ -105,14 +105,7 @@ public final class SecurityCommand implements Callable<Integer> {
         } catch (IllegalStateException | TenureException | CompletionException e) {
             problems = List.of(e.getMessage());
         }
-        if (!problems.isEmpty()) {
-            problems.forEach(problem -> System.out.println("FAILED: " + problem));
-            System.out.println("The data stays in " + plan.folder());
-            return 1;
-        }
-        System.out.println("PASSED: " + check.success + ".");
-        options.deleteIfTemporary(plan.folder());
-        return 0;
+        return options.finish(plan.folder(), "FAILED", problems, "PASSED: " + check.success + ".");
     }
 
     private void checkOptions() {

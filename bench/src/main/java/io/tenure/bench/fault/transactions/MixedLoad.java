@@ -29,7 +29,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Loads side by side, on keys of their own: a counter, two locks, two keys that change together, and deletes and compare-and-set on a few keys; and watchers of them all. One thread controls it.
+ * Runs several loads concurrently on separate keys: a counter, two locks, two keys that change together, deletes and
+ * compare-and-set, and watchers of all these keys. One thread controls it.
  */
 public final class MixedLoad implements AutoCloseable {
     private static final String PREFIX = "tx-";
@@ -38,105 +39,106 @@ public final class MixedLoad implements AutoCloseable {
     private static final int READERS = 8;
     private static final int LEASE_READERS = 2;
     private static final int REGISTERS = 3;
-    /** A reader whose node is gone waits no longer, and comes back soon after it. */
+    /** The timeout is short, so that a reader resumes soon after its node has restarted. */
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration AFTER_REFUSAL = Duration.ofMillis(10);
 
     private final ProcessCluster cluster;
     private final Duration pause;
-    private final Duration patience;
+    private final Duration timeout;
     private final Violations violations = new Violations();
-    private final Counter counter = new Counter(PREFIX + "counter", violations);
+    private final CounterLoad counter = new CounterLoad(PREFIX + "counter", violations);
     private final Register lock = new Register(PREFIX + "lock", violations);
     private final List<Register> registers = new ArrayList<>();
-    private final Twins twins;
-    private final Fencing fencing = new Fencing(PREFIX, violations);
+    private final PairedCounters pair;
+    private final FencedLockLoad fencing = new FencedLockLoad(PREFIX, violations);
     private final List<TenureClient> writers = new ArrayList<>();
     private final Map<Integer, TenureClient> readers = new ConcurrentHashMap<>();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopping;
     /** Null before the start. */
-    private Following following;
+    private WatchLoad watches;
 
     private interface Turn {
         void take() throws InterruptedException;
     }
 
     /**
-     * Prepares.
+     * Creates the loads without starting them.
      *
-     * @param pause of each thread between two turns, on average
-     * @param patience with the cluster, at the start and at the end
+     * @param pause the mean pause of each thread between two operations
+     * @param timeout the timeout of each wait for the cluster
      */
-    public MixedLoad(ProcessCluster cluster, Duration pause, Duration patience) {
+    public MixedLoad(ProcessCluster cluster, Duration pause, Duration timeout) {
         this.cluster = cluster;
         this.pause = pause;
-        this.patience = patience;
-        twins = new Twins(PREFIX, violations);
+        this.timeout = timeout;
+        pair = new PairedCounters(PREFIX, violations);
         for (int i = 0; i < REGISTERS; i++) {
             registers.add(new Register(PREFIX + "key" + i, violations));
         }
     }
 
     /**
-     * Has the cluster switch formats, and begins. All nodes must be running.
+     * Triggers the format upgrade, and starts the loads. All nodes must be running.
      *
-     * @param writing how the clients that write reach them; it is asked again for each new client
+     * @param writing supplies the options of each new client that writes
      */
     public void start(Supplier<ClientOptions> writing) throws InterruptedException {
         for (int i = 0; i < CLIENTS; i++) {
             TenureClient client = TenureClient.connect(writing.get());
             writers.add(client);
-            // A client that knows the ids of all nodes follows no hint to an address that leads past a relay.
+            // A client that knows the IDs of all nodes ignores the addresses in redirects, which would bypass the
+            // relays.
             await(
-                    "an answer of every node",
+                    "a response from every node",
                     () -> client.status().nodes().stream()
                             .allMatch(node -> node.report().isPresent()));
         }
-        await("the format upgrade", this::takesTransactions);
-        following = new Following(PREFIX, cluster, writers.get(0), violations);
+        await("the format upgrade", this::acceptsTransactions);
+        watches = new WatchLoad(PREFIX, cluster, writers.get(0), violations);
         for (int i = 0; i < ADDERS; i++) {
             TenureClient client = writers.get(i % CLIENTS);
             repeat("adder", () -> counter.add(client, List.of()));
         }
-        Locking locking = new Locking(lock, violations);
+        LockLoad locking = new LockLoad(lock, violations);
         for (int i = 0; i < CLIENTS; i++) {
             int owner = i;
             TenureClient client = writers.get(i);
             repeat("locker", () -> locking.tryOnce(client, owner));
-            repeat("raiser", () -> twins.raise(client));
+            repeat("raiser", () -> pair.increment(client));
             repeat(
                     "changer",
                     () -> registers
                             .get(ThreadLocalRandom.current().nextInt(REGISTERS))
-                            .askAnything(client));
+                            .sendRandom(client));
         }
         startReaders();
         for (TenureClient client : writers.subList(0, 2)) {
             repeat("owner", () -> fencing.own(writing.get(), client));
         }
-        repeat("watcher", () -> following.watch(this::readerAt));
-        repeat("viewer", following::compareView);
+        repeat("watcher", () -> watches.watch(this::readerAt));
+        repeat("viewer", watches::compareView);
     }
 
-    private boolean takesTransactions() {
+    private boolean acceptsTransactions() {
         try {
             return writers.get(0).add(PREFIX + "begun", 1).held();
         } catch (InvalidRequestException | NotDoneException | OutcomeUnknownException e) {
-            return false; // The leader has not yet heard what every node can do.
+            return false; // The leader does not know yet which formats the other nodes support.
         }
     }
 
     private void startReaders() {
         for (TenureClient client : writers.subList(0, LEASE_READERS)) {
-            repeat("reader", () -> twins.look(client, ReadOptions.of(ReadMode.LEASE)));
+            repeat("reader", () -> pair.readAndCheck(client, ReadOptions.of(ReadMode.LEASE)));
         }
         for (int i = 0; i < Math.max(READERS - LEASE_READERS, cluster.ids().size()); i++) {
             int reader = i;
             repeat("reader", () -> {
                 List<Integer> ids = cluster.ids();
-                twins.look(readerAt(ids.get(reader % ids.size())), ReadOptions.of(ReadMode.FOLLOWER));
+                pair.readAndCheck(readerAt(ids.get(reader % ids.size())), ReadOptions.of(ReadMode.FOLLOWER));
             });
         }
     }
@@ -161,7 +163,7 @@ public final class MixedLoad implements AutoCloseable {
                 try {
                     turn.take();
                 } catch (NotDoneException e) {
-                    Await.pause(AFTER_REFUSAL); // Of a read: writes note their own.
+                    Await.pause(AFTER_REFUSAL); // A read was refused. Writes record their own failures.
                 }
                 Await.pause(Duration.ofNanos(ThreadLocalRandom.current().nextLong(2 * pause.toNanos() + 1)));
             }
@@ -174,13 +176,13 @@ public final class MixedLoad implements AutoCloseable {
     void awaitProgress() throws InterruptedException {
         long added = counter.done();
         long locked = lock.changes();
-        long raised = twins.counter().done();
+        long raised = pair.counter().done();
         long changed = changes();
         await("an addition", () -> counter.done() > added);
         await("a change of the lock", () -> lock.changes() > locked);
-        await("a transaction", () -> twins.counter().done() > raised);
+        await("a transaction", () -> pair.counter().done() > raised);
         await("a conditional write", () -> changes() > changed);
-        await("a read at every node", () -> cluster.ids().stream().allMatch(twins::wasReadAt));
+        await("a read at every node", () -> cluster.ids().stream().allMatch(pair::wasReadAt));
     }
 
     private long changes() {
@@ -189,12 +191,12 @@ public final class MixedLoad implements AutoCloseable {
 
     private void await(String what, BooleanSupplier condition) throws InterruptedException {
         Await.await(
-                patience,
+                timeout,
                 () -> (isViolated() || condition.getAsBoolean()) ? Boolean.TRUE : null,
                 () -> what + ". " + cluster.describe());
     }
 
-    Counter counter() {
+    CounterLoad counter() {
         return counter;
     }
 
@@ -202,7 +204,7 @@ public final class MixedLoad implements AutoCloseable {
         return !violations.list().isEmpty();
     }
 
-    /** Sees that all loads still get on, ends them, and reads the counters. */
+    /** Checks that all loads still make progress, stops them, and reads the counters. */
     public void stop() throws InterruptedException {
         try {
             awaitProgress();
@@ -215,25 +217,25 @@ public final class MixedLoad implements AutoCloseable {
         }
         try {
             counter.readTotal(writers.get(0));
-            twins.counter().readTotal(writers.get(0));
+            pair.counter().readTotal(writers.get(0));
             await("the expiry of the lock", () -> fencing.isFree(writers.get(0)));
-            following.finish();
+            watches.finish();
         } catch (NotDoneException | IllegalStateException e) {
             violations.add("the last state can't be read: " + e.getMessage());
         }
     }
 
     /**
-     * After the stop: all that {@link ClusterCheck} finds, and what is wrong with these loads.
+     * Returns the violations of these loads and of the {@link ClusterCheck}. Call this after {@link #stop}.
      *
-     * @param history of all that others wrote
+     * @param history the operations of all other clients
      */
     public List<String> problems(LogArchive archive, History history) throws IOException, InterruptedException {
-        Predicate<String> isOwnKey = key -> key.startsWith(PREFIX) || key.startsWith(Fencing.QUEUE_PREFIX);
-        return ClusterCheck.problems(cluster, archive, history, patience, isOwnKey, this::judge);
+        Predicate<String> isOwnKey = key -> key.startsWith(PREFIX) || key.startsWith(FencedLockLoad.QUEUE_PREFIX);
+        return ClusterCheck.problems(cluster, archive, history, timeout, isOwnKey, this::verify);
     }
 
-    private List<String> judge(LogText log) {
+    private List<String> verify(LogText log) {
         Map<String, List<Version>> versions = new HashMap<>();
         long index = log.firstIndex();
         for (String line : log.lines()) {
@@ -245,21 +247,21 @@ public final class MixedLoad implements AutoCloseable {
             }
             index++;
         }
-        counter.judge(versions);
-        lock.judge(versions);
-        twins.judge(versions);
-        fencing.judge(versions);
-        if (following != null) {
-            following.judge(versions);
+        counter.verify(versions);
+        lock.verify(versions);
+        pair.verify(versions);
+        fencing.verify(versions);
+        if (watches != null) {
+            watches.verify(versions);
         }
-        registers.forEach(register -> register.judge(versions));
+        registers.forEach(register -> register.verify(versions));
         return violations.list();
     }
 
-    /** After the stop: what was done, a line for each key. */
+    /** Returns a line of statistics for each key. Call this after {@link #stop}. */
     public List<String> summary() {
         List<String> lines = new ArrayList<>(
-                List.of(counter.summary(), lock.summary(), twins.summary(), fencing.summary(), following.summary()));
+                List.of(counter.summary(), lock.summary(), pair.summary(), fencing.summary(), watches.summary()));
         registers.forEach(register -> lines.add(register.summary()));
         return lines;
     }
@@ -267,8 +269,8 @@ public final class MixedLoad implements AutoCloseable {
     @Override
     public void close() {
         stopping = true;
-        if (following != null) {
-            following.close();
+        if (watches != null) {
+            watches.close();
         }
         writers.forEach(TenureClient::close);
         readers.values().forEach(TenureClient::close);

@@ -2,7 +2,7 @@ package io.tenure.bench.fault.transactions;
 
 import io.tenure.bench.check.Exchange;
 import io.tenure.bench.check.HistoryCheck;
-import io.tenure.bench.check.Request;
+import io.tenure.bench.check.KeyRequest;
 import io.tenure.bench.check.Version;
 import io.tenure.bench.check.Violations;
 import io.tenure.client.TenureClient;
@@ -15,76 +15,78 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** One key, and all that was asked of it. Thread-safe. */
+/** Sends requests for one key, and records their history. Thread-safe. */
 final class Register {
-    private static final List<Request.Guard> GUARDS = List.of(Request.Guard.values());
+    private static final List<KeyRequest.Guard> GUARDS = List.of(KeyRequest.Guard.values());
 
     private final String key;
     private final Violations violations;
     private final Queue<Exchange> history = new ConcurrentLinkedQueue<>();
     private final AtomicLong values = new AtomicLong();
     private final AtomicLong changes = new AtomicLong();
-    private volatile Version lastTold = Version.ABSENT;
+    private volatile Version lastObserved = Version.ABSENT;
 
     Register(String key, Violations violations) {
         this.key = key;
         this.violations = violations;
     }
 
-    /** One that was never set before. */
+    /** Returns a value that has never been used. */
     String newValue(String prefix) {
         return prefix + values.incrementAndGet();
     }
 
-    Exchange ask(TenureClient client, Request request) {
+    Exchange send(TenureClient client, KeyRequest request) {
         Exchange exchange = Exchange.of(client, key, request);
         history.add(exchange);
-        if (exchange.told() != null) {
-            lastTold = exchange.told().asTold();
+        if (exchange.observed() != null) {
+            lastObserved = exchange.observed().asObserved();
         }
-        if (exchange.answer() == Exchange.Answer.CHANGED) {
+        if (exchange.outcome() == Exchange.Outcome.CHANGED) {
             changes.incrementAndGet();
         }
         return exchange;
     }
 
-    /** Reads, sets or deletes, under any guard. Threads expect the same version, so they race for it. */
-    void askAnything(TenureClient client) {
+    /** Sends a random read, set or delete with a random guard. All threads expect the same version, so they race. */
+    void sendRandom(TenureClient client) {
         Random random = ThreadLocalRandom.current();
-        Version expected = lastTold;
-        Request.Guard guard = GUARDS.get(random.nextInt(GUARDS.size()));
-        if (guard == Request.Guard.VALUE && expected.value() == null) {
-            guard = Request.Guard.REVISION;
+        Version expected = lastObserved;
+        KeyRequest.Guard guard = GUARDS.get(random.nextInt(GUARDS.size()));
+        if (guard == KeyRequest.Guard.VALUE && expected.value() == null) {
+            guard = KeyRequest.Guard.REVISION;
         }
-        Request request = switch (random.nextInt(4)) {
-            case 0 -> Request.READ;
-            case 1 -> Request.delete(guard, expected);
-            default -> Request.set(newValue("v"), guard, expected);
+        KeyRequest request = switch (random.nextInt(4)) {
+            case 0 -> KeyRequest.READ;
+            case 1 -> KeyRequest.delete(guard, expected);
+            default -> KeyRequest.set(newValue("v"), guard, expected);
         };
-        ask(client, request);
+        send(client, request);
     }
 
     long changes() {
         return changes.get();
     }
 
-    void judge(Map<String, List<Version>> log) {
+    void verify(Map<String, List<Version>> log) {
         HistoryCheck.run(key, history, log.getOrDefault(key, List.of()), violations);
     }
 
     String summary() {
         return String.format(
                 Locale.ROOT,
-                "%s: %d requests, %d changed it, %d did not hold, %d refused, %d unknown",
+                "%s: %d requests, %d changed it, %d failed their condition, %d refused, %d unknown",
                 key,
                 history.size(),
                 changes(),
-                count(Exchange.Answer.DID_NOT_HOLD),
-                count(Exchange.Answer.NOT_DONE),
-                count(Exchange.Answer.UNKNOWN));
+                count(Exchange.Outcome.CONDITION_FAILED),
+                count(Exchange.Outcome.NOT_DONE),
+                count(Exchange.Outcome.UNKNOWN));
     }
 
-    private long count(Exchange.Answer answer) {
-        return history.stream().filter(exchange -> exchange.answer() == answer).count();
+    private long count(Exchange.Outcome outcome) {
+        return history.stream()
+                .filter(exchange -> exchange.outcome() == outcome)
+                .count();
     }
 }

@@ -398,7 +398,7 @@ public final class BigDataCommand implements Callable<Integer> {
         }
         ClusterPlan.CommandResult rejoin = processes.rejoin(follower);
         if (rejoin.exitCode() != 0) {
-            throw new IllegalStateException(String.join("; ", rejoin.said()));
+            throw new IllegalStateException(String.join("; ", rejoin.output()));
         }
         long begin = System.nanoTime();
         processes.start(follower);

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.builds;
 
-import io.tenure.bench.fault.failover.Outage;
+import io.tenure.bench.check.Outage;
 import io.tenure.bench.load.Latencies;
 import io.tenure.bench.load.Load;
 import io.tenure.bench.load.LoadPlan;

@@ -2,7 +2,7 @@ package io.tenure.bench.measure.compare;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tenure.bench.fault.failover.Outage;
+import io.tenure.bench.check.Outage;
 import io.tenure.bench.load.Latencies;
 import io.tenure.bench.load.Load;
 import io.tenure.bench.load.LoadPlan;

@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.JvmOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One fault of each group, on real processes that hold read leases, under load: no client is told anything but the truth. */
+/** Injects one fault of each group into real processes with read leases, under load, and checks all responses. */
 final class ChaosIT {
     private static final List<FaultKind> FAULTS = List.of(
             FaultKind.ISOLATE_LEADER,
@@ -29,13 +28,8 @@ final class ChaosIT {
 
     @Test
     void nothingAcknowledgedIsLost() throws Exception {
-        ClusterPlan cluster = new ClusterPlan(
-                        3,
-                        ClusterPlan.nodeJarOfThisBuild(),
-                        folder,
-                        List.of("profile: lan", "limits: {segmentBytes: 64 KiB, " + ChaosCluster.QUOTA + "}"),
-                        JvmOptions.SHORT_LIVED)
-                .withJvmOption(ClassArchive.NODE.option());
+        ClusterPlan cluster = ClassArchive.plan(
+                3, folder, List.of("profile: lan", "limits: {segmentBytes: 64 KiB, " + ChaosCluster.QUOTA + "}"));
         ChaosPlan plan = new ChaosPlan(
                 Duration.ofSeconds(20), FAULTS.size(), 1, FAULTS, Duration.ofMillis(350), 20, 400, 4, 1000, true, true);
         try (ChaosCluster chaos = new ChaosCluster(cluster, 1, false, true, ChaosSetup.LAN)) {

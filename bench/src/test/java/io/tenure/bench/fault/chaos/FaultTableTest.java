@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class FaultTableTest {
     @Test
-    void aKindShowsItsWorst() {
+    void eachRowShowsTheWorstValuesOfItsFault() {
         FaultTable table = new FaultTable();
         table.add(FaultKind.SLOW_LINKS, 300, 20_000_000, 90_000_000);
         table.add(FaultKind.KILL_LEADER, 700, 650_000_000, 420_999_999);
@@ -27,7 +27,7 @@ final class FaultTableTest {
     }
 
     @Test
-    void kindsAreKnownByTheirLabels() {
+    void faultsAreParsedFromTheirLabels() {
         assertThat(FaultKind.parse("slow-links, kill-two,slow-links"))
                 .containsExactly(FaultKind.SLOW_LINKS, FaultKind.KILL_TWO);
         assertThat(FaultKind.parse(FaultKind.labels())).containsExactly(FaultKind.values());

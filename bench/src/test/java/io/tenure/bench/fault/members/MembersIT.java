@@ -8,7 +8,6 @@ import io.tenure.bench.fault.members.Crashes.Step;
 import io.tenure.bench.fault.members.Crashes.Victim;
 import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.JvmOptions;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -45,7 +44,6 @@ final class MembersIT {
     }
 
     private ClusterPlan plan(int nodes, List<String> settings) throws Exception {
-        return new ClusterPlan(nodes, ClusterPlan.nodeJarOfThisBuild(), folder, settings, JvmOptions.SHORT_LIVED)
-                .withJvmOption(ClassArchive.NODE.option());
+        return ClassArchive.plan(nodes, folder, settings);
     }
 }

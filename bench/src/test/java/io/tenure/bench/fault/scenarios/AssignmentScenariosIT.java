@@ -3,8 +3,6 @@ package io.tenure.bench.fault.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.bench.process.ClassArchive;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.JvmOptions;
 import io.tenure.bench.process.ProcessCluster;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -24,17 +22,12 @@ final class AssignmentScenariosIT {
 
     @BeforeEach
     void prepare() throws Exception {
-        cluster = new ProcessCluster(new ClusterPlan(
-                        AssignmentScenarios.NODES,
-                        ClusterPlan.nodeJarOfThisBuild(),
-                        folder,
-                        Timing.SHORT.settings(),
-                        JvmOptions.SHORT_LIVED)
-                .withJvmOption(ClassArchive.NODE.option()));
-        scenarios = new AssignmentScenarios(cluster, Timing.SHORT);
+        cluster = new ProcessCluster(
+                ClassArchive.plan(AssignmentScenarios.NODES, folder, ScenarioTiming.SHORT.settings()));
+        scenarios = new AssignmentScenarios(cluster, ScenarioTiming.SHORT);
     }
 
-    /** After the last of them. */
+    /** Runs once, after the last dynamic test. */
     @AfterEach
     void close() {
         scenarios.close();
@@ -43,11 +36,10 @@ final class AssignmentScenariosIT {
 
     @TestFactory
     Stream<DynamicTest> scenarios() {
-        return scenarios.all().stream()
-                .map(scenario -> DynamicTest.dynamicTest(scenario.title(), () -> play(scenario)));
+        return scenarios.all().stream().map(scenario -> DynamicTest.dynamicTest(scenario.title(), () -> run(scenario)));
     }
 
-    private static void play(Scenario scenario) throws Exception {
-        assertThat(scenario.play().run()).as("what the files say").isNotEmpty();
+    private static void run(AssignmentScenario scenario) throws Exception {
+        assertThat(scenario.steps().run()).as("evidence from the nodes' files").isNotEmpty();
     }
 }

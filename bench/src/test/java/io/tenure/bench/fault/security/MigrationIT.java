@@ -12,8 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class MigrationIT {
     @Test
     void noOperationFailsWhileTheClusterMovesToTlsAndChangesItsCa(@TempDir Path folder) throws Exception {
-        ClusterPlan plan = ClusterPlan.of(3, ClusterPlan.nodeJarOfThisBuild(), folder, "geo")
-                .withJvmOption(ClassArchive.NODE.option());
+        ClusterPlan plan = ClassArchive.plan(3, folder, "geo");
 
         assertThat(Migration.run(new Migration.Plan(plan, plan.nodeJar(), 100, 0.1), line -> {}))
                 .isEmpty();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.JvmOptions;
 import io.tenure.bench.process.NodeProcess;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.client.ClientOptions;
@@ -16,7 +15,6 @@ import io.tenure.client.recipes.KeepAlive;
 import io.tenure.client.recipes.Registry;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -24,9 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every recipe in a process of its own, through the death of a leader and a pause beyond the time to live. */
+/** Runs all recipes in a separate process, through a leader crash and a pause that exceeds their TTL. */
 final class RecipesIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
     private Path folder;
@@ -34,17 +31,15 @@ final class RecipesIT {
     private NodeProcess application;
 
     @Test
-    void aFailoverCostsNothingAndWhoWasPausedIsRefused() throws Exception {
-        ClusterPlan plan = new ClusterPlan(
-                        3, ClusterPlan.nodeJarOfThisBuild(), folder, List.of("profile: lan"), JvmOptions.SHORT_LIVED)
-                .withJvmOption(ClassArchive.NODE.option());
+    void locksSurviveAFailoverAndAPausedOwnerIsFenced() throws Exception {
+        ClusterPlan plan = ClassArchive.plan(3, folder, List.of("profile: lan"));
         try (ProcessCluster cluster = new ProcessCluster(plan);
                 TenureClient client = TenureClient.connect(
-                        ClientOptions.of(cluster.addresses()).withTimeout(PATIENCE));
+                        ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT));
                 KeepAlive keepAlive = new KeepAlive(client, RecipesProcess.TIME_TO_LIVE)) {
             cluster.startAll();
             client.set("app/old", "1");
-            cluster.awaitEqual(PATIENCE);
+            cluster.awaitEqual(Await.TIMEOUT);
             application = new NodeProcess(
                     List.of(
                             Path.of(System.getProperty("java.home"), "bin", "java")
@@ -62,7 +57,7 @@ final class RecipesIT {
             assertThat(answer(client, "begin")).isEqualTo("true true true true {app/old=1}");
             long firstToken = client.getAll(List.of("lock")).get(0).revision();
 
-            cluster.kill(cluster.awaitLeader(PATIENCE).id());
+            cluster.kill(cluster.awaitLeader(Await.TIMEOUT).id());
             assertThat(lock.acquire(RecipesProcess.TIME_TO_LIVE)).isEmpty();
             client.set("app/order", "failover");
             assertThat(answer(client, "failover")).isEqualTo("true true true true {app/old=1, app/order=failover}");
@@ -70,7 +65,7 @@ final class RecipesIT {
             assertThat(registry.instances()).isEqualTo(Map.of("first", "here"));
 
             signal("-STOP");
-            assertThat(lock.acquire(PATIENCE).orElseThrow().token()).isGreaterThan(firstToken);
+            assertThat(lock.acquire(Await.TIMEOUT).orElseThrow().token()).isGreaterThan(firstToken);
             assertThat(election.campaign("second").isHeld()).isTrue();
             await(() -> registry.instances().isEmpty());
             client.delete("app/old");
@@ -101,10 +96,10 @@ final class RecipesIT {
     }
 
     private String answer(TenureClient client, String order) throws InterruptedException {
-        return Await.await(PATIENCE, () -> client.get("answer/" + order).orElse(null), application::lastWords);
+        return Await.await(Await.TIMEOUT, () -> client.get("answer/" + order).orElse(null), application::lastWords);
     }
 
     private void await(BooleanSupplier condition) throws InterruptedException {
-        Await.await(PATIENCE, () -> condition.getAsBoolean() ? Boolean.TRUE : null, application::lastWords);
+        Await.until(() -> condition.getAsBoolean(), application::lastWords);
     }
 }

@@ -20,7 +20,7 @@ public final class RecipesProcess {
 
     private RecipesProcess() {}
 
-    /** Takes the addresses of a cluster. */
+    /** The only argument is the list of the cluster's addresses. */
     public static void main(String[] args) throws InterruptedException {
         BlockingQueue<String> orders = new LinkedBlockingQueue<>();
         try (TenureClient client =
@@ -34,7 +34,7 @@ public final class RecipesProcess {
                                 .forEach(change -> orders.add(change.value())))) {
             HeldKey lock =
                     new FencedLock(keepAlive, "lock", "first").tryAcquire().orElseThrow();
-            HeldKey office = new Election(keepAlive, "leader").campaign("first");
+            HeldKey leadership = new Election(keepAlive, "leader").campaign("first");
             Registry.Registration listed = new Registry(keepAlive, "instances/").register("first", "here");
             Counter counter = new Counter(client, "counter");
             long sum = 0;
@@ -46,8 +46,9 @@ public final class RecipesProcess {
                     client.set(
                             "answer/" + order,
                             lock.isHeld() + " "
-                                    + client.set("work", order, lock.guard()).held() + " " + office.isHeld() + " "
-                                    + client.set("work", order, office.guard()).held() + " "
+                                    + client.set("work", order, lock.guard()).held() + " " + leadership.isHeld() + " "
+                                    + client.set("work", order, leadership.guard())
+                                            .held() + " "
                                     + view.snapshot().values());
                 }
             }

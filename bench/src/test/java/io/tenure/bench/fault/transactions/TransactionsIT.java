@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.JvmOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,16 +14,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** One round of {@code bench.jar transactions}. */
 final class TransactionsIT {
     @Test
-    void clientsAreToldTheTruthThoughAnswersAndALeaderAreLost(@TempDir Path folder) throws Exception {
-        List<String> settings = new ArrayList<>(Trial.SETTINGS);
+    void resultsAreCorrectDespiteLostResponsesAndALeaderCrash(@TempDir Path folder) throws Exception {
+        List<String> settings = new ArrayList<>(TransactionsRun.SETTINGS);
         settings.add("profile: lan");
-        ClusterPlan plan = new ClusterPlan(
-                        3, ClusterPlan.nodeJarOfThisBuild(), folder, settings, JvmOptions.SHORT_LIVED)
-                .withJvmOption(ClassArchive.NODE.option());
-        List<String> said = new ArrayList<>();
-        assertThat(Trial.run(plan, new Trial.Goal(200, 1, Duration.ZERO), said::add))
+        ClusterPlan plan = ClassArchive.plan(3, folder, settings);
+        List<String> output = new ArrayList<>();
+        assertThat(TransactionsRun.run(plan, new TransactionsRun.Goal(200, 1, Duration.ZERO), output::add))
                 .isEmpty();
-        assertThat(String.join("\n", said))
+        assertThat(String.join("\n", output))
                 .contains("1 leaders killed")
                 .containsPattern("tx-counter: (\\d{3,}) additions, 0 refused, 0 unknown; total \\1\n");
     }

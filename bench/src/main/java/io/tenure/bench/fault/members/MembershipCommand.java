@@ -1,0 +1,160 @@
+package io.tenure.bench.fault.members;
+
+import io.tenure.bench.check.ClusterCheck;
+import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.process.JvmOptions;
+import io.tenure.bench.process.ProcessOptions;
+import io.tenure.client.TenureException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code bench.jar members}. */
+@Command(
+        name = "members",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Changes the members of its own cluster under load. Then it checks that the history is linearizable, and that each acknowledged write is in the log once.",
+            "resize: goes from 1 to 3 to 5 to 3 members, and replaces each, the leader last. No operation may fail, and no write may wait longer than in a rolling restart.",
+            "crashes: kills the leader, the new node or all nodes at each step of a replacement.",
+            "upgrades: upgrades a cluster of an older release, rolls it back, grows it, and replaces a member that died before the upgrade.",
+            "The exit code is 1 if a check fails, and the data is then kept. It is 2 if the command could not run."
+        },
+        exitCodeOnExecutionException = 2)
+public final class MembershipCommand implements Callable<Integer> {
+    private static final double SETTLE_SECONDS = 3;
+
+    private enum Check {
+        RESIZE,
+        CRASHES,
+        UPGRADES
+    }
+
+    @Parameters(paramLabel = "CHECK", description = "resize, crashes or upgrades")
+    private Check check;
+
+    @Option(names = "--rate", paramLabel = "R", description = "resize: writes per second (${DEFAULT-VALUE})")
+    private double rate = 5_000;
+
+    @Option(names = "--victims", split = ",", paramLabel = "WHO", description = "crashes: leader, new_node, all (each)")
+    private List<Crashes.Victim> victims = List.of(Crashes.Victim.values());
+
+    @Option(names = "--replaced", split = ",", paramLabel = "WHO", description = "crashes: follower, leader (each)")
+    private List<Crashes.Replaced> replaced = List.of(Crashes.Replaced.values());
+
+    @Option(
+            names = "--old-build",
+            paramLabel = "DIR",
+            description = "upgrades: a built checkout of an older release that reads format 2")
+    private Path oldBuild;
+
+    @Option(names = "--short", description = "upgrades: only one upgrade and rollback, from 0.2.0 or later")
+    private boolean isShort;
+
+    @Mixin
+    private ProcessOptions options;
+
+    private final List<String> problems = new ArrayList<>();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (!(rate >= 1)) {
+            throw options.usageError("--rate must be at least 1");
+        }
+        if ((check == Check.UPGRADES) != (oldBuild != null)) {
+            throw options.usageError("upgrades needs --old-build, and the other checks do not take it");
+        }
+        if (isShort && check != Check.UPGRADES) {
+            throw options.usageError("only upgrades takes --short");
+        }
+        Path oldNodeJar = oldJar("node/target/node.jar");
+        Path oldKvJar = oldJar("client/target/kv.jar");
+        // The figures of resize should be those of deployed nodes. At most five run at once.
+        ClusterPlan plan = options.plan(
+                "members",
+                3,
+                Upgrades.SETTINGS,
+                check == Check.RESIZE ? JvmOptions.deployed(5) : JvmOptions.SHORT_LIVED);
+        try {
+            switch (check) {
+                case RESIZE -> resize(plan);
+                case CRASHES -> crashes(plan);
+                case UPGRADES -> upgrades(plan, oldNodeJar, oldKvJar);
+            }
+        } catch (IllegalStateException | TenureException e) {
+            problems.add(e.getMessage());
+        }
+        return options.finish(plan.folder(), "VIOLATION", problems, "0 violations: " + ClusterCheck.PASSED);
+    }
+
+    /** Null without {@code --old-build}. */
+    private Path oldJar(String name) {
+        Path jar = oldBuild == null ? null : oldBuild.resolve(name);
+        if (jar != null && !Files.isRegularFile(jar)) {
+            throw options.usageError(jar + " is missing; build that checkout with: mvn package -DskipTests");
+        }
+        return jar;
+    }
+
+    private void resize(ClusterPlan plan) throws IOException, InterruptedException {
+        ProcessOptions.warnIfInMemory(plan);
+        Resizing.Result result = Resizing.run(
+                part(plan, "resize", 1, plan.nodeJar(), Resizing.SETTINGS), rate, SETTLE_SECONDS, System.out::println);
+        System.out.printf(
+                Locale.ROOT,
+                "The longest wait of a write was %.1f ms in the membership changes, and %.1f ms in the rolling restart.%n",
+                result.inChanges().toNanos() / 1e6,
+                result.inRestart().toNanos() / 1e6);
+        problems.addAll(result.problems());
+        if (result.inChanges().compareTo(result.inRestart()) > 0) {
+            problems.add("a write waited longer in a membership change than in the rolling restart");
+        }
+    }
+
+    private void crashes(ClusterPlan plan) throws IOException, InterruptedException {
+        for (Crashes.Replaced whom : replaced) {
+            for (Crashes.Victim victim : victims) {
+                List<Crashes.Case> cases = new ArrayList<>();
+                for (Crashes.Step step : Crashes.Step.values()) {
+                    cases.add(new Crashes.Case(step, victim, whom));
+                }
+                String name = ("replace-" + whom + "-kill-" + victim).toLowerCase(Locale.ROOT);
+                problems.addAll(
+                        Crashes.run(part(plan, name, 3, plan.nodeJar(), Crashes.SETTINGS), cases, System.out::println));
+            }
+        }
+    }
+
+    private void upgrades(ClusterPlan plan, Path oldNodeJar, Path oldKvJar) throws IOException, InterruptedException {
+        if (isShort) {
+            ClusterPlan older = part(plan, "format-3", 3, oldNodeJar, plan.settings());
+            problems.addAll(Upgrades.upgradeAndRollBack(older, plan, oldKvJar, System.out::println));
+            return;
+        }
+        problems.addAll(Upgrades.replaceDeadMember(
+                part(plan, "dead-member", 3, oldNodeJar, plan.settings()), plan, System.out::println));
+        for (int format = 1; format <= 2; format++) {
+            ClusterPlan older = part(plan, "format-" + format, 3, oldNodeJar, plan.settings());
+            problems.addAll(Upgrades.upgradeAndGrow(older, plan, oldKvJar, format == 2, System.out::println));
+        }
+    }
+
+    /** Prints a heading, and returns the plan of a cluster in its own subdirectory. */
+    private ClusterPlan part(ClusterPlan plan, String name, int nodes, Path nodeJar, List<String> settings) {
+        Path folder = plan.folder().resolve(name);
+        if (Files.exists(folder)) {
+            throw options.usageError(folder + " exists already; name another directory with --data");
+        }
+        System.out.println("== " + name);
+        return new ClusterPlan(nodes, nodeJar, folder, settings, plan.jvmOptions());
+    }
+}
