@@ -10,7 +10,7 @@
   <logger name="io.tenure.storage.repair.RepairStage" level="${test.log:-ERROR}"/>
   <logger name="io.tenure.replica.members.MemberPublisher" level="${test.log:-ERROR}"/>
   <logger name="io.tenure.storage.format.ConfigurationFile" level="${test.log:-ERROR}"/>
-  <logger name="io.tenure.replica.RaftAgent" level="${test.log:-ERROR}"/>
+  <logger name="io.tenure.replica.EventLog" level="${test.log:-ERROR}"/>
   <logger name="io.tenure.replica.ReplicaStorage" level="${test.log:-ERROR}"/>
   <logger name="io.tenure.replica.dump.DumpWriter" level="${test.log:-ERROR}"/>
   <logger name="io.tenure.storage.history" level="${test.log:-ERROR}"/>

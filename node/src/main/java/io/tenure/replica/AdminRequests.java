@@ -30,6 +30,11 @@ record AdminRequests(Raft raft, MemberRequests members, UserRequests users, Cons
                 : users.serve(call.ticket(), call.request().getUsers(), step);
     }
 
+    /** Proposes the changes that this node's settings ask for, if it leads. */
+    void applySettings(Consumer<Input> step) {
+        members.applySettings(step);
+    }
+
     private Response refuse(AdminCall call, Outcome outcome) {
         return new Reply(call.ticket(), outcome, raft.currentTerm(), raft.leader(), 0, 0, null);
     }

@@ -4,20 +4,13 @@ import io.tenure.cluster.CheckMessage;
 import io.tenure.cluster.PeerRepairs;
 import io.tenure.cluster.RepairMessage;
 import io.tenure.config.Settings;
-import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.ApplyBatch;
 import io.tenure.model.request.Response;
-import io.tenure.model.snapshot.ReceivedSnapshot;
-import io.tenure.model.snapshot.SnapshotHeader;
-import io.tenure.model.snapshot.SnapshotRequest;
 import io.tenure.model.status.DiskSpace;
 import io.tenure.model.status.LedTerm;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.model.status.Published;
-import io.tenure.raft.EntryId;
-import io.tenure.raft.EntryList;
-import io.tenure.raft.EntryRange;
 import io.tenure.raft.Event;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
@@ -27,13 +20,13 @@ import io.tenure.raft.Persist;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
+import io.tenure.replica.check.ConsistencyCheck;
 import io.tenure.replica.dump.NodeListener;
 import io.tenure.replica.members.MemberPublisher;
 import io.tenure.replica.placement.ConfirmingNodes;
 import io.tenure.replica.placement.HealthMonitor;
 import io.tenure.replica.placement.LeaderPlacement;
 import io.tenure.replica.timeline.LeadershipRecorder;
-import io.tenure.replica.users.UserLines;
 import io.tenure.replica.write.ClientRequests;
 import io.tenure.replica.write.PendingRequests;
 import io.tenure.replica.write.ReplicaState;
@@ -43,8 +36,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Drives the Raft core. The order within a turn is part of the safety argument (ARCHITECTURE.md, "The loop"): collect events, read
@@ -58,14 +49,10 @@ final class RaftAgent implements Stage {
     record Members(
             AdminRequests requests, MemberPublisher publisher, LeaderPlacement placement, ConfirmingNodes confirming) {}
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(RaftAgent.class);
     private static final int REQUESTS_PER_TURN = 4096;
 
-    /** The warning about silent members waits for this many election timeouts, because they may just be starting. */
-    private static final int AWAITED_TIMES_MIN = 5;
-
     private final Raft raft;
-    private final SessionTable sessions;
+    private final SessionTracker sessions;
     private final Clock clock;
     private final RaftQueues queues;
     private final StateMachine store;
@@ -78,7 +65,8 @@ final class RaftAgent implements Stage {
     private final HealthMonitor health;
     private final RaftMeter meter;
     private final LeadershipRecorder leadership;
-    private final UserLines userLines;
+    private final EventLog eventLog;
+    private final ConsistencyCheck check;
 
     /** A peer message that bypasses the core: repair, the consistency check, or a ping. */
     private record SideMessage(int from, PeerMessage message) {}
@@ -96,14 +84,6 @@ final class RaftAgent implements Stage {
     private long persistedSeq;
     private Lease publishedLease;
     private long appliedIndex;
-    /** The session table includes the log entries up to this index. */
-    private long trackedIndex;
-
-    private EntryId installedLast;
-    /** The silent members that the last warning named. */
-    private List<Integer> awaited = List.of();
-    /** How many elections did not start because members had not responded. */
-    private int awaitedTimes;
 
     /** The output of earlier turns that did not fit into the applier's queue, or null. */
     private Output waitingForApplier;
@@ -125,11 +105,12 @@ final class RaftAgent implements Stage {
         this.placement = members.placement();
         this.health = placement.monitor();
         this.raft = state.raft();
-        this.sessions = state.sessions();
+        this.sessions = new SessionTracker(state, queues.log(), snapshots);
         this.clock = clock;
         this.queues = queues;
         this.listener = observers.listener();
-        this.userLines = state.userLines();
+        this.check = members.requests().check();
+        eventLog = new EventLog(raft, listener);
         pending = new PendingRequests(raft, replies::add);
         requests = new ClientRequests(state, settings.limits().valueBytesMax(), pending, clock, this::step);
         meter = new RaftMeter(
@@ -138,7 +119,6 @@ final class RaftAgent implements Stage {
                 health.roundTrips(),
                 new CommitTimer(clock, queues.clients().commitTimes()::offer));
         leadership = new LeadershipRecorder(raft, self, clock.nanoTime(), published.leadership::set);
-        trackedIndex = raft.log().lastIndex();
         appliedIndex = Math.max(0, store.appliedIndex());
         raft.step(clock.nanoTime(), applied());
         publishMembers();
@@ -187,7 +167,7 @@ final class RaftAgent implements Stage {
         takeRequests();
         takeAdminRequests();
         if (takesRequests()) {
-            members.requests().members().applySettings(this::step);
+            members.requests().applySettings(this::step);
         }
         tickIfDue();
         placeLeader();
@@ -242,18 +222,7 @@ final class RaftAgent implements Stage {
             inputs.add(applied());
         }
         if (!space.equals(disk)) {
-            if (space.isFull() && !disk.isFull()) {
-                // This node's own log may be filling the disk, and only a snapshot can free it.
-                snapshots.onWanted(raft.commitIndex());
-            }
-            if (space.room() != disk.room()) {
-                inputs.add(new Input.DiskLeft(space.room()));
-            }
-            if (space.isScarce()) {
-                snapshots.onDiskScarce(raft.log().lastIndex(), store.dataBytes());
-            }
-            disk = space;
-            inputs.add(new Input.DiskSpace(space.isFull(), space.lookedNanos(), space.spareBytes()));
+            onDiskSpace(space);
         }
         if (queues.log().wantedSnapshot.get() > 0) {
             snapshots.onWanted(queues.log().wantedSnapshot.getAndSet(0));
@@ -261,6 +230,21 @@ final class RaftAgent implements Stage {
         // Messages come before link events. Otherwise a dead leader's last message would make it seem alive.
         queues.peers().drain(this::receive, RaftQueues.PEER_MESSAGES_MAX);
         queues.events().drain(inputs::add, RaftQueues.EVENTS_MAX);
+    }
+
+    private void onDiskSpace(DiskSpace space) {
+        if (space.isFull() && !disk.isFull()) {
+            // This node's own log may be filling the disk, and only a snapshot can free it.
+            snapshots.onWanted(raft.commitIndex());
+        }
+        if (space.room() != disk.room()) {
+            inputs.add(new Input.DiskLeft(space.room()));
+        }
+        if (space.isScarce()) {
+            snapshots.onDiskScarce(raft.log().lastIndex(), store.dataBytes());
+        }
+        disk = space;
+        inputs.add(new Input.DiskSpace(space.isFull(), space.lookedNanos(), space.spareBytes()));
     }
 
     private Input.Applied applied() {
@@ -282,8 +266,8 @@ final class RaftAgent implements Stage {
             long committed = Math.min(raft.commitIndex(), raft.durableIndex());
             queues.log().repairs.ask(new PeerRepairs.Question(side.from, request, committed));
             snapshots.onWanted(request.lowestIndex());
-        } else if (side.message instanceof CheckMessage check) {
-            members.requests().check().receive(now, side.from, check.frame());
+        } else if (side.message instanceof CheckMessage message) {
+            check.receive(now, side.from, message.frame());
         } else {
             health.receive(now, side.from, side.message, raft);
             published.roundTripNanos.set(health.ownRoundTripNanos());
@@ -295,50 +279,11 @@ final class RaftAgent implements Stage {
         raft.step(now, input);
         meter.onStep(input);
         leadership.onStep(now, input);
-        trackInstalledSnapshot();
-        trackLogChanges();
+        sessions.afterStep();
         if (input instanceof Input.SnapshotWritten written) {
             snapshots.onWritten(written.last(), written.bytes());
         } else if (input instanceof Input.Persisted persisted) {
             health.fsyncs().onPersisted(now, persisted.seq());
-        }
-    }
-
-    /** If a snapshot has replaced the log, restores the session table from it before the next request is looked up. */
-    private void trackInstalledSnapshot() {
-        EntryId installed = raft.installed();
-        if (installed == null || installed.equals(installedLast)) {
-            return;
-        }
-        installedLast = installed;
-        ReceivedSnapshot received = queues.log().received.get();
-        if (!received.header().last().equals(installed)) {
-            throw new IllegalStateException("installed " + installed + ", received " + received.header());
-        }
-        sessions.reset(received.header());
-        received.sessions().forEach(sessions::restore);
-        queues.log().received.compareAndSet(received, null);
-        trackedIndex = installed.index();
-        userLines.onInstalled(trackedIndex);
-        snapshots.onInstalled(installed, received.bytes());
-    }
-
-    /** Keeps the session table in step with the log, before the next request is looked up in it. */
-    private void trackLogChanges() {
-        long truncatedFrom = raft.takeTruncation();
-        if (truncatedFrom > 0) {
-            sessions.onTruncate(truncatedFrom);
-            userLines.onTruncate(truncatedFrom);
-            trackedIndex = Math.min(trackedIndex, truncatedFrom - 1);
-        }
-        if (trackedIndex < raft.log().lastIndex()) {
-            EntryList appended = raft.log().entries(trackedIndex + 1, raft.log().lastIndex());
-            for (int number = 0; number < appended.rangeCount(); number++) {
-                EntryRange range = appended.range(number);
-                sessions.onAppend(trackedIndex + 1, range);
-                userLines.onAppend(trackedIndex + 1, range);
-                trackedIndex += range.size();
-            }
         }
     }
 
@@ -375,13 +320,9 @@ final class RaftAgent implements Stage {
             if (event.kind() == Event.Kind.FOLLOWER_LOST_ENTRIES) {
                 queues.sender().shutOut(event.node());
             }
-            if (event.kind().isStatement()) {
-                listener.event(event);
-            } else {
-                log(event);
-            }
+            eventLog.record(event);
         }
-        sessions.onCommit(raft.commitIndex());
+        sessions.endTurn();
         queues.log().time.offer(raft.durableTime());
         if (handOverPersists()) {
             // Publish the commit index after the writes, so that on disk it never covers an entry due for replacement.
@@ -396,60 +337,6 @@ final class RaftAgent implements Stage {
         handOverReplies();
         output.diskTasks().forEach(this::handOverDiskTask);
         leadership.endTurn(now, publishedLease, published.readLease.get(), output.events());
-    }
-
-    /** The switch has no default, so that the build fails for a new kind without a message. */
-    private void log(Event event) {
-        switch (event.kind()) {
-            case REJOINED ->
-                LOGGER.info(
-                        "node {} has rejoined: it has caught up in term {}, and votes again",
-                        event.node(),
-                        event.term());
-            case COMMITS_NOTHING ->
-                LOGGER.warn(
-                        "stepped down as leader in term {}: heartbeats arrive, but no majority has acknowledged the"
-                                + " pending writes for a long time. Check whether the network drops large packets (MTU)",
-                        event.term());
-            case HOLDER_SUSPENDED ->
-                LOGGER.warn(
-                        "node {} holds a read lease and has delayed a commit by 500 ms, so it gets no read lease for 5 s."
-                                + " Check its disk and network, or run \"kv members update {} --read-lease off\"",
-                        event.node(),
-                        event.node());
-            case AWAITS_MEMBERS -> logAwaited(raft.awaitedMembers());
-            case FOLLOWER_LOST_ENTRIES ->
-                LOGGER.warn("node {} has lost entries that it acknowledged in term {}", event.node(), event.term());
-            case HEARTBEAT,
-                    LEASE_RENEWAL_FAILED,
-                    WAITING_FOR_OLD_LEASE,
-                    ELECTION_TIMEOUT,
-                    BECAME_LEADER,
-                    APPEND_ACCEPTED,
-                    APPEND_REJECTED,
-                    VOTE_GRANTED,
-                    VOTE_DENIED,
-                    STEPPING_DOWN -> throw new IllegalArgumentException(event + " belongs in dump.txt");
-        }
-    }
-
-    private void logAwaited(List<Integer> silent) {
-        awaitedTimes++;
-        if (awaitedTimes < AWAITED_TIMES_MIN || silent.equals(awaited)) {
-            return;
-        }
-        awaited = silent;
-        if (raft.isRejoining()) {
-            LOGGER.warn(
-                    "this node cannot rejoin until members {} have responded, even if they are learners. Start them, or remove them with \"kv members remove\"",
-                    silent);
-        } else {
-            LOGGER.warn(
-                    "no leader yet: this node has no data, and members {} have not responded. Start them,"
-                            + " because they may have data. If one of them has never stored any, you can instead stop"
-                            + " this node, run \"tenure begin --conf FILE --without ID\", and start it again",
-                    silent);
-        }
     }
 
     /** Publishes the leases. Readers must see a lease end before any message lets another node lead (docs/internals/lease.md, 8.1). */
@@ -504,7 +391,7 @@ final class RaftAgent implements Stage {
                 .drainAnswers(answer -> queues.sender()
                         .send(answer.peer(), answer.reply().with(raft.members().committed())));
         health.send();
-        members.requests().check().turn(now, queues.sender());
+        check.turn(now, queues.sender());
         for (Output.Send send : output.messages()) {
             boolean sent = queues.sender().send(send.to(), send.message());
             if (!sent && isRpc(send.message())) {
@@ -540,6 +427,7 @@ final class RaftAgent implements Stage {
             return;
         }
         waitingForApplier = null;
+        boolean isSnapshotDue = snapshots.isDue(output.committed(), raft.commitIndex(), store.hasDeferredCompaction());
         ApplyBatch batch = new ApplyBatch(
                 raft.currentTerm(),
                 raft.leader(),
@@ -547,7 +435,7 @@ final class RaftAgent implements Stage {
                 raft.commitIndex() - output.committed().size() + 1,
                 output.installed(),
                 output.committed(),
-                snapshotDue(output),
+                isSnapshotDue ? sessions.beginSnapshot() : null,
                 new ArrayList<>(output.ready().size()),
                 new ArrayList<>(),
                 new ArrayList<>());
@@ -555,24 +443,6 @@ final class RaftAgent implements Stage {
             pending.moveTo(batch, ready);
         }
         queues.applier().add(batch);
-    }
-
-    /** The snapshot to begin after the entries that are handed to the applier now, or null. */
-    private SnapshotRequest snapshotDue(Output output) {
-        if (!snapshots.isDue(output.committed(), raft.commitIndex(), store.hasDeferredCompaction())) {
-            return null;
-        }
-        long index = raft.commitIndex();
-        SnapshotHeader header = new SnapshotHeader(
-                new EntryId(index, raft.log().term(index)),
-                raft.leasePromisedMillisMax(),
-                Math.min(sessions.evictedUpTo(), index),
-                Math.min(sessions.tagsLostUpTo(), index),
-                0,
-                raft.durableTime().millis(),
-                sessions.restoredAt());
-        snapshots.onStarted(header.last());
-        return new SnapshotRequest(header, sessions.recordsUpTo(index));
     }
 
     private void handOverDiskTask(Output.DiskTask task) {

@@ -1,0 +1,99 @@
+package io.tenure.replica;
+
+import io.tenure.kv.store.SessionTable;
+import io.tenure.model.snapshot.ReceivedSnapshot;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.SnapshotRequest;
+import io.tenure.raft.EntryId;
+import io.tenure.raft.EntryList;
+import io.tenure.raft.EntryRange;
+import io.tenure.raft.Raft;
+import io.tenure.replica.users.UserLines;
+import io.tenure.replica.write.ReplicaState;
+
+/**
+ * Keeps the session table and the positions of {@code USER} entries in step with the log, including its uncommitted end. Confined to the Raft agent's thread.
+ */
+final class SessionTracker {
+    private final Raft raft;
+    private final SessionTable sessions;
+    private final UserLines userLines;
+    private final LogQueues log;
+    private final SnapshotSchedule snapshots;
+
+    /** The session table includes the log entries up to this index. */
+    private long trackedIndex;
+
+    private EntryId installedLast;
+
+    SessionTracker(ReplicaState state, LogQueues log, SnapshotSchedule snapshots) {
+        this.raft = state.raft();
+        this.sessions = state.sessions();
+        this.userLines = state.userLines();
+        this.log = log;
+        this.snapshots = snapshots;
+        trackedIndex = raft.log().lastIndex();
+    }
+
+    /** Must follow every step of the core, so that the next request is looked up in a current table. */
+    void afterStep() {
+        trackInstalledSnapshot();
+        trackLogChanges();
+    }
+
+    void endTurn() {
+        sessions.onCommit(raft.commitIndex());
+    }
+
+    /** If a snapshot has replaced the log, restores the session table from it. */
+    private void trackInstalledSnapshot() {
+        EntryId installed = raft.installed();
+        if (installed == null || installed.equals(installedLast)) {
+            return;
+        }
+        installedLast = installed;
+        ReceivedSnapshot received = log.received.get();
+        if (!received.header().last().equals(installed)) {
+            throw new IllegalStateException("installed " + installed + ", received " + received.header());
+        }
+        sessions.reset(received.header());
+        received.sessions().forEach(sessions::restore);
+        log.received.compareAndSet(received, null);
+        trackedIndex = installed.index();
+        userLines.onInstalled(trackedIndex);
+        snapshots.onInstalled(installed, received.bytes());
+    }
+
+    private void trackLogChanges() {
+        long truncatedFrom = raft.takeTruncation();
+        if (truncatedFrom > 0) {
+            sessions.onTruncate(truncatedFrom);
+            userLines.onTruncate(truncatedFrom);
+            trackedIndex = Math.min(trackedIndex, truncatedFrom - 1);
+        }
+        if (trackedIndex < raft.log().lastIndex()) {
+            EntryList appended = raft.log().entries(trackedIndex + 1, raft.log().lastIndex());
+            for (int number = 0; number < appended.rangeCount(); number++) {
+                EntryRange range = appended.range(number);
+                sessions.onAppend(trackedIndex + 1, range);
+                userLines.onAppend(trackedIndex + 1, range);
+                trackedIndex += range.size();
+            }
+        }
+    }
+
+    /** Returns the header and the sessions for a snapshot at the commit index, and records that it has begun. */
+    SnapshotRequest beginSnapshot() {
+        long index = raft.commitIndex();
+        SnapshotHeader header = new SnapshotHeader(
+                new EntryId(index, raft.log().term(index)),
+                raft.leasePromisedMillisMax(),
+                Math.min(sessions.evictedUpTo(), index),
+                Math.min(sessions.tagsLostUpTo(), index),
+                0,
+                raft.durableTime().millis(),
+                sessions.restoredAt());
+        snapshots.onStarted(header.last());
+        return new SnapshotRequest(header, sessions.recordsUpTo(index));
+    }
+}
