@@ -5,31 +5,22 @@ import io.tenure.cluster.ClusterView;
 import io.tenure.gateway.Tickets.Kind;
 import io.tenure.gateway.Tickets.Shape;
 import io.tenure.gateway.Tickets.Slot;
-import io.tenure.kv.watch.Watcher;
 import io.tenure.kv.watch.Watches;
 import io.tenure.model.request.BackupRead;
 import io.tenure.protocol.ClusterIdentity;
-import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.proto.BackupRequest;
-import io.tenure.protocol.proto.ChannelMessage;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.HistoryRequest;
-import io.tenure.protocol.proto.NodeReport;
-import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.ScriptRequest;
-import io.tenure.protocol.proto.SlowWrite;
-import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransferRequest;
-import io.tenure.protocol.proto.WatchReply;
-import io.tenure.protocol.proto.WatchRequest;
 import io.tenure.raft.Input;
 import io.tenure.raft.Role;
 import io.tenure.raft.Timing;
@@ -40,7 +31,6 @@ import io.tenure.security.Refusal;
 import io.tenure.security.Users;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Stage;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -53,7 +43,6 @@ public final class ClientGateway implements Stage {
     /** After this many election timeouts without contact to a leader, watchers are sent to other nodes. */
     private static final int CUT_OFF_TIMEOUTS = 3;
 
-    private final ClusterView cluster;
     private final Clock clock;
     private final RequestGate gate;
     private final ClientQueues queues;
@@ -72,15 +61,14 @@ public final class ClientGateway implements Stage {
     private final Responses responses;
     private final Tickets tickets;
     private final Watches watches;
-    private final ClientOrigins origins;
+    private final WatchRequests watchRequests;
+    private final StatusRequests statusRequests;
+    private final PublishRequests publishRequests;
     private final GatewayMeter meter = new GatewayMeter();
     private final NodeReports reports;
 
     /** Runs the scripts that other nodes forward; null if this node runs none. */
     private ScriptHost scripts;
-
-    /** Orders the messages for Redis subscribers; null in a replica without network ports. */
-    private PublishHost publications;
 
     public ClientGateway(
             ClusterView cluster,
@@ -91,7 +79,6 @@ public final class ClientGateway implements Stage {
             Access access,
             RequestListener listener) {
         this.gate = new RequestGate(access);
-        this.cluster = cluster;
         this.clock = clock;
         this.queues = queues;
         this.replica = replica;
@@ -112,7 +99,9 @@ public final class ClientGateway implements Stage {
         this.sender = new ResponseSender(queues, tickets, responses, gate, meter, reports, clock);
         this.backpressure = new Backpressure(limits, tickets, responses, sender, queues.core());
         this.writes = new WriteIntake(replica, backpressure, reservations, meter, trace);
-        this.origins = new ClientOrigins(id -> cluster.members().current().has(id));
+        this.watchRequests = new WatchRequests(watches, responses, sender);
+        this.statusRequests = new StatusRequests(cluster, replica, limits, responses, reports, sender.recorder);
+        this.publishRequests = new PublishRequests(responses, sender, backpressure, this::submitForPublish);
     }
 
     /** Returns the handle to pass with this connection's requests. */
@@ -149,7 +138,7 @@ public final class ClientGateway implements Stage {
             case GET -> onGet(client, id, request.getGet(), validator.keyRead());
             case GET_MANY -> onGetMany(client, request);
             case SCAN -> onScan(client, request);
-            case WATCH -> onWatch(client, id, request.getWatch());
+            case WATCH -> watchRequests.start(client, id, request.getWatch(), gate.usersVersion());
             case TRANSACTION -> onTransaction(client, request, confirmingNode(request));
             case AWAIT_APPLIED -> onAwaitApplied(client, request);
             case OPEN_SESSION -> onOpenSession(client, id);
@@ -158,8 +147,11 @@ public final class ClientGateway implements Stage {
             case BACKUP -> onBackup(client, id, request.getBackup());
             case MEMBERS, USERS, CHECK -> onAdmin(client, request);
             case SCRIPT -> onScript(client, id, request.getScript());
-            case PUBLISH -> onPublishPart(client, request);
-            case STATUS -> onStatus(client, id, request.getStatus());
+            case PUBLISH -> publishRequests.onPart(client, request, gate.usersVersion());
+            case STATUS ->
+                sender.sendDirect(
+                        client,
+                        statusRequests.serve(client, id, request.getStatus(), gate.isMonitor(), clock.nanoTime()));
             default -> throw new IllegalStateException("no handler for " + request.getOperationCase());
         }
     }
@@ -312,10 +304,7 @@ public final class ClientGateway implements Stage {
     }
 
     public ClusterIdentity clusterIdentity() {
-        return new ClusterIdentity(
-                cluster.clusterId(),
-                replica.store().restoredAt(),
-                cluster.members().committed().clusterUid());
+        return statusRequests.clusterIdentity();
     }
 
     public GatewayMeter meter() {
@@ -365,32 +354,6 @@ public final class ClientGateway implements Stage {
         }
     }
 
-    /** Starts a watch. It does not count as a pending request, so that waiting watchers cannot use up the capacity for writes. */
-    private void onWatch(GatewayClient client, long id, WatchRequest request) {
-        long usersVersion = gate.usersVersion();
-        Watcher watcher = new Watcher() {
-            @Override
-            public boolean hasRoom() {
-                return client.closed || client.connection.hasRoom();
-            }
-
-            @Override
-            public void onChanges(long index, WatchReply reply) {
-                sender.send(client, sender.unlessUsersChanged(usersVersion, responses.changes(id, index, reply)));
-            }
-
-            @Override
-            public void onNotCurrent() {
-                sender.send(client, responses.cannotFollow(id));
-            }
-        };
-        if (!watches.poll(RequestValidator.spanOf(request.getSpan()), request, watcher)) {
-            sender.sendDirect(
-                    client,
-                    responses.busy(id, watches.size() + " watches are waiting on this node, which is its limit"));
-        }
-    }
-
     private boolean isInSync() {
         Timing timing = responses.status().timing();
         return timing != null
@@ -432,22 +395,6 @@ public final class ClientGateway implements Stage {
         if (slot != null) {
             afterOffer(client, slot, ring.offer(slot.ticket, request));
         }
-    }
-
-    private void onStatus(GatewayClient client, long id, StatusRequest request) {
-        // The client's count cannot be verified, so cap it at the requests that one connection can have in flight.
-        reports.onFailed(Math.min(Integer.toUnsignedLong(request.getFailedRequests()), limits.ticketsPerClientMax()));
-        if (request.getRoundTripsCount() > 0) {
-            origins.add(clock.nanoTime(), request.getRoundTripsList(), client.reads, client.writes);
-            replica.published().placement.clients().set(origins.groups());
-            client.reads = 0;
-            client.writes = 0;
-        }
-        List<SlowWrite> slowWrites = request.getSlowWrites() ? sender.recorder.slowest(tickets.now()) : List.of();
-        NodeReport report = request.hasReport() ? reports.report(request.getReport(), responses.status()) : null;
-        ClientReply.Builder reply = responses.nodeStatus(id, slowWrites, report, gate.isMonitor()).toBuilder();
-        clusterIdentity().addTo(reply.getStatusBuilder());
-        sender.sendDirect(client, reply.build());
     }
 
     private void onOpenSession(GatewayClient client, long id) {
@@ -525,41 +472,10 @@ public final class ClientGateway implements Stage {
 
     /** Accepts messages for Redis subscribers. Call it before the client port opens. */
     public void publishWith(PublishHost host) {
-        publications = host;
+        publishRequests.attach(host);
     }
 
-    private void onPublishPart(GatewayClient client, ClientRequest request) {
-        long id = request.getId();
-        PublishRequest part = request.getPublish();
-        PublishUpload upload = part.getPart() == 0 ? new PublishUpload(id, gate.usersVersion()) : client.upload;
-        client.upload = null;
-        if (!leads()) {
-            sender.sendDirect(client, responses.notLeader(id));
-        } else if (upload == null || !upload.expects(request, gate.usersVersion())) {
-            sender.sendDirect(
-                    client,
-                    responses.busy(id, "an earlier part of the request was refused, or the users have changed since"));
-        } else if (publications == null || !publications.isOrdered()) {
-            sender.sendDirect(client, responses.invalid(id, FixedReasons.NOT_ORDERED));
-        } else if (!publications.hasRoom()) {
-            sender.sendDirect(client, responses.busy(id, "too many published messages are waiting for delivery"));
-        } else if (!refuse(client, id, upload.add(part))) {
-            if (part.getMore()) {
-                client.upload = upload;
-            } else {
-                publish(client, upload.messages(), PublishUpload.decidingRequest(request));
-            }
-        }
-    }
-
-    /** Submits the transaction or read that must succeed before the messages are published. Its response goes to the {@link PublishHost}. */
-    private void publish(GatewayClient client, List<ChannelMessage> messages, ClientRequest deciding) {
-        GatewayClient host = new GatewayClient(client.caller, publications.begin(messages, reply -> {
-            if (!client.closed) {
-                client.connection.send(reply);
-                sender.scheduleFlush(client);
-            }
-        }));
+    private void submitForPublish(GatewayClient host, ClientRequest deciding) {
         if (deciding.hasTransaction()) {
             // The messages leave only after the leader has committed, so no follower can confirm this write.
             onTransaction(host, deciding, SetFrame.NO_NODE);
@@ -567,7 +483,6 @@ public final class ClientGateway implements Stage {
             host.connection.onQueued();
             onGetMany(host, deciding);
         }
-        backpressure.movePause(host, client);
     }
 
     /** Whether this node is the leader, as far as it knows. */

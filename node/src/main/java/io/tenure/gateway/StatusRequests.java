@@ -1,0 +1,59 @@
+package io.tenure.gateway;
+
+import io.tenure.cluster.ClusterView;
+import io.tenure.protocol.ClusterIdentity;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.NodeReport;
+import io.tenure.protocol.proto.SlowWrite;
+import io.tenure.protocol.proto.StatusRequest;
+import java.util.List;
+
+/** Builds the responses to status requests, and records the failures and round trips that clients report in them. Confined to the network thread. */
+final class StatusRequests {
+    private final ClusterView cluster;
+    private final ReplicaView replica;
+    private final GatewayLimits limits;
+    private final Responses responses;
+    private final NodeReports reports;
+    private final FlightRecorder recorder;
+    private final ClientOrigins origins;
+
+    StatusRequests(
+            ClusterView cluster,
+            ReplicaView replica,
+            GatewayLimits limits,
+            Responses responses,
+            NodeReports reports,
+            FlightRecorder recorder) {
+        this.cluster = cluster;
+        this.replica = replica;
+        this.limits = limits;
+        this.responses = responses;
+        this.reports = reports;
+        this.recorder = recorder;
+        this.origins = new ClientOrigins(id -> cluster.members().current().has(id));
+    }
+
+    ClientReply serve(GatewayClient client, long id, StatusRequest request, boolean isMonitor, long nowNanos) {
+        // The client's count cannot be verified, so cap it at the requests that one connection can have in flight.
+        reports.onFailed(Math.min(Integer.toUnsignedLong(request.getFailedRequests()), limits.ticketsPerClientMax()));
+        if (request.getRoundTripsCount() > 0) {
+            origins.add(nowNanos, request.getRoundTripsList(), client.reads, client.writes);
+            replica.published().placement.clients().set(origins.groups());
+            client.reads = 0;
+            client.writes = 0;
+        }
+        List<SlowWrite> slowWrites = request.getSlowWrites() ? recorder.slowest(nowNanos) : List.of();
+        NodeReport report = request.hasReport() ? reports.report(request.getReport(), responses.status()) : null;
+        ClientReply.Builder reply = responses.nodeStatus(id, slowWrites, report, isMonitor).toBuilder();
+        clusterIdentity().addTo(reply.getStatusBuilder());
+        return reply.build();
+    }
+
+    ClusterIdentity clusterIdentity() {
+        return new ClusterIdentity(
+                cluster.clusterId(),
+                replica.store().restoredAt(),
+                cluster.members().committed().clusterUid());
+    }
+}
