@@ -4,15 +4,16 @@ import io.tenure.config.SettingsTree.Field;
 import io.tenure.config.SettingsTree.Mapping;
 import io.tenure.config.SettingsTree.Scalar;
 import io.tenure.config.SettingsTree.Sequence;
+import io.tenure.protocol.DurationText;
 import io.tenure.protocol.HostPort;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -21,7 +22,7 @@ import java.util.regex.Pattern;
  * the line of each in the {@link SettingsSource}.
  */
 final class SettingsSection {
-    private static final Pattern WHOLE = Pattern.compile("(-?(?:0|[1-9][0-9]*))\\s*([a-z]*)");
+    private static final Pattern WHOLE = Pattern.compile("-?(?:0|[1-9][0-9]*)");
     private static final Pattern FRACTION =
             Pattern.compile("(-?(?:[0-9]+(?:\\.[0-9]*)?|\\.[0-9]+)(?:[eE][-+]?[0-9]+)?)\\s*(%?)");
     private static final Pattern BYTES = Pattern.compile("(-?(?:0|[1-9][0-9]*))\\s*(?:([kmg])(i?)b?|b|bytes)?");
@@ -158,19 +159,15 @@ final class SettingsSection {
         }
         String allowed = min + ".." + max;
         String text = text(key, allowed);
-        Matcher matcher = WHOLE.matcher(spaced(text));
-        if (!matcher.matches() || !isUnit(key, matcher.group(2))) {
+        if (WHOLE.matcher(spaced(text)).matches()) {
+            return (int) inRange(key, text, number(spaced(text)), min, max, allowed);
+        }
+        if (!path(key).contains("Millis")) {
             throw refuse(key, text, "not a whole number", allowed);
         }
-        long number = number(matcher.group(1));
-        boolean seconds = matcher.group(2).equals("s") && Math.abs(number) <= Integer.MAX_VALUE;
-        return (int) inRange(key, text, seconds ? TimeUnit.SECONDS.toMillis(number) : number, min, max, allowed);
-    }
-
-    /** Whether {@code unit} may follow a number of this key: a duration's, which all are in milliseconds. */
-    private boolean isUnit(String key, String unit) {
-        boolean duration = path(key).contains("Millis");
-        return unit.isEmpty() || (duration && (unit.equals("ms") || unit.equals("s")));
+        Duration duration = DurationText.parse(spaced(text).replaceAll("\\s+", " "))
+                .orElseThrow(() -> refuse(key, text, "not a duration such as 300, 2s or 1h30m", allowed));
+        return (int) inRange(key, text, duration.toMillis(), min, max, allowed);
     }
 
     /** A number of bytes, which may be written with a unit: {@code 64 MiB}. */

@@ -240,8 +240,10 @@ public final class BadSettings {
     private static void timing() {
         added("leaseMillis: 20000", ":7: leaseMillis: 20000 is not allowed: too large; allowed: 20..10000");
         added("leaseMillis: 0", ":7: leaseMillis: 0 is not allowed: too small; allowed: 20..10000");
-        added("leaseMillis: 2.5", ":7: leaseMillis: 2.5 is not allowed: not a whole number; allowed: 20..10000");
-        added("leaseMillis: 2 min", ":7: leaseMillis: 2 min is not allowed: not a whole number; allowed: 20..10000");
+        added(
+                "leaseMillis: 2.5",
+                ":7: leaseMillis: 2.5 is not allowed: not a duration such as 300, 2s or 1h30m; allowed: 20..10000");
+        added("leaseMillis: 2 min", ":7: leaseMillis: 2 min is not allowed: too large; allowed: 20..10000");
         added(
                 "leaseMillis: 100",
                 ":7: leaseMillis: 100 is not allowed: a leader can use only 96.0 ms of it,"

@@ -34,6 +34,7 @@ final class SettingsFormsTest {
                 "strictLease: Off | strictLease: false",
                 "leaseMillis: 300ms | leaseMillis: 300",
                 "leaseMillis: 2 s | leaseMillis: 2000",
+                "check: {everyMillis: 1h30m} | check: {everyMillis: 5400000}",
                 "electionTimeoutMillis: {min: 1 s, max: 2 s} | electionTimeoutMillis: {min: 1000, max: 2000}",
                 "clockDriftMax: 2 % | clockDriftMax: 0.02",
                 "limits: {valueBytesMax: \"2 MiB\"} | limits: {valueBytesMax: 2097152}",
