@@ -4,6 +4,7 @@ import io.tenure.client.ClusterStatus;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.HealthFindings;
 import io.tenure.protocol.LinkState;
+import io.tenure.protocol.Majority;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,14 +32,14 @@ public final class Diagnosis {
         List<ClusterStatus.Node> missing = missingVoters(status);
         int voters = status.voters().size();
         int available = voters - missing.size();
-        if (available > voters / 2) {
+        if (available >= Majority.of(voters)) {
             return Optional.of("no leader responds, although " + available + " of " + voters + " voters do"
                     + (missing.isEmpty() ? "" : ": " + describe(missing))
                     + ". " + adviceDespiteMajority(status, missing));
         }
         boolean isAnyDown = missing.stream().anyMatch(node -> node.report().isEmpty());
         return Optional.of("no majority: " + available + " of " + voters + " voters " + (available == 1 ? "is" : "are")
-                + " available, and " + (voters / 2 + 1) + " are needed: " + describe(missing)
+                + " available, and " + Majority.of(voters) + " are needed: " + describe(missing)
                 + (isAnyDown ? ". Start the nodes that are down, or repair the network" : "")
                 + ". If the majority is lost for good, see 'tenure recover' in docs/backup.md");
     }
@@ -99,13 +100,10 @@ public final class Diagnosis {
     private static List<ClusterStatus.Node> missingVoters(ClusterStatus status) {
         return status.nodes().stream()
                 .filter(node -> status.voters().contains(node.id().orElse(-1)))
-                .filter(node -> node.report().map(Diagnosis::cannotVote).orElse(true))
+                .filter(node -> node.report()
+                        .map(report -> !Majority.canVote(report.numbers()))
+                        .orElse(true))
                 .toList();
-    }
-
-    private static boolean cannotVote(ClusterStatus.Report report) {
-        return report.numbers().getOrDefault("rejoining", 0L) > 0
-                || report.numbers().getOrDefault("refused", 0L) > 0;
     }
 
     private static String describe(List<ClusterStatus.Node> nodes) {

@@ -1,6 +1,7 @@
 package io.tenure.api.overview;
 
 import io.tenure.protocol.HealthFindings;
+import io.tenure.protocol.Majority;
 import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.TenureVersion;
 import io.tenure.protocol.proto.MemberHealth;
@@ -9,6 +10,7 @@ import io.tenure.raft.Member;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /** Finds what is wrong with a cluster, and what an operator should do about it. */
 final class Problems {
@@ -67,20 +69,19 @@ final class Problems {
 
     private void checkLeader() {
         NodeStatus leader = cluster.leaderStatus();
-        if (!cluster.hasLeader() && !cluster.members.isQuorum(cluster.statuses::containsKey)) {
-            long reachable = cluster.voters().stream()
-                    .filter(cluster.statuses::containsKey)
-                    .count();
+        IntPredicate canVote = id -> Majority.canVote(cluster.statuses.get(id));
+        if (!cluster.hasLeader() && !cluster.members.isQuorum(canVote)) {
+            long reachable = cluster.voters().stream().filter(canVote::test).count();
             String brief = "only " + reachable + " of " + cluster.voters().size() + " voters "
-                    + (reachable == 1 ? "is" : "are") + " reachable";
+                    + (reachable == 1 ? "is" : "are") + " reachable and able to vote";
             found.add(
                     new Problem(
                             true,
                             "no_majority",
                             null,
                             brief,
-                            "There is no leader: " + brief + " from node " + cluster.self
-                                    + ", which is not a majority.",
+                            "There is no leader: " + brief + ", as node " + cluster.self
+                                    + " sees it, which is not a majority.",
                             "Start the members that are down, or repair the network. If the majority is lost for good, see docs/backup.md#recover-from-a-survivor."));
         } else if (!cluster.hasLeader()) {
             found.add(

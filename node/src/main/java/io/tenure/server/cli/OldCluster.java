@@ -2,8 +2,8 @@ package io.tenure.server.cli;
 
 import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Majority;
 import io.tenure.protocol.proto.ClientRequest;
-import io.tenure.protocol.proto.MemberRole;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.tls.Dialer;
@@ -47,10 +47,8 @@ final class OldCluster {
                 probeFormerAddress(address).ifPresent(status -> onRunning(address, status));
             }
         }
-        IntPredicate votes = id -> id == survivor.nodeId()
-                ? survivorVotes
-                : running.containsKey(id) && !RejoinSafety.hasNoVote(running.get(id));
-        if (running.values().stream().anyMatch(status -> isQuorum(status, votes))) {
+        IntPredicate votes = id -> id == survivor.nodeId() ? survivorVotes : Majority.canVote(running.get(id));
+        if (running.values().stream().anyMatch(status -> Majority.isQuorum(status, votes))) {
             throw new StorageException(
                     "node " + survivor.nodeId() + " and the running nodes " + running.keySet()
                             + " are a majority, so the old cluster needs no recovery. Start node " + survivor.nodeId()
@@ -79,19 +77,6 @@ final class OldCluster {
         }
         running.put(status.getNodeId(), status);
         out.println(address + " is running without a leader. Stop it before you start the new cluster.");
-    }
-
-    /** Whether these nodes are a majority of the voters that a node reports, and of both halves during a change. */
-    static boolean isQuorum(NodeStatus status, IntPredicate votes) {
-        return hasMajority(status, MemberRole.INCOMING, votes) && hasMajority(status, MemberRole.OUTGOING, votes);
-    }
-
-    private static boolean hasMajority(NodeStatus status, MemberRole onlyInThisHalf, IntPredicate votes) {
-        List<Integer> half = status.getMembersList().stream()
-                .filter(member -> member.getRole() == MemberRole.VOTER || member.getRole() == onlyInThisHalf)
-                .map(io.tenure.protocol.proto.Member::getNodeId)
-                .toList();
-        return half.stream().filter(votes::test).count() > half.size() / 2;
     }
 
     /** Refuses if a running node has committed entries that the survivor lacks. */

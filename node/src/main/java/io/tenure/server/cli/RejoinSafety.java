@@ -4,6 +4,7 @@ import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
 import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Majority;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.MemberRole;
@@ -74,11 +75,6 @@ final class RejoinSafety {
         return warnings;
     }
 
-    /** Whether a running node has lost its data, so that it cannot help to elect a leader. Older versions do not say. */
-    static boolean hasNoVote(NodeStatus status) {
-        return isSet(status, "refused") || isSet(status, "rejoining");
-    }
-
     private static boolean isSet(NodeStatus status, String name) {
         return status.getNumbersList().stream()
                 .anyMatch(number -> number.getName().equals(name) && number.getValue() != 0);
@@ -125,7 +121,7 @@ final class RejoinSafety {
         statuses.put(id, status);
         if (isOlderVersion(status)) {
             problems.put(id, "node " + id + " runs an older version, which does not report whether it can vote");
-        } else if (hasNoVote(status)) {
+        } else if (!Majority.canVote(status)) {
             problems.put(id, "node " + id + (isSet(status, "refused") ? " is refused" : " is rejoining"));
         } else {
             problems.remove(id);
@@ -138,13 +134,13 @@ final class RejoinSafety {
                 .anyMatch(member -> member.getNodeId() == settings.nodeId() && member.getRole() != MemberRole.LEARNER);
         return isVoter
                 && !isOlderVersion(peer)
-                && !OldCluster.isQuorum(peer, id -> id != settings.nodeId() && canVote(id));
+                && !Majority.isQuorum(peer, id -> id != settings.nodeId() && canVote(id));
     }
 
     /** A member that only this command cannot reach still counts. */
     private boolean canVote(int id) {
         return statuses.containsKey(id)
-                ? !hasNoVote(statuses.get(id))
+                ? Majority.canVote(statuses.get(id))
                 : statuses.values().stream()
                         .filter(status -> status.getLeaderId() >= 0 && status.getLeaderId() != settings.nodeId())
                         .flatMap(status -> status.getPeersList().stream())

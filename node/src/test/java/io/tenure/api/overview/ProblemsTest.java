@@ -51,6 +51,18 @@ final class ProblemsTest {
         assertThat(new Problems(cluster).summary()).contains("but the link between nodes 0 and 2 is cut");
     }
 
+    @Test
+    void aRejoiningVoterDoesNotCountTowardAMajority() {
+        NodeStatus.Builder status = NodeStatus.newBuilder().setLeaderId(-1);
+        NamedNumber.Builder rejoining =
+                NamedNumber.newBuilder().setName("rejoining").setValue(1);
+        Map<Integer, NodeStatus> statuses =
+                Map.of(0, status.build(), 1, status.addNumbers(rejoining).build());
+        Overview cluster =
+                new Overview("shop", 0, 0, Configuration.ofVoters(List.of(0, 1, 2)), statuses, Map.of(), List.of());
+        assertThat(new Problems(cluster).summary()).endsWith("only 1 of 3 voters is reachable and able to vote.");
+    }
+
     private static Problems problemsWith(String number) {
         NodeStatus status = NodeStatus.newBuilder()
                 .setRole("LEADER")

@@ -1,11 +1,10 @@
 package io.tenure.api.http.route;
 
-import io.tenure.api.http.HttpPort;
 import java.util.Optional;
 
-/** The node that an {@link HttpPort} serves and reports on. Any thread may call it. */
+/** The node that the HTTP port serves and reports on. Any thread may call it. */
 public interface NodeView {
-    /** The way into the node; empty while it starts or repairs its files. */
+    /** Returns the bridge to the replica, or empty while the node starts or repairs its files. */
     Optional<ReplicaBridge> serving();
 
     boolean isRepairing();
@@ -13,6 +12,6 @@ public interface NodeView {
     /** Whether {@code /metrics} needs no identity ({@code security.openMetrics}). */
     boolean hasOpenMetrics();
 
-    /** As they are now, in Prometheus' text format. */
+    /** Returns the current metrics in Prometheus' text format. */
     String metrics();
 }
