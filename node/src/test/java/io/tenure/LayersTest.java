@@ -31,6 +31,7 @@ import java.io.FileOutputStream;
 import java.io.FileReader;
 import java.io.FileWriter;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.FileChannel;
@@ -39,9 +40,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Calendar;
 import java.util.Date;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.Properties;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -54,7 +53,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -72,10 +70,7 @@ final class LayersTest {
     private static final String LUA = "api.redis.script.lua";
     private static final String LEASE = "io.tenure.raft.lease..";
 
-    /** A row of the table of packages in ARCHITECTURE.md: the package, its job, and the packages that it may import. */
-    private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z.]+)` \\|[^|]+\\|([^|]*)\\|$");
-
-    /** The other modules, which the table does not list. */
+    /** The classes of this module, without those of the modules that it depends on. */
     private static final DescribedPredicate<JavaClass> NODE = resideInAPackage("io.tenure..")
             .and(not(in("protocol..", "command", "client..", "cli..")))
             .as("the node");
@@ -135,7 +130,7 @@ final class LayersTest {
         }
     };
 
-    /** Methods of java.lang that tell the time, roll dice, or stop what runs. */
+    /** Methods of java.lang that read the clock or the environment, return random numbers, or end the process. */
     private static final Set<String> IMPURE_CALLS = Set.of(
             "java.lang.System.nanoTime",
             "java.lang.System.currentTimeMillis",
@@ -150,7 +145,7 @@ final class LayersTest {
             "java.util.Collections.shuffle");
 
     @Test
-    void coreSeesNothingButPureJava() {
+    void coreDependsOnlyOnJavaClassesWithoutSideEffects() {
         check(classes()
                 .that()
                 .resideInAPackage(RAFT)
@@ -173,7 +168,7 @@ final class LayersTest {
     }
 
     @Test
-    void coreTakesTimeAndChanceAsArguments() {
+    void coreReadsNoClockAndCreatesNoRandomNumbers() {
         check(noClasses()
                 .that()
                 .resideInAPackage(RAFT)
@@ -191,20 +186,15 @@ final class LayersTest {
     }
 
     @Test
-    void packagesImportOnlyWhatTheArchitecturePageAllows() throws IOException {
-        Map<String, List<String>> allowed = new LinkedHashMap<>();
-        Matcher row = ROW.matcher(Files.readString(TidyTest.root().resolve("ARCHITECTURE.md")));
-        while (row.find()) {
-            List<String> imports = Pattern.compile("`([a-z.*]+)`")
-                    .matcher(row.group(2))
-                    .results()
-                    .map(name -> name.group(1))
-                    .toList();
-            allowed.put(row.group(1), imports);
+    void packagesImportOnlyWhatTheListOfImportsAllows() throws IOException {
+        Properties allowed = new Properties();
+        try (InputStream list = LayersTest.class.getResourceAsStream("imports.properties")) {
+            allowed.load(list);
         }
-        assertThat(allowed.keySet()).containsExactlyInAnyOrderElementsOf(packagesOfTheNode());
-        allowed.forEach((name, imports) -> {
-            String[] visible = Stream.concat(Stream.of(name), imports.stream())
+        assertThat(allowed.stringPropertyNames()).containsExactlyInAnyOrderElementsOf(packagesOfTheNode());
+        allowed.stringPropertyNames().forEach(name -> {
+            String[] visible = Pattern.compile(" +")
+                    .splitAsStream(name + " " + allowed.getProperty(name))
                     .map(each -> each.replace(".*", ".."))
                     .toArray(String[]::new);
             check(noClasses().that(in(name)).should().dependOnClassesThat(NODE.and(not(in(visible)))));
@@ -327,7 +317,7 @@ final class LayersTest {
                 || (starts && owner.getName().equals("org.agrona.concurrent.AgentRunner"));
     }
 
-    /** Who is given an executor starts no thread of its own. */
+    /** A method that takes an executor starts no thread of its own. */
     private static boolean takesExecutor(AccessTarget target) {
         return target instanceof AccessTarget.CodeUnitAccessTarget code
                 && code.getRawParameterTypes().stream().anyMatch(type -> type.isEquivalentTo(Executor.class));

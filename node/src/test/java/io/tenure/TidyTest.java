@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Rules of the house that no compiler checks. Each complaint names file and line. */
+/** Checks the style rules that no compiler checks. Each failure names the file and the line. */
 final class TidyTest {
 
     private static final int METHOD_LINES_MAX = 70;
@@ -74,9 +74,9 @@ final class TidyTest {
                 .isEmpty();
     }
 
-    /** What the pages about the code name is still there: a class, a name in quotes of one, or a word in the class it is said to be of. */
+    /** A class that a page names must be declared or quoted in the code, and a member must occur in the source of its class. */
     @Test
-    void pagesNameCodeThatIsThere() throws IOException {
+    void internalDocsNameOnlyCodeThatExists() throws IOException {
         Map<String, String> textByType = new HashMap<>();
         for (Source source : SOURCES) {
             String text = String.join("\n", source.lines);
@@ -107,14 +107,14 @@ final class TidyTest {
     }
 
     @Test
-    void nobodySleeps() {
+    void noCodeCallsThreadSleep() {
         assertThat(found(SLEEP, Source::code))
                 .as("sleeps; wait for the event instead")
                 .isEmpty();
     }
 
     @Test
-    void typesSayWhatTheyAre() {
+    void noTypeNameHasAVagueSuffix() {
         assertThat(found(EMPTY_NAME, Source::code))
                 .as("type names that say nothing")
                 .isEmpty();
@@ -133,7 +133,7 @@ final class TidyTest {
         return complaints;
     }
 
-    /** A method is a brace that opens directly inside a type, and what stands up to the one that closes it. */
+    /** Counts each pair of braces directly inside a type as a method. */
     private static void longMethods(Source source, List<String> complaints) {
         List<Boolean> opened = new ArrayList<>(); // for each open brace: is it a type's?
         StringBuilder statement = new StringBuilder();
