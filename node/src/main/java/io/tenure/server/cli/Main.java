@@ -15,7 +15,6 @@ import io.tenure.server.certs.CertsException;
 import io.tenure.server.demo.DemoCommand;
 import io.tenure.server.demo.DemoException;
 import io.tenure.server.join.JoinException;
-import io.tenure.server.warmup.JitWarmup;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.format.StorageException;
@@ -214,9 +213,8 @@ final class Main implements Callable<Integer> {
         if (settings.earlyCommit()) {
             LOG.info("earlyCommit is on: while this node leads, distant followers confirm the writes of their clients");
         }
-        JitWarmup warmup = JitWarmup.begin(settings.toParameters());
+        CompilerDirectives.addInBackground();
         NodeProcess node = start(settings);
-        warmup.onStarted();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "tenure-stop"));
         onStarted.accept(node);
         Throwable failure = node.awaitStop();

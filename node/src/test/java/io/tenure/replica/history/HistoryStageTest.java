@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.gateway.HistoryCall;
 import io.tenure.protocol.proto.HistoryRequest;
-import io.tenure.server.warmup.MemoryDisk;
 import io.tenure.stage.Inbox;
+import io.tenure.storage.disk.MemoryDisk;
 import io.tenure.storage.history.HistoryDirectory;
 import io.tenure.storage.history.SharedFiles;
 import java.time.Instant;

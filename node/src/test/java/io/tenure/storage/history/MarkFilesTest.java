@@ -2,8 +2,8 @@ package io.tenure.storage.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.server.warmup.MemoryDisk;
 import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.disk.MemoryDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;

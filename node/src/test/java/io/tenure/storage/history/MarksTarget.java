@@ -1,6 +1,6 @@
 package io.tenure.storage.history;
 
-import io.tenure.server.warmup.MemoryDisk;
+import io.tenure.storage.disk.MemoryDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

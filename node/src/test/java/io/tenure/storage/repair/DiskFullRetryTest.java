@@ -2,8 +2,8 @@ package io.tenure.storage.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.server.warmup.MemoryDisk;
 import io.tenure.storage.disk.DiskFullException;
+import io.tenure.storage.disk.MemoryDisk;
 import org.junit.jupiter.api.Test;
 
 final class DiskFullRetryTest {

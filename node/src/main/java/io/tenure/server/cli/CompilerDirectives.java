@@ -1,4 +1,4 @@
-package io.tenure.server.warmup;
+package io.tenure.server.cli;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.io.IOException;
@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.Objects;
 import javax.management.JMException;
 import javax.management.ObjectName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the JIT compiler from inlining the whole request path into each of its callers, which would keep it busy for the first minute
@@ -17,9 +19,29 @@ import javax.management.ObjectName;
 final class CompilerDirectives {
     static final String RESOURCE = "compiler-directives.json";
 
+    private static final Logger LOGGER = LoggerFactory.getLogger(CompilerDirectives.class);
     private static final int DEFAULT_INLINE_BYTES = 325;
 
     private CompilerDirectives() {}
+
+    /** Uses a thread of its own, because loading the management classes would delay the start of the node. */
+    static void addInBackground() {
+        Thread thread = new Thread(CompilerDirectives::addIfNeeded, "tenure-directives");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private static void addIfNeeded() {
+        try {
+            if (areNeeded()) {
+                LOGGER.debug("JIT compiler: {}", add());
+            }
+        } catch (IOException | JMException | RuntimeException e) {
+            LOGGER.info(
+                    "this JVM took no compiler directives, so the node may be slower in its first minute: {}",
+                    e.toString());
+        }
+    }
 
     /** Returns false if a JVM option already limits inlining. The launchers set such an option. */
     static boolean areNeeded() {

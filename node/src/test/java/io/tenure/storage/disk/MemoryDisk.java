@@ -1,7 +1,5 @@
-package io.tenure.server.warmup;
+package io.tenure.storage.disk;
 
-import io.tenure.storage.disk.Disk;
-import io.tenure.storage.disk.DiskFile;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.nio.ByteBuffer;
@@ -10,14 +8,14 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A disk in memory, for {@link ServingWarmup}. Confined to one thread. */
+/** A disk in memory, without faults. Confined to one thread. */
 public final class MemoryDisk implements Disk {
     private static final long USABLE_BYTES = 1L << 40;
 
     /** A directory has no content. */
     private final SortedMap<String, Content> entries = new TreeMap<>();
 
-    /** The bytes of a file; it stays when it is closed. */
+    /** The bytes of a file, which remain after the file is closed. */
     private static final class Content implements DiskFile {
         private byte[] bytes = {};
         private int size;

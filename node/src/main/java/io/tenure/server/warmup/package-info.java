@@ -1,2 +1,0 @@
-/** Runs failover code in memory at startup, so that it is loaded and compiled before a leader fails. */
-package io.tenure.server.warmup;
