@@ -4,7 +4,7 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisConnectionException;
 import io.tenure.client.TenureClient;
 
-/** Uses Tenure, and Redis over a Netty of its own. */
+/** Uses the SDK together with Lettuce, which depends on another version of Netty. */
 public class App {
     public static void main(String[] arguments) {
         RedisClient redis = RedisClient.create("redis://127.0.0.1:1");
@@ -12,7 +12,7 @@ public class App {
             client.set("lettuce", "Sam");
             try {
                 redis.connect();
-            } catch (RedisConnectionException e) { // Nobody is there; who says so is Netty 4.1.
+            } catch (RedisConnectionException e) { // The refused connection shows that Lettuce's Netty 4.1 works.
                 System.out.println("read " + client.get("lettuce").orElse("nobody"));
             }
         } finally {

@@ -5,7 +5,7 @@ import com.google.protobuf.StringValue;
 import io.tenure.client.TenureClient;
 import java.util.Base64;
 
-/** Keeps messages of protobuf 3 in Tenure. */
+/** Uses the SDK together with protobuf 3. */
 public class App {
     public static void main(String[] arguments) throws InvalidProtocolBufferException {
         byte[] message = StringValue.of("Sam").toByteArray();

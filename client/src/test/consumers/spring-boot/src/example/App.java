@@ -13,7 +13,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Mono;
 
-/** A web application that answers from Tenure, on the Netty that Spring Boot chooses. */
+/** Uses the SDK in a web application, together with Spring Boot's version of Netty. */
 @SpringBootApplication
 @RestController
 public class App {

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@code kv} says to the commands of etcdctl, redis-cli and the node, and to files that it cannot use. */
+/** Tests the hints that {@code kv} prints for commands of etcdctl, redis-cli and the server, and for unusable files. */
 final class CommandHintsTest {
     @ParameterizedTest
     @CsvSource(textBlock = """

@@ -62,7 +62,7 @@ final class HistoryCommandTest {
     }
 
     @Test
-    void repeatsOnManyPagesTakeTwoRowsAndEndAtAnyOtherChangeOfTheKey() {
+    void repeatedChangesAcrossPagesAreCollapsedIntoTwoRows() {
         log(1, Kind.TTL_CHANGED, "lock", "");
         log(2, Kind.DELETED, "lock", "");
         for (int revision = 1_000; revision <= 90_000; revision += 1_000) {
@@ -99,7 +99,7 @@ final class HistoryCommandTest {
     }
 
     @Test
-    void rowsThatShareATimeNeedRevisions() {
+    void changesWithTheSameTimestampGetAHintToUseRevisions() {
         log(1, Kind.WRITTEN, "k", "first");
         log(2, Kind.WRITTEN, "k", "good");
         log(2, Kind.WRITTEN, "other", "in the same transaction");

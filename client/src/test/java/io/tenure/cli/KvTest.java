@@ -46,7 +46,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the command prints, and its exit codes. */
+/** Tests the output and exit codes of {@code kv}. */
 @Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 class KvTest {
@@ -64,10 +64,10 @@ class KvTest {
     private int kv(String... args) {
         List<String> all = new ArrayList<>(List.of("--cluster", cluster.addresses()));
         all.addAll(List.of(args));
-        return bare(all.toArray(String[]::new));
+        return kvWithoutCluster(all.toArray(String[]::new));
     }
 
-    private int bare(String... args) {
+    private int kvWithoutCluster(String... args) {
         out.clear();
         err.getBuffer().setLength(0);
         return Kv.run(environment, in, new CommandOutput(out), new PrintWriter(err, true), args);
@@ -115,15 +115,16 @@ class KvTest {
     @Test
     void theEnvironmentSuppliesTheAddressesUnlessTheOptionDoes() {
         environment = Map.of("TENURE_CLUSTER", cluster.addresses());
-        assertThat(bare("--timeout", "1m", "set", "a", "1")).isZero();
+        assertThat(kvWithoutCluster("--timeout", "1m", "set", "a", "1")).isZero();
         in = new ByteArrayInputStream("get a\n".getBytes(StandardCharsets.UTF_8));
-        assertThat(bare("shell")).isZero();
+        assertThat(kvWithoutCluster("shell")).isZero();
         assertThat(out).hasToString("1\n");
 
         environment = Map.of("TENURE_CLUSTER", "nowhere");
         assertThat(kv("get", "a")).isZero();
-        assertThat(bare("get", "a", "--cluster=" + cluster.addresses())).isZero();
-        assertThat(bare("get", "--help")).isZero();
+        assertThat(kvWithoutCluster("get", "a", "--cluster=" + cluster.addresses()))
+                .isZero();
+        assertThat(kvWithoutCluster("get", "--help")).isZero();
     }
 
     @Test
@@ -141,15 +142,15 @@ class KvTest {
     @Test
     void errorsNameTheEnvironmentVariable() {
         environment = Map.of("TENURE_CLUSTER", "nowhere");
-        assertThat(bare("get", "a")).isEqualTo(1);
+        assertThat(kvWithoutCluster("get", "a")).isEqualTo(1);
         assertThat(err.toString()).startsWith("kv: TENURE_CLUSTER is invalid: \"nowhere\" has no port");
         environment = Map.of("TENURE_CLUSTER", "");
-        assertThat(bare("get", "a")).isEqualTo(1);
+        assertThat(kvWithoutCluster("get", "a")).isEqualTo(1);
         assertThat(err.toString()).startsWith("kv: TENURE_CLUSTER is empty");
 
         cluster.leader = -1;
         environment = Map.of("TENURE_CLUSTER", cluster.addresses());
-        assertThat(bare("get", "a", "--timeout", "100ms")).isEqualTo(2);
+        assertThat(kvWithoutCluster("get", "a", "--timeout", "100ms")).isEqualTo(2);
         assertThat(err.toString()).endsWith("(addresses from TENURE_CLUSTER)\n");
         assertThat(kv("get", "a", "--timeout", "100ms")).isEqualTo(2);
         assertThat(err.toString()).doesNotContain("TENURE_CLUSTER");
@@ -202,19 +203,19 @@ class KvTest {
 
     @Test
     void helpListsEveryCommandAndHasExamplesForIt() {
-        assertThat(bare("--help")).isZero();
+        assertThat(kvWithoutCluster("--help")).isZero();
         String overview = out.toString();
         assertThat(overview).contains("\nRead keys:\n  get ", "\nOperate the cluster:\n  health ");
         assertThat(overview.lines()).allMatch(line -> line.length() <= 80);
         for (String command : Commands.names()) {
             assertThat(overview).contains("\n  " + command + "  ");
-            assertThat(bare(command, "--help")).isZero();
+            assertThat(kvWithoutCluster(command, "--help")).isZero();
             assertThat(out.toString()).startsWith("Usage: kv " + command).contains("\nExamples:\n  kv " + command);
         }
     }
 
     @Test
-    void aSessionGoesOnFromCommandToCommand() {
+    void aSessionReadSendsTheIndexGivenWithSince() {
         List<Long> asked = new CopyOnWriteArrayList<>();
         cluster.script = (node, request) -> {
             if (request.hasGet()) {
@@ -231,8 +232,8 @@ class KvTest {
     }
 
     @Test
-    void optionsMayStandBeforeOrAfterTheCommand() {
-        assertThat(bare("set", "a", "1", "--cluster", cluster.addresses(), "-o", "json"))
+    void optionsMayAppearBeforeOrAfterTheCommand() {
+        assertThat(kvWithoutCluster("set", "a", "1", "--cluster", cluster.addresses(), "-o", "json"))
                 .isZero();
         assertThat(out).hasToString("{\"key\":\"a\",\"outcome\":\"done\",\"node\":0,\"term\":7,\"index\":1}\n");
         assertThat(kv("-o", "json", "get", "a")).isZero();
@@ -242,7 +243,7 @@ class KvTest {
     }
 
     @Test
-    void statusIsATableOrOneObject() throws IOException {
+    void statusPrintsATableOrOneJsonObject() throws IOException {
         cluster.leader = 1;
         cluster.kill(2);
         assertThat(kv("status")).isZero();
@@ -282,16 +283,20 @@ class KvTest {
     }
 
     @Test
-    void slowTellsWhereTheTimeWentAtEachNode() {
+    void slowCommandPrintsTheLatencyBreakdownOfEachNode() {
         assertThat(kv("slow")).isZero();
         assertThat(out).hasToString("the responding nodes have recorded no writes since they started\n");
-        SlowWrite.Builder told =
+        SlowWrite.Builder slowWrite =
                 SlowWrite.newBuilder().setAgeMillis(61_500).setQueueMicros(20).setApplyMicros(300);
         cluster.slowWrites.put(
-                0, told.setIndex(7).setCommitMicros(4_000).setClosedBy(2).build());
+                0, slowWrite.setIndex(7).setCommitMicros(4_000).setClosedBy(2).build());
         cluster.slowWrites.put(
                 1,
-                told.setIndex(9).setCommitMicros(81_000).setOwnForceMicros(900).build());
+                slowWrite
+                        .setIndex(9)
+                        .setCommitMicros(81_000)
+                        .setOwnForceMicros(900)
+                        .build());
         assertThat(kv("slow")).isZero();
         assertThat(out).hasToString("""
                 AGO   LEADER  INDEX  TOTAL MS  QUEUE  COMMIT  APPLY  OWN DISK  WAITED FOR
@@ -308,7 +313,7 @@ class KvTest {
     }
 
     @Test
-    void slowTellsWhoseWritesAreMissing() {
+    void slowCommandWarnsAboutUnreachableNodes() {
         assertThat(kv("slow")).isZero();
         assertThat(err.toString()).isEmpty();
         cluster.kill(2);
@@ -319,7 +324,7 @@ class KvTest {
     }
 
     @Test
-    void placementTellsWhatClientsWouldWaitFor() {
+    void placementPrintsTheExpectedLatencyForEachPossibleLeader() {
         assertThat(kv("placement")).isEqualTo(2);
         assertThat(err).hasToString("kv: not done: no leader responded with latency measurements\n");
         cluster.leader = 1;
@@ -386,7 +391,7 @@ class KvTest {
     }
 
     @Test
-    void transferTellsWhoLeads() {
+    void transferPrintsTheNewLeader() {
         assertThat(kv("transfer", "2")).isZero();
         assertThat(out).hasToString("node 2 leads\n");
         assertThat(cluster.leader).isEqualTo(2);
@@ -410,7 +415,7 @@ class KvTest {
     }
 
     @Test
-    void statusOfADeadClusterIsNotDone() {
+    void statusOfAnUnreachableClusterExitsWith2() {
         for (int node = 0; node < 3; node++) {
             cluster.kill(node);
         }
@@ -419,7 +424,7 @@ class KvTest {
     }
 
     @Test
-    void statusWaitsForASlowNodeAsLongAsItMay() {
+    void statusRetriesASlowNodeWithinTheTimeout() {
         cluster.leader = 0;
         AtomicInteger asked = new AtomicInteger();
         cluster.script = (node, request) ->
@@ -430,13 +435,13 @@ class KvTest {
     }
 
     @Test
-    void exitCodesTellTheOutcome() {
+    void exitCodesDistinguishNotDoneUnknownAndInvalid() {
         cluster.leader = -1;
         assertThat(kv("--timeout", "300ms", "set", "a", "1")).isEqualTo(2);
         assertThat(err.toString()).startsWith("kv: not done: gave up after ").hasLineCount(1);
         cluster.leader = 0;
         cluster.script = (node, request) -> request.hasSet() ? FakeCluster.SILENCE : null;
-        // Long enough to have been sent, however slow this machine is.
+        // The timeout is long enough for the write to be sent even on a slow machine.
         assertThat(kv("--timeout", "3s", "set", "a", "1")).isEqualTo(3);
         assertThat(err.toString()).startsWith("kv: outcome unknown: ").hasLineCount(1);
         assertThat(kv("set", "k".repeat(5_000), "1")).isEqualTo(1);
@@ -487,19 +492,20 @@ class KvTest {
                 "get a --cluster h:99999|kv: \"h:99999\" has no valid port; it is a number in 0..65535",
             })
     void badUsageIsRefusedInOneSentence(String args, String message) {
-        assertThat(args.isEmpty() ? bare() : bare(args.split(" "))).isEqualTo(1);
+        assertThat(args.isEmpty() ? kvWithoutCluster() : kvWithoutCluster(args.split(" ")))
+                .isEqualTo(1);
         assertThat(err.toString())
                 .startsWith(message + "\nTry 'kv ")
                 .endsWith("--help'.\n")
                 .hasLineCount(2);
         assertThat(out.toString()).isEmpty();
-        assertThat(bare("--version")).isZero();
+        assertThat(kvWithoutCluster("--version")).isZero();
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"@sam", "@@sam", "-", "-5", "", "a b", "\\", "$HOME", "~/x", "'q'", "gr\u00fcn \ud83d\ude00"})
-    void aValueIsWhatWasTyped(String value) {
+    void specialCharactersInAValueAreStoredUnchanged(String value) {
         assertThat(kv("set", "a", value)).isZero();
         assertThat(kv("get", "a")).isZero();
         assertThat(out).hasToString(value + "\n");
@@ -515,8 +521,8 @@ class KvTest {
     }
 
     @Test
-    void valuesComeFromFilesIfThatIsAskedFor(@TempDir Path folder) throws IOException {
-        Path file = folder.resolve("value");
+    void theFileOptionReadsTheValueFromAFileOrStandardInput(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("value");
         Files.writeString(file, "gr\u00fcn\n\n");
         assertThat(kv("set", "a", "--file", file.toString())).isZero();
         assertThat(kv("get", "a")).isZero();
@@ -530,10 +536,10 @@ class KvTest {
         Files.write(file, new byte[] {'a', (byte) 0xff});
         assertThat(kv("set", "a", "--file", file.toString())).isEqualTo(1);
         assertThat(err).hasToString("kv: " + file + " is not UTF-8 from byte 2 on; to store any bytes, add --raw\n");
-        assertThat(kv("set", "a", "--file", folder.toString())).isEqualTo(1);
-        assertThat(err).hasToString("kv: " + folder + " is a directory\n");
-        assertThat(kv("set", "a", "--file", folder + "/none")).isEqualTo(1);
-        assertThat(err).hasToString("kv: " + folder + "/none does not exist\n");
+        assertThat(kv("set", "a", "--file", directory.toString())).isEqualTo(1);
+        assertThat(err).hasToString("kv: " + directory + " is a directory\n");
+        assertThat(kv("set", "a", "--file", directory + "/none")).isEqualTo(1);
+        assertThat(err).hasToString("kv: " + directory + "/none does not exist\n");
         in = new ByteArrayInputStream(new byte[(8 << 20) + 1]);
         assertThat(kv("set", "a", "--file", "-")).isEqualTo(1);
         assertThat(err.toString()).startsWith("kv: standard input is larger than 8388608 bytes");
@@ -541,10 +547,10 @@ class KvTest {
         assertThat(out).hasToString("in\n");
     }
 
-    /** Exit codes of commands whose output goes nowhere: a write has taken effect all the same. */
+    /** A write takes effect even if its output is lost, so it must not exit with 2 (not done). */
     @ParameterizedTest
     @CsvSource({"get a,2", "status,2", "--help,2", "--version,2", "set a 2,3", "transfer,3"})
-    void anAnswerThatIsLostIsNotDone(String args, int code) {
+    void aFailureToWriteTheOutputFailsTheCommand(String args, int code) {
         cluster.leader = 0;
         String[] all = ("--cluster " + cluster.addresses() + " " + args).split(" ");
         OutputStream full = new OutputStream() {
@@ -559,42 +565,42 @@ class KvTest {
     }
 
     @Test
-    void helpIsThereForEachCommand() {
+    void helpWorksAsAnOptionAndAsACommand() {
         for (List<String> asked : List.of(List.of("set", "--help"), List.of("set", "-h"), List.of("help", "set"))) {
-            assertThat(bare(asked.toArray(String[]::new))).isZero();
+            assertThat(kvWithoutCluster(asked.toArray(String[]::new))).isZero();
             assertThat(out.toString()).startsWith("Usage: kv set ").contains("kv set -- KEY VALUE");
         }
-        assertThat(bare("help")).isZero();
+        assertThat(kvWithoutCluster("help")).isZero();
         assertThat(out.toString()).startsWith("Usage: kv ").contains("placement");
-        // Text that a script passed on may look like that: nobody is to believe that it was written.
-        assertThat(bare("set", "a", "-h")).isEqualTo(1);
+        // A script may pass "-h" as a value, and must not conclude that the value was written.
+        assertThat(kvWithoutCluster("set", "a", "-h")).isEqualTo(1);
         assertThat(err.toString()).startsWith("kv: nothing was done, because an argument is a help option");
         assertThat(out.toString()).isEmpty();
     }
 
     @Test
-    void helpAndVersion() {
-        assertThat(bare("--help")).isZero();
+    void helpAndVersionOptionsPrintAndExitWithZero() {
+        assertThat(kvWithoutCluster("--help")).isZero();
         assertThat(out.toString())
                 .contains("--cluster")
                 .contains("outcome unknown")
                 .contains("7200,127.0.0.1:7201");
-        assertThat(bare("--version")).isZero();
+        assertThat(kvWithoutCluster("--version")).isZero();
         assertThat(out.toString()).startsWith("tenure ");
     }
 
-    /** Has every transaction answered so; returns those that come. */
-    private List<TransactionRequest> judge(TransactionReply.Builder verdict) {
+    /** Responds to every transaction with this result. Returns a live list of the transactions received. */
+    private List<TransactionRequest> respondToTransactions(TransactionReply.Builder result) {
         List<TransactionRequest> asked = new CopyOnWriteArrayList<>();
         cluster.script = (node, request) -> request.hasTransaction() && asked.add(request.getTransaction())
-                ? ClientReply.newBuilder().setOutcome(Outcome.DONE).setIndex(9).setTransaction(verdict.setSettled(true))
+                ? ClientReply.newBuilder().setOutcome(Outcome.DONE).setIndex(9).setTransaction(result.setSettled(true))
                 : null;
         return asked;
     }
 
     @Test
-    void inATransactionPositionDecidesAndEachStepHasALine() {
-        List<TransactionRequest> asked = judge(TransactionReply.newBuilder()
+    void txnAcceptsKeywordsAsKeysAndPrintsALinePerStep() {
+        List<TransactionRequest> asked = respondToTransactions(TransactionReply.newBuilder()
                 .setHeld(true)
                 .addSteps(StepReply.newBuilder())
                 .addSteps(StepReply.newBuilder().setNumber(-2))
@@ -623,8 +629,8 @@ class KvTest {
     }
 
     @Test
-    void aConditionThatDoesNotHoldTellsTheKey() {
-        judge(TransactionReply.newBuilder()
+    void aFailedConditionPrintsTheCurrentStateOfTheKey() {
+        respondToTransactions(TransactionReply.newBuilder()
                 .setFailedKey(KeyVersion.newBuilder().setRevision(7).setValue(ByteString.copyFromUtf8("sam"))));
         assertThat(kv("set", "lock", "drake", "--if-absent")).isEqualTo(4);
         assertThat(out).hasToString("");
@@ -646,7 +652,7 @@ class KvTest {
         "delete --hex f, not hex",
         "add n --ask 7, not a request ID"
     })
-    void wordsThatAreNoWriteAreRefusedBeforeAnythingIsSent(String words, String message) {
+    void malformedWritesAreRefusedBeforeAnythingIsSent(String words, String message) {
         assertThat(kv(words.split(" "))).isEqualTo(1);
         assertThat(err.toString()).contains(message).hasLineCount(1);
         assertThat(cluster.requests).hasValue(0);

@@ -4,7 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** What arrived on standard output. */
+/** Captures a command's standard output. */
 final class Printed extends OutputStream {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 

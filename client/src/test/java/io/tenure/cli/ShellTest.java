@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The shell with scripts, and on a terminal. */
+/** Tests {@code kv shell} with scripts and on a terminal. */
 @Timeout(120)
 class ShellTest {
     private final FakeCluster cluster = new FakeCluster(3);
@@ -80,7 +80,7 @@ class ShellTest {
     }
 
     @Test
-    void aScriptRunsToItsEnd() {
+    void aScriptContinuesAfterInvalidLines() {
         String script = """
                 set name3 "Aujla Singh"
                 get name3
@@ -132,12 +132,12 @@ class ShellTest {
                 .isEqualTo(1);
         cluster.leader = -1;
         assertThat(run("get a --timeout 100ms\nput a\n".getBytes(StandardCharsets.UTF_8), "--timeout", "10m"))
-                .as("the line's own time is up long before the shell's")
+                .as("the line's timeout overrides the shell's")
                 .isEqualTo(2);
     }
 
     @Test
-    void scriptsAreUtf8AsEditorsSaveIt() throws IOException {
+    void scriptsMayHaveABomAndCrlfButMustBeUtf8() throws IOException {
         ByteArrayOutputStream script = new ByteArrayOutputStream();
         script.write("\ufeffset \u00e9 @sam\r\nget \u00e9\r\nset \u00e9 ".getBytes(StandardCharsets.UTF_8));
         script.write(0xe9);
@@ -147,9 +147,9 @@ class ShellTest {
         assertThat(err).hasToString("kv: line 3 is not UTF-8 from byte 8 on\n");
     }
 
-    /** A terminal that is given by the command {@code script}, in a locale that knows ASCII alone. */
+    /** The {@code script} command provides the terminal. The locale supports only ASCII. */
     @Test
-    void whatIsTypedBeforeThePromptIsRead(@TempDir Path home) throws Exception {
+    void inputTypedBeforeThePromptIsNotLost(@TempDir Path home) throws Exception {
         Path terminal = Path.of("/usr/bin/script");
         assumeThat(terminal).exists();
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
@@ -165,9 +165,9 @@ class ShellTest {
         process.getOutputStream()
                 .write("set early \u00e9\n hidden\nget early\nexit\n".getBytes(StandardCharsets.UTF_8));
         process.getOutputStream().flush();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isEqualTo(1);
-        assertThat(said).containsPattern("> .*get early\\V*\\v+\\V*\u00e9\\v");
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isEqualTo(1);
+        assertThat(output).containsPattern("> .*get early\\V*\\v+\\V*\u00e9\\v");
         Path history = home.resolve(".kv_history");
         assertThat(history).content().contains("set early \u00e9", "get early").doesNotContain("hidden");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(history)))

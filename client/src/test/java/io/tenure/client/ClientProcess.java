@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A client in a process of its own, which can be stopped or be given other names for hosts. */
+/** A client in a separate process, so that a test can pause it or give it another hosts file. */
 final class ClientProcess implements AutoCloseable {
     private final Process process;
     private final BufferedReader out;
@@ -16,7 +16,7 @@ final class ClientProcess implements AutoCloseable {
     ClientProcess(List<String> flags, String addresses, Duration timeout) throws IOException {
         List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java", "-Xmx64m"));
         command.add("-XX:TieredStopAtLevel=1");
-        // As docs/java-sdk.md advises. Java 24 and later would otherwise print a warning among the answers.
+        // Without this flag, Java 24 and later print a warning among the results (see docs/java-sdk.md).
         command.add("--enable-native-access=ALL-UNNAMED");
         command.addAll(flags);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), ClientProcess.class.getName()));
@@ -33,7 +33,7 @@ final class ClientProcess implements AutoCloseable {
         return process;
     }
 
-    /** Writes, and returns what the client says of it. */
+    /** Writes the value, and returns the result that the client prints. */
     String set(String value) throws IOException {
         begin(value);
         return answer();
@@ -53,7 +53,7 @@ final class ClientProcess implements AutoCloseable {
         process.destroyForcibly();
     }
 
-    /** Writes each line that comes in. */
+    /** Stores each line of standard input as a value, and prints the result. */
     public static void main(String[] arguments) throws IOException {
         var in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         ClientOptions options = ClientOptions.of(arguments[0]).withTimeout(Duration.parse(arguments[1]));

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What only shows in a process of its own. */
+/** Tests process pauses and DNS changes, which need a client in a separate process. */
 @Timeout(120)
 @Execution(ExecutionMode.CONCURRENT)
 class ClientProcessIT {
-    /** As name services have it, who don't tell letters of one case from the others. */
+    /** The host name in every mix of upper and lower case, because real DNS ignores case. */
     private static final String HOST = IntStream.range(0, 16)
             .mapToObj(variant -> HostNames.spelled("node", variant))
             .collect(Collectors.joining(" ", " ", "\n"));
@@ -43,10 +43,12 @@ class ClientProcessIT {
     }
 
     @Test
-    void readsTheAnswerThatCameWhileItWasStopped() throws Exception {
+    void aPausedClientReadsTheResponseThatArrivedDuringThePause() throws Exception {
         try (ClientProcess client = client(List.of(), "127.0.0.1", Duration.ofSeconds(2))) {
             while (!client.set("1").equals("done")) {
-                assertThat(client.process().isAlive()).as("not warm yet").isTrue();
+                assertThat(client.process().isAlive())
+                        .as("the client is alive during its warm-up")
+                        .isTrue();
             }
             stopFor(client, Duration.ofMillis(3_500), false);
             assertThat(client.answer()).isEqualTo("done");
@@ -57,7 +59,7 @@ class ClientProcessIT {
         }
     }
 
-    /** Has it stopped when its write has arrived. */
+    /** Starts a write, and pauses the client's process as soon as the node receives it. */
     private void stopFor(ClientProcess client, Duration time, boolean isAnswerLost) throws Exception {
         var arrived = new CountDownLatch(1);
         cluster.script = (node, request) -> {

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The descriptors of protobuf are 200 classes, and hold up the first thread that needs them. */
+/** The SDK must not load protobuf's descriptors, whose 200 classes delay the first thread that needs them. */
 final class ColdClientTest {
     @Test
     void valuesAreHashedComparedAndShownWithoutDescriptors() throws Exception {
@@ -24,7 +24,7 @@ final class ColdClientTest {
                 .isEmpty();
     }
 
-    /** Public, as it is made from another loader's package. */
+    /** This class is public because the test instantiates it through another class loader. */
     public static final class UseOfValues implements Runnable {
         @Override
         public void run() {
@@ -41,7 +41,7 @@ final class ColdClientTest {
         }
     }
 
-    /** Loads our classes and those of protobuf anew, whatever other tests have loaded. */
+    /** Loads fresh copies of the Tenure and protobuf classes, regardless of what other tests have loaded. */
     private static final class FreshLoader extends ClassLoader {
         private final List<String> loaded = new ArrayList<>();
 

@@ -42,43 +42,43 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /**
- * Nodes that speak the real protocol on loopback, share one log in memory, and do as a test says: stop, refuse, drop
- * connections, answer anything. One event loop, so what they share needs no lock; what tests set is volatile.
+ * Fake nodes that speak the client protocol on loopback and share one in-memory log. A test can pause them, drop their
+ * connections or override their responses. They run on one event loop, so their shared state needs no lock; the fields
+ * that tests set are volatile.
  */
 public final class FakeCluster implements AutoCloseable {
-    /** Instead of a node's own answer; null lets it answer as usual, {@link #SILENCE} not at all. */
+    /** Overrides the responses of nodes. */
     @FunctionalInterface
     public interface Script {
-        /** The answer to a request at a node. */
+        /** Returns the response, null for the default response, or {@link #SILENCE}. */
         ClientReply.Builder answer(int node, ClientRequest request);
     }
 
-    /** No answer. */
+    /** A script returns this value to send no response. */
     public static final ClientReply.Builder SILENCE = ClientReply.newBuilder();
 
     private static final int WINDOW = 1_000;
 
-    /** Node that leads; -1 for none. */
+    /** The ID of the leader, or -1 if there is none. */
     public volatile int leader;
-    /** What the leader tells of the nodes as leaders, or null. */
+    /** The placement forecast that the leader includes in its status, or null. */
     public volatile Placement placement;
 
-    /** What each node tells if it is asked for its slow writes. */
+    /** The slow write that each node reports, by node ID. */
     public final Map<Integer, SlowWrite> slowWrites = new ConcurrentHashMap<>();
 
     /** The members, once they have changed; null while all nodes are voters. Other nodes report that they were removed. */
     public volatile Map<Integer, MemberRole> members;
 
-    /** Term of every answer. */
+    /** The term in every response. */
     public volatile long term = 7;
 
-    /** Further status numbers, by node. */
+    /** Additional metrics in the status, by node ID. */
     public volatile Map<Integer, Map<String, Long>> numbers = Map.of();
 
-    /** What the script says comes first. */
     public volatile Script script = (node, request) -> null;
 
-    /** Stopped nodes read nothing and answer nothing, but the kernel takes their connections, as after SIGSTOP. */
+    /** Stopped nodes accept connections but never respond, as after SIGSTOP. */
     public final Map<Integer, Boolean> stopped = new ConcurrentHashMap<>();
 
     /** Secures new connections; null for plaintext. */
@@ -87,7 +87,7 @@ public final class FakeCluster implements AutoCloseable {
     /** The token without which a new connection is denied; empty if none is needed. */
     public volatile String token = "";
 
-    /** Requests seen. */
+    /** The number of requests received. */
     public final AtomicInteger requests = new AtomicInteger();
 
     /** Writes that the log holds, in order. */
@@ -97,7 +97,7 @@ public final class FakeCluster implements AutoCloseable {
     private final List<Channel> servers = new ArrayList<>();
     private final List<ChannelGroup> channels = new ArrayList<>();
     private final Map<String, String> store = new TreeMap<>();
-    private final Map<List<Long>, Long> names = new HashMap<>();
+    private final Map<List<Long>, Long> indexByRequestId = new HashMap<>();
     private long sessions = 1_000;
 
     /** Starts nodes on free ports; node 0 leads. */
@@ -128,7 +128,7 @@ public final class FakeCluster implements AutoCloseable {
                                 .addLast(new FrameEncoder())
                                 .addLast(new AcceptHandshake(
                                         decoder,
-                                        hello -> judge(node, hello),
+                                        hello -> handshakeReply(node, hello),
                                         ClientRequest.parser(),
                                         Limits.clientFrameBytesMax(1 << 20),
                                         5_000))
@@ -140,12 +140,11 @@ public final class FakeCluster implements AutoCloseable {
                 .channel());
     }
 
-    /** Address of a node. */
     public String address(int node) {
         return "127.0.0.1:" + ((InetSocketAddress) servers.get(node).localAddress()).getPort();
     }
 
-    /** All addresses, as a client takes them. */
+    /** Returns all addresses, separated by commas. */
     public String addresses() {
         return java.util.stream.IntStream.range(0, servers.size())
                 .mapToObj(this::address)
@@ -163,7 +162,7 @@ public final class FakeCluster implements AutoCloseable {
         disconnect(node);
     }
 
-    /** Connections open now. */
+    /** Returns the number of open connections. */
     public int connections() {
         return channels.stream().mapToInt(ChannelGroup::size).sum();
     }
@@ -173,7 +172,7 @@ public final class FakeCluster implements AutoCloseable {
         group.shutdownGracefully(0, 5, java.util.concurrent.TimeUnit.SECONDS).syncUninterruptibly();
     }
 
-    private HelloReply judge(int node, Hello hello) {
+    private HelloReply handshakeReply(int node, Hello hello) {
         if (!hello.getToken().equals(token)) {
             return HelloReply.newBuilder()
                     .setDenied(true)
@@ -227,7 +226,7 @@ public final class FakeCluster implements AutoCloseable {
         return reply;
     }
 
-    /** A node's refusal, with the leader as hint. */
+    /** Returns a NOT_LEADER response that names the current leader. */
     public ClientReply.Builder notLeader() {
         return ClientReply.newBuilder()
                 .setOutcome(Outcome.NOT_LEADER)
@@ -235,9 +234,9 @@ public final class FakeCluster implements AutoCloseable {
                 .setLeaderAddress(leader < 0 ? "" : address(leader));
     }
 
-    /** Appends a write unless the log holds its name, and returns its index. */
+    /** Appends a write unless the log already has its request ID, and returns its index. */
     public long append(SetRequest set) {
-        return names.computeIfAbsent(List.of(set.getSession(), set.getNumber()), name -> {
+        return indexByRequestId.computeIfAbsent(List.of(set.getSession(), set.getNumber()), name -> {
             String key = set.getKey().toStringUtf8();
             String value = set.getValue().toStringUtf8();
             store.put(key, value);
@@ -293,7 +292,7 @@ public final class FakeCluster implements AutoCloseable {
         return status.build();
     }
 
-    /** Swallows everything while the node is stopped. */
+    /** Discards all input while the node is stopped. */
     private final class Stop extends ChannelInboundHandlerAdapter {
         private final int node;
 
@@ -319,13 +318,13 @@ public final class FakeCluster implements AutoCloseable {
         }
 
         @Override
-        @SuppressWarnings("FutureReturnValueIgnored") // Nothing is left to do if it can't be closed.
+        @SuppressWarnings("FutureReturnValueIgnored") // A failed close needs no handling.
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             ctx.close();
         }
 
         @Override
-        @SuppressWarnings("FutureReturnValueIgnored") // A client that is gone needs no answer.
+        @SuppressWarnings("FutureReturnValueIgnored") // The write fails only if the client has disconnected.
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             requests.incrementAndGet();
             ClientRequest request = (ClientRequest) message;

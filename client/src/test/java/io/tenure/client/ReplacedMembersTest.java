@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class ReplacedMembersTest {
     @Test
-    void aClientThatWasNeverUsedHasFollowedTheMembers() throws InterruptedException {
+    void anIdleClientLearnsOfReplacedMembers() throws InterruptedException {
         try (FakeCluster cluster = new FakeCluster(2)) {
             cluster.members = Map.of(1, MemberRole.VOTER);
             cluster.leader = 1;

@@ -25,21 +25,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The SDK as others get it: its packaged artifact, in projects that have a Netty and a protobuf of their own. */
+/** Tests the packaged SDK in projects that use other versions of Netty and protobuf. */
 @Timeout(300)
 class SdkConsumersIT {
     private static final String VERSION = TenureVersion.current();
     private static final Path MODULE = Path.of("").toAbsolutePath();
     private static final Path JAR = MODULE.resolve("target/client-" + VERSION + ".jar");
     private static final String SHADED = "io.tenure.client.shaded.";
-    /** How Maven says that it can't download. */
+    /** Matches Maven's errors for a failed download. */
     private static final Pattern NO_NETWORK = Pattern.compile(
             "(?s)(Could not transfer|Cannot access central).*(Unknown host|resolution|refused|timed out|unreachable|offline)");
 
     @TempDir
     Path scratch;
 
-    /** Of the repository that Maven is given, into the user's. */
+    /** The symbolic links from the temporary Maven repository into the user's repository. */
     private final List<Path> links = new ArrayList<>();
 
     @AfterEach
@@ -50,14 +50,14 @@ class SdkConsumersIT {
     }
 
     @Test
-    void worksBesideTheNettyAndProtobufOfOthers() throws Exception {
+    void theSdkWorksWithOtherVersionsOfNettyAndProtobuf() throws Exception {
         Path projects = scratch.resolve("projects");
         copy(MODULE.resolve("src/test/consumers"), projects);
         build(projects, repository());
 
         List<String> protobufProject = classpath(projects.resolve("protobuf"));
         assertThat(protobufProject.stream().map(jar -> jar.replaceAll(".*/|-[0-9][^/]*$", "")))
-                .as("what the SDK brings along")
+                .as("the SDK's dependencies")
                 .containsExactlyInAnyOrder("protobuf-java", "client", "slf4j-api");
         assertThat(classpath(projects.resolve("spring-boot"))).anyMatch(jar -> jar.contains("netty-transport-4.1."));
         assertThat(classpath(projects.resolve("lettuce"))).anyMatch(jar -> jar.contains("netty-transport-4.1."));
@@ -77,7 +77,7 @@ class SdkConsumersIT {
     }
 
     @Test
-    void nothingPublicSpeaksOfWhatIsInsideTheJar() throws Exception {
+    void noPublicSignatureExposesAShadedClass() throws Exception {
         List<String> seen = new ArrayList<>();
         List<String> leaks = new ArrayList<>();
         URL[] jars = {JAR.toUri().toURL()};
@@ -110,7 +110,7 @@ class SdkConsumersIT {
         return Stream.concat(code, Stream.of(type.getFields()).map(Field::toGenericString));
     }
 
-    /** Only what the jar itself is said to need. */
+    /** Loads only the JDK and SLF4J, which is the jar's one declared dependency. */
     private static final class WithoutTenure extends ClassLoader {
         WithoutTenure(ClassLoader parent) {
             super(parent);
@@ -125,7 +125,10 @@ class SdkConsumersIT {
         }
     }
 
-    /** Where Maven finds the SDK as if it were installed. All else is in the user's repository, where it stays for the next time. */
+    /**
+     * Creates a Maven repository with the SDK installed. It links to the user's repository for all other artifacts, so
+     * downloads stay cached.
+     */
     private Path repository() throws IOException {
         Path users = Path.of(System.getProperty("maven.repository"));
         Path own = Files.createDirectories(scratch.resolve("repository"));
@@ -149,8 +152,8 @@ class SdkConsumersIT {
     }
 
     private static void install(Path file, Path repository, String artifact, String type) throws IOException {
-        Path folder = Files.createDirectories(repository.resolve("io/tenure/" + artifact + "/" + VERSION));
-        Files.copy(file, folder.resolve(artifact + "-" + VERSION + "." + type));
+        Path directory = Files.createDirectories(repository.resolve("io/tenure/" + artifact + "/" + VERSION));
+        Files.copy(file, directory.resolve(artifact + "-" + VERSION + "." + type));
     }
 
     private static void build(Path projects, Path repository) throws IOException, InterruptedException {
@@ -169,14 +172,14 @@ class SdkConsumersIT {
                 .directory(projects.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(out.toFile());
-        // It ends before the second compiler has paid off.
+        // The build is too short to benefit from the C2 compiler.
         maven.environment().merge("MAVEN_OPTS", "-XX:TieredStopAtLevel=1", (own, ours) -> own + ' ' + ours);
         int code = maven.start().waitFor();
-        String said = Files.readString(out);
-        if (code != 0 && NO_NETWORK.matcher(said).find()) {
+        String output = Files.readString(out);
+        if (code != 0 && NO_NETWORK.matcher(output).find()) {
             abort("no network: Maven can't download what the projects need");
         }
-        assertThat(code).as("%s", said).isZero();
+        assertThat(code).as("%s", output).isZero();
     }
 
     private static List<String> classpath(Path project) throws IOException {

@@ -59,7 +59,7 @@ class TenureClientTest {
     }
 
     @Test
-    void pipelinesThousandsFromManyThreads() {
+    void thousandsOfConcurrentWritesAreEachAppliedOnce() {
         replaceClient(Duration.ofSeconds(20), Duration.ofSeconds(5));
         cluster.leader = 2;
         List<CompletableFuture<WriteResult>> writes = IntStream.range(0, 5_000)
@@ -106,7 +106,7 @@ class TenureClientTest {
     }
 
     @Test
-    void anAnswerLostAfterTheAppendIsAbsorbedWithoutADuplicate() {
+    void aWriteWhoseResponseIsLostIsRetriedWithoutADuplicate() {
         AtomicBoolean lose = new AtomicBoolean(true);
         cluster.script = (node, request) -> {
             if (node == cluster.leader && request.hasSet() && lose.getAndSet(false)) {
@@ -121,7 +121,7 @@ class TenureClientTest {
     }
 
     @Test
-    void brokenConnectionsAreAbsorbed() {
+    void writesSurviveBrokenConnectionsWithoutDuplicates() {
         for (int i = 0; i < 30; i++) {
             List<CompletableFuture<WriteResult>> writes = new ArrayList<>();
             for (int j = 0; j < 20; j++) {
@@ -134,14 +134,14 @@ class TenureClientTest {
     }
 
     @Test
-    void aKilledNodeIsPassedOver() {
+    void aKilledNodeIsSkipped() {
         cluster.kill(0);
         cluster.leader = 2;
         assertThat(client.set("a", "1").node()).isEqualTo(2);
     }
 
     @Test
-    void withoutLeaderNothingIsDoneAndTheReasonIsTold() {
+    void withoutALeaderCallsFailAsNotDoneWithTheReason() {
         replaceClient(Duration.ofSeconds(2), Duration.ofMillis(300));
         cluster.leader = -1;
         assertThatThrownBy(() -> client.set("a", "1"))
@@ -157,7 +157,7 @@ class TenureClientTest {
     }
 
     @Test
-    void anUnreachableClusterIsToldApartByItsReason() {
+    void anUnreachableClusterIsReportedWithTheConnectionError() {
         replaceClient(Duration.ofMillis(300), Duration.ofMillis(300));
         for (int i = 0; i < 3; i++) {
             cluster.kill(i);
@@ -172,7 +172,7 @@ class TenureClientTest {
     }
 
     @Test
-    void badRequestsAreToldWhatIsWrong() {
+    void invalidRequestsFailWithTheReason() {
         assertThatThrownBy(() -> client.set("k".repeat(4097), "v"))
                 .isInstanceOf(InvalidRequestException.class)
                 .hasMessage("key of 4097 bytes: the limit is 4096");
@@ -244,7 +244,7 @@ class TenureClientTest {
     }
 
     @Test
-    void clientsThatShareAThreadAreClosedEachByItself() throws InterruptedException {
+    void clientsThatShareAThreadCloseIndependently() throws InterruptedException {
         ClientOptions options = ClientOptions.of(cluster.addresses());
         Thread shared = threadOf(client);
         try (TenureClient other = client.connectAnother(options)) {
@@ -264,7 +264,7 @@ class TenureClientTest {
 
     @Test
     void aBlockingCallInACallbackIsRefused() {
-        CompletableFuture<String> told = client.setAsync("a", "1").handle((done, error) -> {
+        CompletableFuture<String> message = client.setAsync("a", "1").handle((done, error) -> {
             assertThat(Thread.currentThread().getName()).startsWith("tenure-client");
             try {
                 return "value " + client.get("a");
@@ -272,12 +272,12 @@ class TenureClientTest {
                 return e.getMessage();
             }
         });
-        assertThat(told.join())
+        assertThat(message.join())
                 .isIn("a blocking call in a callback would deadlock the client; use the asynchronous methods");
     }
 
     @Test
-    void whatIsNullIsNamed() {
+    void aNullArgumentIsNamedInTheException() {
         assertNull("key", () -> client.set(null, "v"));
         assertNull("value", () -> client.set("k", null));
         assertNull("key", () -> client.setAsync(null, "v"));
@@ -298,7 +298,7 @@ class TenureClientTest {
     }
 
     @Test
-    void busyIsAbsorbed() {
+    void busyResponsesAreRetried() {
         List<ClientReply.Builder> busy = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             busy.add(ClientReply.newBuilder().setOutcome(Outcome.BUSY));
@@ -354,7 +354,7 @@ class TenureClientTest {
     }
 
     @Test
-    void namesAreLookedUp() {
+    void hostNamesAreResolved() {
         String address = cluster.address(0).replace("127.0.0.1", "localhost");
         try (TenureClient named = TenureClient.connect(address)) {
             assertThat(named.set("a", "1").node()).isZero();

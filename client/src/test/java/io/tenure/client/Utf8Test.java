@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
-/** What a string is on the wire, wherever in it something stands that is not ASCII. */
+/** Tests the UTF-8 encoding of strings with a non-ASCII character at each position. */
 final class Utf8Test {
     private static final String PLAIN = "abcdefghijklmnopqrstuvwxyz";
 
@@ -14,7 +14,7 @@ final class Utf8Test {
     }
 
     @Test
-    void whatIsTextGoesThroughUnchanged() {
+    void validUnicodeRoundTrips() {
         for (int at = 0; at <= PLAIN.length(); at++) {
             for (String piece : new String[] {"", "?", ">@", "é", "€", "\uD83D\uDE00", "?é", "\0"}) {
                 String text = with(piece, at);
@@ -23,7 +23,7 @@ final class Utf8Test {
         }
     }
 
-    /** Java would write a question mark in its place, and never say so. */
+    /** {@code String.getBytes} would silently replace an unpaired surrogate with a question mark. */
     @Test
     void halfASurrogatePairIsRefused() {
         for (int at = 0; at <= PLAIN.length(); at++) {

@@ -4,11 +4,12 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /**
- * Decisions one after the other: taken out of the bytes of an input, so that a fuzzer can change any of them alone, or by
- * lot. Once the bytes are used up every choice is the first one.
+ * A source of decisions for generating test input. They come from a random generator, or from the bytes of a fuzzer's
+ * input, so that the fuzzer can vary each one separately. Once the bytes are used up, every decision is the first
+ * option.
  */
 public final class Choices {
-    /** Numbers at which code goes wrong. */
+    /** Boundary values that often expose bugs. */
     private static final long[] EDGES = {
         0,
         1,
@@ -41,12 +42,12 @@ public final class Choices {
         this.random = random;
     }
 
-    /** Choices out of an input. */
+    /** Returns choices that are read from a fuzzer's input. */
     public static Choices of(byte[] input) {
         return new Choices(input, null);
     }
 
-    /** Choices without end. */
+    /** Returns an endless sequence of random choices. */
     public static Choices by(RandomGenerator random) {
         return new Choices(new byte[0], random);
     }
@@ -56,7 +57,7 @@ public final class Choices {
         return random == null && at >= bytes.length;
     }
 
-    /** One of 0..bound-1. */
+    /** Returns a number from 0 to {@code bound - 1}. */
     public int below(int bound) {
         if (random != null) {
             return random.nextInt(bound);
@@ -68,17 +69,16 @@ public final class Choices {
         return Math.floorMod(drawn, bound);
     }
 
-    /** Yes or no. */
     public boolean flip() {
         return below(2) == 1;
     }
 
-    /** Yes, once in {@code times}. */
+    /** Returns true with a probability of one in {@code times}. */
     public boolean onceIn(int times) {
         return below(times) == times - 1;
     }
 
-    /** A number: mostly one at which code goes wrong, or near it. */
+    /** Returns a number that is often at or near a boundary value. */
     public long number() {
         return switch (below(4)) {
             case 0 -> below(16);
@@ -88,7 +88,7 @@ public final class Choices {
         };
     }
 
-    /** Some bytes, up to {@code lengthMax} and what is left. */
+    /** Returns up to {@code lengthMax} bytes, and no more than remain in the input. */
     public byte[] bytes(int lengthMax) {
         int length = below(lengthMax + 1);
         byte[] taken = new byte[random != null ? length : Math.min(length, bytes.length - Math.min(at, bytes.length))];
@@ -101,7 +101,7 @@ public final class Choices {
         return taken;
     }
 
-    /** All bytes that are left of an input. */
+    /** Returns all remaining bytes of the input. */
     public byte[] rest() {
         byte[] rest = Arrays.copyOfRange(bytes, Math.min(at, bytes.length), bytes.length);
         at = bytes.length;

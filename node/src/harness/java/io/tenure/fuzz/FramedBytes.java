@@ -8,13 +8,12 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A second, plain reading of a stream of frames, to hold the first one against. */
+/** A simple reference parser for a stream of frames, against which the real decoder is compared. */
 public final class FramedBytes<M extends MessageLite> {
     private final List<M> messages = new ArrayList<>();
     private boolean malformed;
     private boolean cut;
 
-    /** Reads all of a stream. */
     public FramedBytes(byte[] stream, Parser<M> parser, int bytesMax) {
         ByteBuffer left = ByteBuffer.wrap(stream);
         while (left.remaining() >= 4) {
@@ -38,12 +37,11 @@ public final class FramedBytes<M extends MessageLite> {
         cut = left.hasRemaining();
     }
 
-    /** Messages up to the first bad frame, or to what is not complete. */
+    /** Returns the messages before the first malformed or incomplete frame. */
     public List<M> messages() {
         return messages;
     }
 
-    /** Whether there is a bad frame. */
     public boolean isMalformed() {
         return malformed;
     }
@@ -53,7 +51,7 @@ public final class FramedBytes<M extends MessageLite> {
         return cut;
     }
 
-    /** The message as a frame. */
+    /** Encodes the message as a length-prefixed frame. */
     public static byte[] of(MessageLite message) {
         return ByteBuffer.allocate(4 + message.getSerializedSize())
                 .putInt(message.getSerializedSize())
@@ -61,7 +59,7 @@ public final class FramedBytes<M extends MessageLite> {
                 .array();
     }
 
-    /** One after the other. */
+    /** Concatenates the arrays. */
     public static byte[] join(byte[]... parts) {
         ByteArrayOutputStream joined = new ByteArrayOutputStream();
         for (byte[] part : parts) {

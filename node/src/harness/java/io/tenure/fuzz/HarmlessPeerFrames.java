@@ -84,7 +84,7 @@ public final class HarmlessPeerFrames {
             return read.isMalformed();
         }
         if (read.messages().get(0).hasPublications()) {
-            return false; // That depends on the frames before it.
+            return false; // Whether a publication is malformed depends on the preceding frames.
         }
         try {
             codec.decode(member, read.messages().get(0));
@@ -101,7 +101,7 @@ public final class HarmlessPeerFrames {
         }
         if (frame.getCheck().getTerm() == term
                 && (frame.getCheck().hasHash() || frame.getCheck().hasResult())) {
-            return false; // It could report a difference that does not exist.
+            return false; // A forged consistency check could report a difference that does not exist.
         }
         try {
             return !(codec.decode(member, frame) instanceof Message message)

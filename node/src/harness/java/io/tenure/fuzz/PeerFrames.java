@@ -20,7 +20,7 @@ import io.tenure.transport.peer.PeerCodec;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Frames that a peer may send: well formed, with small numbers, so that they mean something to a core. */
+/** Generates well-formed peer frames. Terms and indexes are small, so that they often match the receiver's log. */
 public final class PeerFrames {
     private static final int INDEX_MAX = 24;
     private static final int ENTRIES_MAX = 4;
@@ -29,18 +29,13 @@ public final class PeerFrames {
     private final int from;
     private final PeerCodec codec;
 
-    /** Makes frames of one peer. */
     public PeerFrames(Choices choices, int from) {
         this.choices = choices;
         this.from = from;
         this.codec = new PeerCodec(from);
     }
 
-    /**
-     * A well-formed frame.
-     *
-     * @param termMax largest term in it, at least 0
-     */
+    /** Returns a well-formed frame with a term from 0 to {@code termMax}. */
     public PeerFrame next(int termMax) {
         long term = choices.below(termMax + 1);
         return codec.encode(
@@ -103,7 +98,7 @@ public final class PeerFrames {
         return PeerFrame.newBuilder().setPublications(frame).build();
     }
 
-    /** A node refuses such a part, unless it continues a message. */
+    /** A node refuses a part with too long a channel name, unless the part continues a message. */
     public static boolean hasLongChannel(Publication part) {
         return part.getChannel().size() > Limits.KEY_BYTES_MAX;
     }
@@ -196,7 +191,7 @@ public final class PeerFrames {
         return new RepairMessage.Reply(term, commitIndex, RepairMessage.Entries.NONE, chunk(term), copy);
     }
 
-    /** Of the node itself, as most releases are. */
+    /** Returns a release of the sender's own lease, which is the common case. */
     private Release release(long term) {
         return new Release(from, term, choices.flip() ? Release.ALL_EPOCHS : choices.below(3));
     }

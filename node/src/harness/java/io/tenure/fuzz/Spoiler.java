@@ -7,49 +7,49 @@ import com.google.protobuf.Message;
 import java.util.Arrays;
 import java.util.List;
 
-/** Makes good messages bad, knowing what they are made of, or not. */
+/** Corrupts valid messages, either by changing a protobuf field or by changing raw bytes. */
 public final class Spoiler {
     private static final int BYTES_MAX = 40;
 
     private Spoiler() {}
 
-    /** The message with one of its fields, at any depth, changed, added or taken away. */
+    /** Returns the message with one field, at any depth, changed, added or cleared. */
     public static Message spoil(Message message, Choices choices) {
-        Message.Builder spoilt = message.toBuilder();
+        Message.Builder corrupt = message.toBuilder();
         List<FieldDescriptor> fields = message.getDescriptorForType().getFields();
         if (fields.isEmpty()) {
             return message;
         }
-        // A field that is set is more rewarding than one that is not.
+        // Prefer fields that are set, because changing them is more likely to find a bug.
         List<FieldDescriptor> set = List.copyOf(message.getAllFields().keySet());
         FieldDescriptor field = set.isEmpty() || choices.onceIn(4)
                 ? fields.get(choices.below(fields.size()))
                 : set.get(choices.below(set.size()));
         if (choices.onceIn(8)) {
-            spoilt.clearField(field);
+            corrupt.clearField(field);
         } else if (field.isRepeated()) {
-            spoilRepeated(spoilt, field, choices);
+            spoilRepeated(corrupt, field, choices);
         } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-            spoilt.setField(field, spoil((Message) spoilt.getField(field), choices));
+            corrupt.setField(field, spoil((Message) corrupt.getField(field), choices));
         } else {
-            spoilt.setField(field, value(field, spoilt.getField(field), choices));
+            corrupt.setField(field, value(field, corrupt.getField(field), choices));
         }
-        return spoilt.buildPartial();
+        return corrupt.buildPartial();
     }
 
-    private static void spoilRepeated(Message.Builder spoilt, FieldDescriptor field, Choices choices) {
-        int count = spoilt.getRepeatedFieldCount(field);
+    private static void spoilRepeated(Message.Builder corrupt, FieldDescriptor field, Choices choices) {
+        int count = corrupt.getRepeatedFieldCount(field);
         boolean isMessage = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
         if (count == 0 || choices.onceIn(3)) {
             Object added = isMessage
-                    ? spoilt.newBuilderForField(field).buildPartial()
+                    ? corrupt.newBuilderForField(field).buildPartial()
                     : value(field, emptyElement(field), choices);
-            spoilt.addRepeatedField(field, added);
+            corrupt.addRepeatedField(field, added);
             return;
         }
         int at = choices.below(count);
-        Object before = spoilt.getRepeatedField(field, at);
-        spoilt.setRepeatedField(
+        Object before = corrupt.getRepeatedField(field, at);
+        corrupt.setRepeatedField(
                 field, at, isMessage ? spoil((Message) before, choices) : value(field, before, choices));
     }
 
@@ -80,25 +80,25 @@ public final class Spoiler {
                 : type.getValues().get(choices.below(type.getValues().size()));
     }
 
-    /** The bytes with something done to them. */
+    /** Returns a copy in which some bytes are changed, inserted or removed. */
     public static byte[] bytes(byte[] good, Choices choices) {
         if (good.length == 0) {
             return choices.bytes(BYTES_MAX);
         }
-        byte[] spoilt = good.clone();
+        byte[] corrupt = good.clone();
         int at = choices.below(good.length);
         switch (choices.below(6)) {
-            case 0 -> spoilt[at] ^= (byte) (1 << choices.below(8));
-            case 1 -> spoilt[at] = (byte) choices.below(256);
-            case 2 -> spoilt = Arrays.copyOf(good, at);
-            case 3 -> spoilt = join(Arrays.copyOf(good, at), choices.bytes(BYTES_MAX), good, at);
+            case 0 -> corrupt[at] ^= (byte) (1 << choices.below(8));
+            case 1 -> corrupt[at] = (byte) choices.below(256);
+            case 2 -> corrupt = Arrays.copyOf(good, at);
+            case 3 -> corrupt = join(Arrays.copyOf(good, at), choices.bytes(BYTES_MAX), good, at);
             case 4 -> {
                 byte[] over = choices.bytes(Math.min(BYTES_MAX, good.length - at));
-                System.arraycopy(over, 0, spoilt, at, over.length);
+                System.arraycopy(over, 0, corrupt, at, over.length);
             }
-            default -> spoilt = join(Arrays.copyOf(good, at), new byte[0], good, at + choices.below(good.length - at));
+            default -> corrupt = join(Arrays.copyOf(good, at), new byte[0], good, at + choices.below(good.length - at));
         }
-        return spoilt;
+        return corrupt;
     }
 
     private static byte[] join(byte[] head, byte[] middle, byte[] tailOf, int tailAt) {

@@ -6,23 +6,21 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Judges a recorded history: {@code CheckHistory FILE}. */
+/** Checks a recorded history for linearizability: {@code CheckHistory FILE}. */
 public final class CheckHistory {
     private static final int GOOD = 0;
     private static final int BAD = 1;
 
     private CheckHistory() {}
 
-    /** Prints counts and verdict; exits with 0 if the history is linearizable, with 1 on anything else. */
+    /**
+     * Prints the operation counts and the result. Exits with 0 if the history is linearizable, and otherwise with 1.
+     */
     public static void main(String[] args) {
         System.exit(run(args, System.out, System.err));
     }
 
-    /**
-     * What {@link #main} does, without leaving the process.
-     *
-     * @return the exit code
-     */
+    /** Runs the check, and returns the exit code. */
     public static int run(String[] args, PrintStream out, PrintStream err) {
         if (args.length != 1) {
             err.println("usage: CheckHistory FILE");

@@ -4,18 +4,17 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Operations in the order in which they were recorded, which means nothing. Confined to one thread. */
+/** The operations that clients performed. Their order in the list is irrelevant to the check. Not thread-safe. */
 public final class History {
     private final List<Operation> operations = new ArrayList<>();
 
-    /** A history of these operations. */
     public static History of(Operation... operations) {
         History history = new History();
         Collections.addAll(history.operations, operations);
         return history;
     }
 
-    /** Adds an operation whose outcome is settled. */
+    /** Adds an operation that has ended. */
     public void add(Operation operation) {
         operations.add(operation);
     }
@@ -25,7 +24,7 @@ public final class History {
         return Collections.unmodifiableList(operations);
     }
 
-    /** How many operations of this kind ended like this. */
+    /** Counts the operations with this kind and outcome. */
     public long count(Operation.Kind kind, Operation.Outcome outcome) {
         return operations.stream()
                 .filter(operation -> operation.kind() == kind && operation.outcome() == outcome)

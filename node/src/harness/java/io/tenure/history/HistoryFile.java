@@ -25,7 +25,7 @@ public final class HistoryFile {
 
     private static final int LINE_CHARS_MAX = 16 << 20;
 
-    /** About what an operation uses of the heap beyond the length of its line. */
+    /** The approximate heap size of an operation, in addition to the length of its line. */
     private static final int OPERATION_OVERHEAD_BYTES = 128;
 
     private HistoryFile() {}
@@ -76,7 +76,7 @@ public final class HistoryFile {
         return line.toString();
     }
 
-    /** Writes it in the form that {@link #read} reads. */
+    /** Writes the history in the format that {@link #read} accepts. */
     public static void write(History history, Writer out) throws IOException {
         for (Operation operation : history.operations()) {
             out.write(format(operation));

@@ -8,19 +8,18 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Judges whether a history of reads and writes is linearizable (Herlihy and Wing, 1990). Keys are registers, absent at
- * first; linearizability is local, so each key is judged alone. Values written to a key once are judged exactly in
- * O(n log n) ({@link UniqueValues}); a key to which a value was written twice needs a search ({@link Search}).
+ * Checks whether a history of reads and writes is linearizable (Herlihy and Wing, 1990). Each key is a register that is
+ * initially absent. Linearizability is a local property, so each key is checked separately: in O(n log n) if all its
+ * written values differ ({@link UniqueValues}), and otherwise by a {@link Search}.
  *
- * @param answeredReadsMin fewer answered reads than these make a history {@link Verdict.Kind#IDLE}
- * @param acknowledgedWritesMin the same for acknowledged writes
- * @param searchStepsMax bound of the search per key; beyond it the verdict is {@link Verdict.Kind#UNDECIDED}
+ * @param answeredReadsMin a history with fewer successful reads is {@link Verdict.Kind#IDLE}
+ * @param acknowledgedWritesMin the same limit for acknowledged writes
+ * @param searchStepsMax the search limit per key, beyond which the result is {@link Verdict.Kind#UNDECIDED}
  */
 public record Linearizability(int answeredReadsMin, int acknowledgedWritesMin, long searchStepsMax) {
-    /** Ten operations of each kind, and a search of a few seconds. */
+    /** Requires ten reads and ten writes, and limits a search to a few seconds. */
     public static final Linearizability STANDARD = new Linearizability(10, 10, 20_000_000);
 
-    /** Judges a history. */
     public Verdict check(History history) {
         Map<String, List<Operation>> byKey = new TreeMap<>();
         for (Operation operation : history.operations()) {

@@ -3,12 +3,12 @@ package io.tenure.history;
 import java.util.Objects;
 
 /**
- * One operation of a client, inner retries included.
+ * One operation of a client, including its internal retries.
  *
- * @param value what was written or read; null for a read that found nothing, or whose answer never came
- * @param invoke when the client asked, in nanoseconds on a clock that all clients share
- * @param returned when it had its answer, on the same clock; {@link #NEVER} if the outcome is unknown
- * @param client who asked; operations of one client have no order among themselves but that of time
+ * @param value the value written or read; null for a read that found nothing or got no response
+ * @param invoke the start time, in nanoseconds on a clock that all clients share
+ * @param returned the time of the response, on the same clock; {@link #NEVER} if the outcome is unknown
+ * @param client the client's name; its operations are ordered only by their times, and may overlap
  */
 public record Operation(
         String key, Kind kind, String value, long invoke, long returned, Outcome outcome, String client) {
@@ -16,23 +16,21 @@ public record Operation(
     /** Return time of an operation that may take effect at any later time. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** What was asked for. */
     public enum Kind {
         READ,
         WRITE
     }
 
-    /** What the client was told. */
+    /** The outcome that the client received. */
     public enum Outcome {
-        /** Done. */
+        /** The operation succeeded. */
         OK,
-        /** Certainly not done: must never be seen. */
+        /** The operation definitely failed, so no read may see its value. */
         FAIL,
         /** A write of this outcome takes effect at some time after its invocation, or never. */
         UNKNOWN
     }
 
-    /** Checks that the fields fit each other. */
     public Operation {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(client, "client");
@@ -62,7 +60,7 @@ public record Operation(
         return new Operation(key, Kind.WRITE, value, invoke, NEVER, Outcome.UNKNOWN, client);
     }
 
-    /** A write that was refused for good. */
+    /** A write that definitely failed. */
     public static Operation failedWrite(String client, String key, String value, long invoke, long returned) {
         return new Operation(key, Kind.WRITE, value, invoke, returned, Outcome.FAIL, client);
     }
@@ -72,12 +70,12 @@ public record Operation(
         return kind == Kind.WRITE && outcome != Outcome.FAIL;
     }
 
-    /** Whether this is a read that tells something. */
+    /** Returns whether this is a successful read. */
     boolean isAnsweredRead() {
         return kind == Kind.READ && outcome == Outcome.OK;
     }
 
-    /** Latest time at which it had taken effect, if it did: its return, or {@link #NEVER}. */
+    /** Returns the latest time at which the operation can have taken effect: its return time, or {@link #NEVER}. */
     long effectiveBy() {
         return outcome == Outcome.UNKNOWN ? NEVER : returned;
     }
@@ -86,7 +84,8 @@ public record Operation(
     public String toString() {
         String what = kind == Kind.WRITE ? "write of " : "read of ";
         String until = returned == NEVER ? "never" : Long.toString(returned);
-        String told = outcome == Outcome.OK ? "" : ", " + outcome;
-        return client + "'s " + what + (value == null ? "nothing" : value) + " [" + invoke + ", " + until + told + "]";
+        String suffix = outcome == Outcome.OK ? "" : ", " + outcome;
+        return client + "'s " + what + (value == null ? "nothing" : value) + " [" + invoke + ", " + until + suffix
+                + "]";
     }
 }

@@ -11,12 +11,12 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Judge of any register: looks for a linearization, deepest first, and remembers what it has tried (Wing and Gong, 1993;
- * memoised after Lowe, 2017). A state is the set of operations placed so far and the value of the register then. Bounded:
- * exponential in the number of concurrent operations at worst.
+ * Checks any register by a depth-first search for a linearization (Wing and Gong, 1993; memoized as in Lowe, 2017). A
+ * state is the set of operations placed so far, and the register's value after them. The number of steps is limited,
+ * because the worst case is exponential in the number of concurrent operations.
  */
 final class Search {
-    /** One end of an operation, in a list ordered by time; ends of placed operations are lifted out. */
+    /** An invocation or a return, in a list ordered by time. Both are unlinked when their operation is placed. */
     private static final class End {
         final int operation;
         final boolean isInvoke;
@@ -56,7 +56,7 @@ final class Search {
     private final Deque<Step> path = new ArrayDeque<>();
     private final BitSet placed = new BitSet();
     private String value;
-    private int owed;
+    private int unplacedCount;
 
     private Search(List<Operation> operations) {
         this.operations = operations;
@@ -66,7 +66,7 @@ final class Search {
             invoke.match = new End(i, false, operations.get(i).effectiveBy());
             ends.add(invoke);
             ends.add(invoke.match);
-            owed += operations.get(i).effectiveBy() == Operation.NEVER ? 0 : 1;
+            unplacedCount += operations.get(i).effectiveBy() == Operation.NEVER ? 0 : 1;
         }
         // An invocation at the instant of a return counts as concurrent with it: invocations first.
         ends.sort(Comparator.<End>comparingLong(end -> end.time).thenComparing(end -> !end.isInvoke));
@@ -91,7 +91,7 @@ final class Search {
     private Verdict run(long stepsMax) {
         End at = head.next;
         End farthest = null;
-        for (long steps = 0; owed > 0; steps++) {
+        for (long steps = 0; unplacedCount > 0; steps++) {
             if (steps > stepsMax) {
                 return new Verdict(Verdict.Kind.UNDECIDED, "no answer after " + stepsMax + " steps of search");
             }
@@ -100,7 +100,7 @@ final class Search {
                 at = placedNow.next;
                 continue;
             }
-            // A return whose operation isn't placed: nothing that was invoked before it can come first. Go back.
+            // This operation returns before it could be placed, so the search must backtrack.
             farthest = farthest == null || at.time > farthest.time ? at : farthest;
             if (path.isEmpty()) {
                 return Verdict.violation("no order explains " + operations.get(farthest.operation));
@@ -124,7 +124,7 @@ final class Search {
         path.push(new Step(invoke, value));
         placed.set(invoke.operation);
         value = isWrite ? operation.value() : value;
-        owed -= operation.effectiveBy() == Operation.NEVER ? 0 : 1;
+        unplacedCount -= operation.effectiveBy() == Operation.NEVER ? 0 : 1;
         invoke.lift();
         invoke.match.lift();
         return true;
@@ -134,7 +134,7 @@ final class Search {
         Step last = path.pop();
         placed.clear(last.invoke.operation);
         value = last.valueBefore;
-        owed += operations.get(last.invoke.operation).effectiveBy() == Operation.NEVER ? 0 : 1;
+        unplacedCount += operations.get(last.invoke.operation).effectiveBy() == Operation.NEVER ? 0 : 1;
         last.invoke.match.unlift();
         last.invoke.unlift();
         return last.invoke;

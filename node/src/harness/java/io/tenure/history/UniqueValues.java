@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Exact judge of a register to which no value is written twice (Gibbons and Korach, "Testing shared memories", 1997).
+ * An exact checker for a register to which no value is written twice (Gibbons and Korach, "Testing shared memories", 1997).
  *
  * <p>A write and the reads of its value form a cluster, and in a linearization clusters follow one another whole. Let
- * {@code f} be the earliest return in a cluster and {@code s} its latest invocation. Cluster A can't stand before B if
+ * {@code f} be the earliest return in a cluster and {@code s} its latest invocation. Cluster A can't come before B if
  * some operation of B returned before one of A was invoked: {@code f(B) < s(A)}. So the register is linearizable iff no
  * read returned before its write was invoked, and no two clusters have both {@code f(B) < s(A)} and {@code f(A) < s(B)}
  * (a longer cycle always holds such a pair: take the cluster with the earliest {@code f} and its neighbour). With
@@ -120,7 +120,9 @@ final class UniqueValues {
         return b.firstReturn() < a.lastInvoke() && a.firstReturn() < b.lastInvoke();
     }
 
-    /** The last of the disjoint intervals that begins before {@code time}; only that one can hold anything there. */
+    /**
+     * Returns the last of the disjoint intervals that begins before {@code time}. No other one can contain that time.
+     */
     private static Cluster lastBegunBefore(List<Cluster> intervals, long time) {
         int low = 0;
         int high = intervals.size();

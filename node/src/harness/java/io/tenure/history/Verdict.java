@@ -1,19 +1,19 @@
 package io.tenure.history;
 
 /**
- * What the judge found.
+ * The result of a linearizability check.
  *
- * @param reason what is wrong, for a person; empty if nothing is
+ * @param reason a human-readable description of the problem; empty if there is none
  */
 public record Verdict(Kind kind, String reason) {
-    /** The possible ends of a check; only {@link #LINEARIZABLE} is a success. */
+    /** Only {@link #LINEARIZABLE} is a success. */
     public enum Kind {
         LINEARIZABLE,
         /** No order of the operations explains what clients saw. */
         VIOLATION,
-        /** The search met its bound. */
+        /** The search reached its step limit. */
         UNDECIDED,
-        /** Too little happened to prove anything. */
+        /** The history has too few successful operations to prove anything. */
         IDLE
     }
 
@@ -23,7 +23,6 @@ public record Verdict(Kind kind, String reason) {
         return new Verdict(Kind.VIOLATION, reason);
     }
 
-    /** Whether the history proves what it should. */
     public boolean isGood() {
         return kind == Kind.LINEARIZABLE;
     }

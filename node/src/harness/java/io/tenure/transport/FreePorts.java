@@ -16,11 +16,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ports that nobody listens on. They lie below those that systems hand out to outgoing connections: a port of a node
- * that is down for a while must still be free when it comes back, and who connects to it meanwhile must not by chance
- * be given that very port, and so be connected to itself. Tests run side by side, in one process and in several, and a port
- * is free while its node is down: so each is given once, for as long as the process lives that got it. The system
- * properties {@code tenure.ports.first} and {@code tenure.ports.last} narrow the range.
+ * Finds free ports below the ephemeral range. An ephemeral port could be given to an outgoing connection while its node
+ * is down, which would block the restart or connect a client to itself.
+ *
+ * <p>Tests run in parallel, also across processes, so each port stays reserved until the process that got it exits. The
+ * system properties {@code tenure.ports.first} and {@code tenure.ports.last} narrow the range.
  */
 public final class FreePorts {
     private static final int FIRST = Integer.getInteger("tenure.ports.first", 10_000);
@@ -29,7 +29,7 @@ public final class FreePorts {
 
     private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
 
-    /** A byte of it is locked for each port that some process has been given. */
+    /** A process reserves a port by locking the byte at that offset in this shared file. */
     private static final FileChannel CLAIMS = openClaims();
 
     private FreePorts() {}
@@ -43,7 +43,7 @@ public final class FreePorts {
         }
     }
 
-    /** So many different ports, free at the moment. */
+    /** Reserves and returns {@code count} ports that are currently free. */
     public static List<Integer> find(int count) throws IOException {
         List<Integer> ports = new ArrayList<>();
         for (int attempt = 0; attempt < ATTEMPTS_MAX && ports.size() < count; attempt++) {
@@ -58,7 +58,7 @@ public final class FreePorts {
         return ports;
     }
 
-    /** A number to which each of these can be added for a free port. */
+    /** Returns a base port such that the ports at all these offsets from it are free, and reserves them. */
     public static int findBase(List<Integer> offsets) throws IOException {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             int base = ThreadLocalRandom.current().nextInt(FIRST, LAST + 1 - Collections.max(offsets));
@@ -83,7 +83,7 @@ public final class FreePorts {
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             return true;
         } catch (IOException e) {
-            return false; // taken: what was asked for
+            return false; // The port is in use.
         }
     }
 }

@@ -9,96 +9,96 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Who is let in: not who comes with a wiped disk or a restored backup, unless it knows that. */
+/** A peer with a wiped disk or an old copy of its data must be refused, unless it declares that it is rejoining. */
 class KnownPeersTest {
-    private static final String WAY_OUT = "run \"tenure rejoin --conf FILE\" there";
+    private static final String REJOIN_ADVICE = "run \"tenure rejoin --conf FILE\" there";
 
-    private final List<List<KnownPeer>> noted = new ArrayList<>();
+    private final List<List<KnownPeer>> persisted = new ArrayList<>();
     private final List<Integer> shutOut = new ArrayList<>();
-    private final KnownPeers known = new KnownPeers(List.of(), noted::add, Format.LATEST);
+    private final KnownPeers known = new KnownPeers(List.of(), persisted::add, Format.LATEST);
 
     @Test
-    void everyNewStartIsNoted() {
+    void eachRestartOfAPeerIsPersistedOnce() {
         assertThat(admit(7, 1, 11)).isNull();
         assertThat(admit(7, 1, 11)).as("a reconnect").isNull();
         assertThat(admit(7, 3, 13)).isNull();
-        assertThat(noted).containsExactly(List.of(new KnownPeer(2, 7, 1, 11)), List.of(new KnownPeer(2, 7, 3, 13)));
+        assertThat(persisted).containsExactly(List.of(new KnownPeer(2, 7, 1, 11)), List.of(new KnownPeer(2, 7, 3, 13)));
     }
 
     @Test
-    void anotherFolderIsLetInOnlyIfItKnowsWhatItHasForgotten() {
+    void aPeerWithANewDataDirectoryIsAdmittedOnlyIfItIsRejoining() {
         admit(7, 5, 11);
-        KnownPeers restarted = new KnownPeers(noted.get(0), noted::add, Format.LATEST);
+        KnownPeers restarted = new KnownPeers(persisted.get(0), persisted::add, Format.LATEST);
         assertThat(restarted.admit(new KnownPeer(2, 8, 1, 12), false))
                 .startsWith(
                         "node 2 connected with a different data directory than before (incarnation 8, previously 7)")
-                .contains(WAY_OUT);
+                .contains(REJOIN_ADVICE);
         assertThat(restarted.admit(new KnownPeer(2, 8, 1, 12), true)).isNull();
         assertThat(restarted.admit(new KnownPeer(2, 8, 2, 14), false))
                 .as("it has caught up")
                 .isNull();
         assertThat(restarted.admit(new KnownPeer(2, 7, 6, 15), false))
-                .as("the one before")
-                .contains(WAY_OUT);
+                .as("the previous data directory")
+                .contains(REJOIN_ADVICE);
     }
 
     @Test
     void aBanByAnEarlierVersionDoesNotMakeThePeerLeaveTheCluster() {
         KnownPeers upgraded =
-                new KnownPeers(List.of(new KnownPeer(2, 7, KnownPeer.SHUT_OUT, 0)), noted::add, Format.LATEST);
+                new KnownPeers(List.of(new KnownPeer(2, 7, KnownPeer.SHUT_OUT, 0)), persisted::add, Format.LATEST);
         KnownPeer peer = new KnownPeer(2, 7, 3, 13);
-        assertThat(upgraded.admit(peer, false)).contains(WAY_OUT);
+        assertThat(upgraded.admit(peer, false)).contains(REJOIN_ADVICE);
         assertThat(upgraded.objectionTo(peer, false, upgraded.revision()).kind())
                 .isEqualTo(PeerRefusal.PEER_REFUSAL_UNSPECIFIED);
     }
 
     @Test
-    void anOlderCopyIsRefusedForGood() {
+    void anOldCopyOfADataDirectoryIsRefusedPermanently() {
         admit(7, 5, 11);
         assertThat(admit(7, 4, 12))
-                .contains("connected with boot count 4, but had already reached 5", "old copy", WAY_OUT);
+                .contains("connected with boot count 4, but had already reached 5", "old copy", REJOIN_ADVICE);
         assertThat(admit(7, 9, 13))
-                .as("started until its count is large enough")
-                .contains(WAY_OUT);
+                .as("restarted until its boot count is high enough")
+                .contains(REJOIN_ADVICE);
         assertThat(known.admit(new KnownPeer(2, 8, 1, 14), true)).isNull();
     }
 
-    /** Two hellos may wait to be read while this process pauses, and be read in any order. */
+    /** Two handshakes may arrive while this process is paused, and then be read in either order. */
     @Test
-    void aHelloReadAfterThatOfTheNextStartHarmsNobody() {
+    void aDelayedHandshakeFromAnEarlierBootDoesNotBanThePeer() {
         int revisionBefore = known.revision();
         admit(7, 5, 12);
         KnownPeer late = new KnownPeer(2, 7, 4, 11);
         String mayBeLate = "node 2 may have restarted since it sent this handshake";
         assertThat(known.admit(late, false, revisionBefore)).isEqualTo(mayBeLate);
         assertThat(known.admit(new KnownPeer(2, 6, 9, 10), true, revisionBefore))
-                .as("of a folder that it has given up since")
+                .as("a handshake from the previous data directory")
                 .isEqualTo(mayBeLate);
         assertThat(admit(7, 5, 12)).isNull();
         assertThat(known.admit(late, false, known.revision()))
-                .as("said after that start")
-                .contains("old copy", WAY_OUT);
+                .as("a handshake sent after the newer boot")
+                .contains("old copy", REJOIN_ADVICE);
     }
 
     @Test
-    void newsOfAnotherPeerDoNotSaveAnOldCopy() {
+    void anOldCopyIsRefusedEvenIfAnotherPeerConnectedMeanwhile() {
         admit(7, 5, 12);
         int revisionBefore = known.revision();
         known.admit(new KnownPeer(3, 9, 1, 13), false);
         assertThat(known.admit(new KnownPeer(2, 7, 4, 11), false, revisionBefore))
-                .contains("old copy", WAY_OUT);
+                .contains("old copy", REJOIN_ADVICE);
     }
 
-    /** A copy from the boot before the last counts as often as the folder it takes the place of. */
+    /** A copy that was made before the last boot starts with the same boot count as the directory that it replaces. */
     @Test
     void aCopyWithTheSameBootCountIsRefused() {
         admit(7, 5, 11);
-        assertThat(admit(7, 5, 12)).contains("connected with boot count 5, but had already reached 5", WAY_OUT);
+        assertThat(admit(7, 5, 12)).contains("connected with boot count 5, but had already reached 5", REJOIN_ADVICE);
     }
 
-    /** Its start does not count until the files are repaired. */
+    /** A node does not increment its boot count until its files are repaired. */
     @Test
-    void whoRepairsItsFilesIsLetInUnlessItsFolderIsOld() {
+    void aRepairingPeerIsAdmittedUnlessItsDataDirectoryIsOld() {
         admit(7, 5, 11);
         assertThat(admit(7, 5, 0)).isNull();
         assertThat(admit(7, 6, 12)).isNull();
@@ -106,15 +106,15 @@ class KnownPeersTest {
     }
 
     @Test
-    void whoLostWhatItAcknowledgedIsShutOutUnlessItKnows() {
+    void aPeerThatLostAcknowledgedEntriesIsBannedUntilItRejoins() {
         known.onShutOut(shutOut::add);
         known.shutOut(2);
         admit(7, 5, 11);
         known.shutOut(2);
         assertThat(shutOut).containsExactly(2);
-        assertThat(new KnownPeers(noted.get(noted.size() - 1), noted::add, Format.LATEST)
+        assertThat(new KnownPeers(persisted.get(persisted.size() - 1), persisted::add, Format.LATEST)
                         .admit(new KnownPeer(2, 7, 6, 12), false))
-                .contains("has lost entries that it had acknowledged", WAY_OUT);
+                .contains("has lost entries that it had acknowledged", REJOIN_ADVICE);
         known.admit(new KnownPeer(2, 8, 1, 13), true);
         known.shutOut(2);
         assertThat(shutOut).containsExactly(2);
@@ -130,7 +130,7 @@ class KnownPeersTest {
         int last = KnownPeers.KEPT_MAX + 1;
         IntStream.rangeClosed(0, last).forEach(id -> known.admit(new KnownPeer(id, 7, 1, 1), false));
         known.forget(id -> id > 0);
-        assertThat(noted.get(noted.size() - 1))
+        assertThat(persisted.get(persisted.size() - 1))
                 .hasSize(KnownPeers.KEPT_MAX)
                 .map(KnownPeer::id)
                 .startsWith(0, 3);

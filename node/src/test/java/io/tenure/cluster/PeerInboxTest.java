@@ -8,21 +8,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class PeerInboxTest {
-    private final AtomicInteger rung = new AtomicInteger();
-    private final PeerInbox inbox = new PeerInbox(List.of(0, 2, 5), 4, rung::incrementAndGet);
+    private final AtomicInteger wakeups = new AtomicInteger();
+    private final PeerInbox inbox = new PeerInbox(List.of(0, 2, 5), 4, wakeups::incrementAndGet);
 
     @Test
-    void whoSendsTooMuchLosesItsOwnMessagesOnly() {
+    void aFloodingPeerLosesOnlyItsOwnMessages() {
         for (int i = 0; i < 4; i++) {
             assertThat(offer(2)).isTrue();
         }
         assertThat(offer(2)).isFalse();
         assertThat(offer(5)).isTrue();
-        assertThat(rung).hasValue(5);
+        assertThat(wakeups).hasValue(5);
     }
 
     @Test
-    void takesOneOfEachInTurn() {
+    void peersAreDrainedRoundRobin() {
         for (int from : new int[] {2, 2, 2, 2, 0, 5, 5}) {
             offer(from);
         }

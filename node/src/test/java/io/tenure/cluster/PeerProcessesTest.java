@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class PeerProcessesTest {
-    /** A node that has lost its metadata knows neither its directory nor its boot. */
+    /** A node that has lost its metadata reports zero for its incarnation, boot count and boot ID. */
     private static final KnownPeer REPAIRING = new KnownPeer(2, 0, 0, 0);
 
     private final KnownPeers known = new KnownPeers(List.of(), changed -> {}, Format.LATEST);

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 class PeerRepairsTest {
     private final PeerRepairs repairs = new PeerRepairs(() -> {}, () -> {});
 
-    /** Who asks for more than there is room for is not answered, and nobody waits. */
+    /** Requests that do not fit into the queue are dropped without blocking. */
     @Test
-    void aFloodIsDroppedAndTheNextQuestionIsTaken() {
+    void excessRepairRequestsAreDroppedAndLaterOnesAreAccepted() {
         PeerRepairs.Question flood = new PeerRepairs.Question(1, RepairMessage.Request.entries(1), 0);
         for (int i = 0; i < 10_000; i++) {
             repairs.ask(flood);
@@ -21,8 +21,8 @@ class PeerRepairsTest {
 
         PeerRepairs.Question next = new PeerRepairs.Question(2, RepairMessage.Request.entries(5), 3);
         repairs.ask(next);
-        List<PeerRepairs.Question> taker = new ArrayList<>();
-        repairs.drainQuestions(taker::add);
-        assertThat(taker).containsExactly(next);
+        List<PeerRepairs.Question> drained = new ArrayList<>();
+        repairs.drainQuestions(drained::add);
+        assertThat(drained).containsExactly(next);
     }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Settings that must be refused, each with its exact message. */
 public final class BadSettings {
-    /** The shortest settings that are good: six lines. Lines added come from the seventh on. */
+    /** Minimal valid settings. They have six lines, so errors in appended text start at line 7. */
     public static final String GOOD = """
             nodeId: 0
             clusterId: test
@@ -15,7 +15,7 @@ public final class BadSettings {
               - {id: 2, peer: "127.0.0.1:7102", client: "127.0.0.1:7202"}
             """;
 
-    /** Text and the message that it must be refused with, less the file's name. */
+    /** A settings text and its expected error message, without the file name. */
     record Case(String text, String message) {}
 
     private static final List<Case> CASES = new ArrayList<>();
@@ -39,12 +39,12 @@ public final class BadSettings {
         }
     }
 
-    /** The good settings with lines added. */
+    /** Adds a case that appends lines to the valid settings. */
     private static void added(String lines, String message) {
         CASES.add(new Case(GOOD + lines + "\n", message));
     }
 
-    /** The good settings with something replaced. */
+    /** Adds a case that replaces a part of the valid settings. */
     private static void replaced(String what, String by, String message) {
         if (!GOOD.contains(what)) {
             throw new IllegalArgumentException("nothing to replace: " + what);

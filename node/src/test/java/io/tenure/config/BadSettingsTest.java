@@ -7,10 +7,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** Each of {@link BadSettings} is refused as it should be, and the next good settings are taken. */
+/** Each case of {@link BadSettings} is refused with its message, and valid settings still parse afterwards. */
 final class BadSettingsTest {
     @TestFactory
-    Stream<DynamicTest> refused() {
+    Stream<DynamicTest> invalidSettingsAreRefusedWithTheirMessage() {
         return BadSettings.cases().stream()
                 .map(bad -> DynamicTest.dynamicTest(bad.message().substring(1), () -> {
                     assertThatThrownBy(() -> Settings.parse("node0.yaml", bad.text()))

@@ -32,7 +32,7 @@ final class ConfigurationPageTest {
             "members[].peer", "\"127.0.0.1:7100\"",
             "members[].client", "\"127.0.0.1:7200\"");
 
-    /** What a file must have as soon as it has the group {@code security}. */
+    /** The settings that are required if the file has a {@code security} group. */
     private static final Map<String, String> SECURED = with(
             with(with(REQUIRED, "security.ca", "ca.pem"), "security.certificate", "h.pem"), "security.key", "h.key");
 

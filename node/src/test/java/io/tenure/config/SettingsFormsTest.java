@@ -14,14 +14,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One file of settings in the forms in which people type it, and editors and Windows save it. */
+/** Tests the spellings that people type in a settings file, and the encodings that editors save it in. */
 final class SettingsFormsTest {
     private static final String TEXT = BadSettings.GOOD + "logLevel: debug # für Übungen\n";
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    /** What can mean one thing only is taken. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -44,7 +43,7 @@ final class SettingsFormsTest {
                 "limits: {valueBytesMax: 512 bytes} | limits: {valueBytesMax: 512}",
                 "threading:\tshared\t | threading: shared",
             })
-    void takesEverySpellingOfAValue(String typed, String meant) {
+    void acceptsEveryUnambiguousSpellingOfAValue(String typed, String meant) {
         String others = BadSettings.GOOD.replace("nodeId: 0\n", "");
         boolean isId = typed.startsWith("nodeId");
         Settings settings = Settings.parse("x.yaml", (isId ? others : BadSettings.GOOD) + typed + "\n");
@@ -54,10 +53,10 @@ final class SettingsFormsTest {
                         .summary());
     }
 
-    /** Comments may be in another encoding than UTF-8: nobody reads them. */
+    /** Comments are ignored, so they need not be valid UTF-8. */
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE", "UTF-16BE", "ISO-8859-1", "windows-1252", "IBM850"})
-    void readsEveryEncodingThatShowsWhatItIs(String encoding) throws IOException {
+    void readsUtf8Utf16AndLegacyEncodedComments(String encoding) throws IOException {
         assertReads(TEXT.getBytes(Charset.forName(encoding)));
         assertReads(TEXT.replace("\n", "\r\n").getBytes(Charset.forName(encoding)));
     }
@@ -70,7 +69,7 @@ final class SettingsFormsTest {
 
     @Test
     void refusesAValueInAnotherEncoding() throws IOException {
-        Path file = folder.resolve("latin.yaml");
+        Path file = directory.resolve("latin.yaml");
         Files.write(file, (TEXT + "dataDir: /srv/größe\n").getBytes(StandardCharsets.ISO_8859_1));
 
         assertThatThrownBy(() -> Settings.load(file))
@@ -78,15 +77,15 @@ final class SettingsFormsTest {
     }
 
     @Test
-    void namesASpaceThatIsNone() {
+    void aNonBreakingSpaceIsNamedInTheError() {
         assertRefused("threading:\u00A0shared", ":7: the character U+00A0 in place of a space; allowed: spaces");
         assertRefused(
                 "limits:\n\u00A0 sessionsMax: 5", ":8: the character U+00A0 in place of a space; allowed: spaces");
     }
 
-    /** A path means what it says: no folder of the name {@code ~} comes out of it, and no other one either. */
+    /** The node must neither create a directory named {@code ~} nor guess which directory was meant. */
     @Test
-    void expandsNoPath() {
+    void aPathWithATildeOrAVariableIsRefused() {
         String home = System.getProperty("user.home");
         assertRefused(
                 "dataDir: ~/tenure",
@@ -97,10 +96,10 @@ final class SettingsFormsTest {
         assertRefused("dataDir: '%APPDATA%/tenure'", ":7: dataDir: %APPDATA%/tenure" + variable);
     }
 
-    /** Whoever has such a folder meant it. */
+    /** If a directory with such a name exists, the name is intentional. */
     @Test
-    void takesAnOddNameThatIsThere() throws IOException {
-        Path odd = Files.createDirectory(folder.resolve("$HOME"));
+    void anExistingDirectoryNamedLikeAVariableIsAccepted() throws IOException {
+        Path odd = Files.createDirectory(directory.resolve("$HOME"));
 
         assertThat(Settings.parse("x.yaml", BadSettings.GOOD + "dataDir: " + odd + "\n")
                         .dataDir())
@@ -108,7 +107,7 @@ final class SettingsFormsTest {
     }
 
     private void assertReads(byte[] bytes) throws IOException {
-        Path file = Files.write(folder.resolve("node0.yaml"), bytes);
+        Path file = Files.write(directory.resolve("node0.yaml"), bytes);
         assertThat(Settings.load(file).summary())
                 .isEqualTo(Settings.parse("node0.yaml", TEXT).summary());
     }

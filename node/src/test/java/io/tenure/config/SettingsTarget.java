@@ -3,14 +3,16 @@ package io.tenure.config;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
-/** A settings file: read, or refused in one line that names file and line and says what is allowed. */
+/**
+ * Fuzzes a settings file. It must parse, or be refused with a one-line error that gives the file, the line and the
+ * allowed values.
+ */
 public final class SettingsTarget {
     private static final Pattern REFUSAL = Pattern.compile(
             "node\\.yaml:[1-9][0-9]*: \\P{Cntrl}+(; allowed: \\P{Cntrl}+| is not a setting; \\P{Cntrl}+)");
 
     private SettingsTarget() {}
 
-    /** Runs it. */
     public static void run(byte[] input) {
         try {
             Settings settings = Settings.parse("node.yaml", SettingsFile.decode(input));
@@ -19,7 +21,7 @@ public final class SettingsTarget {
         } catch (SettingsException e) {
             String message = e.getMessage();
             if (!REFUSAL.matcher(message).matches()) {
-                throw new AssertionError("a refusal that does not help: " + message, e);
+                throw new AssertionError("an unhelpful error message: " + message, e);
             }
             int line = Integer.parseInt(message.substring(10, message.indexOf(':', 10)));
             int lines = new String(input, StandardCharsets.UTF_8).split("\\R|\u0085|\u2028|\u2029", -1).length;

@@ -23,7 +23,7 @@ final class SettingsTest {
     private static final Path LOCAL = Path.of("..", "deploy", "local");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void takesDefaultsForAllButThreeKeys() {
@@ -62,9 +62,9 @@ final class SettingsTest {
         assertThat(assignment.strictLease()).isTrue();
     }
 
-    /** The heartbeat of the profile is min(1 s, L/4). */
+    /** In this profile, the heartbeat interval is a quarter of the lease, and at most 1 s. */
     @Test
-    void heartbeatOfTheAssignmentFollowsTheLease() {
+    void theAssignmentProfileDerivesItsHeartbeatFromTheLease() {
         Settings settings = Settings.parse("test.yaml", BadSettings.GOOD + "profile: assignment\nleaseMillis: 2000\n");
 
         assertThat(settings.timing().heartbeatMillis()).isEqualTo(500);
@@ -142,7 +142,7 @@ final class SettingsTest {
     }
 
     @Test
-    void saysWhichLineNamesAPortThatIsTaken() {
+    void aBindErrorNamesTheLineOfTheAddress() {
         Settings advertised = Settings.parse("node0.yaml", BadSettings.GOOD);
         Settings bound = Settings.parse("node0.yaml", BadSettings.GOOD + "bindAddress: 0.0.0.0\n");
 
@@ -182,10 +182,10 @@ final class SettingsTest {
                                 + "segmentBytes 64 MiB, diskDeadlineMillis 3000, diskReserveBytes 64 MiB");
     }
 
-    /** No default may be refused by another default, whatever the profile and the drift. */
+    /** The defaults must be consistent with each other for every profile and clock drift. */
     @ParameterizedTest
     @ValueSource(strings = {"lan", "geo", "assignment"})
-    void profilesBearAnyDrift(String profile) {
+    void everyProfileIsValidWithAnyAllowedClockDrift(String profile) {
         for (String drift : List.of("0", "0.01", "0.1", "0.2")) {
             Settings settings = Settings.parse(
                     "test.yaml", BadSettings.GOOD + "profile: " + profile + "\nclockDriftMax: " + drift + "\n");
@@ -233,7 +233,7 @@ final class SettingsTest {
         assertThat(settings.profile()).isEqualTo(Settings.Profile.LAN);
     }
 
-    /** The comments of the example claim to show defaults: with the # gone they must change nothing. */
+    /** The example's commented-out lines claim to show the defaults, so uncommenting them must change nothing. */
     @Test
     void localClusterShowsTheDefaults() throws IOException {
         String text = Files.readString(LOCAL.resolve("node0.yaml"));
@@ -296,38 +296,38 @@ final class SettingsTest {
 
     @Test
     void fileMayBeginWithAByteOrderMark() throws IOException {
-        Path file = folder.resolve("bom.yaml");
+        Path file = directory.resolve("bom.yaml");
         Files.writeString(file, "\uFEFF" + BadSettings.GOOD);
 
         assertThat(Settings.load(file).clusterId()).isEqualTo("test");
     }
 
     @Test
-    void refusesAFileWithoutEnd() {
+    void refusesAnEndlessFile() {
         Path endless = Path.of("/dev/zero");
         assumeThat(endless).exists();
         assertRefused(endless, "/dev/zero: is too large; allowed: a settings file of up to 256 KiB");
     }
 
     @Test
-    void refusesWhatIsNoReadableFile() throws IOException {
-        Path missing = folder.resolve("missing.yaml");
+    void refusesMissingOversizedAndNonUtf8Files() throws IOException {
+        Path missing = directory.resolve("missing.yaml");
         assertRefused(missing, missing + ": no such file; allowed: a settings file");
-        assertRefused(folder, folder + ": is a directory; allowed: a settings file");
+        assertRefused(directory, directory + ": is a directory; allowed: a settings file");
 
-        Path huge = folder.resolve("huge.yaml");
+        Path huge = directory.resolve("huge.yaml");
         Files.write(huge, new byte[300_000]);
         assertRefused(huge, huge + ": has 300000 bytes; allowed: a settings file of up to 256 KiB");
 
-        Path latin = folder.resolve("latin.yaml");
+        Path latin = directory.resolve("latin.yaml");
         Files.write(latin, new byte[] {'a', ':', ' ', 'b', '\n', 'c', ':', ' ', (byte) 0xE9, '\n'});
         assertRefused(latin, latin + ":2: byte 0xE9 is not UTF-8; allowed: text in UTF-8");
 
-        Path cut = folder.resolve("cut.yaml");
+        Path cut = directory.resolve("cut.yaml");
         Files.write(cut, new byte[] {'a', ':', ' ', (byte) 0xC3});
         assertRefused(cut, cut + ":1: byte 0xC3 is not UTF-8; allowed: text in UTF-8");
 
-        Path good = folder.resolve("good.yaml");
+        Path good = directory.resolve("good.yaml");
         Files.writeString(good, BadSettings.GOOD);
         assertThat(Settings.load(good).nodeId()).isZero();
     }

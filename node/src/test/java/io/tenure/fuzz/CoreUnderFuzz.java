@@ -27,12 +27,13 @@ import java.util.random.RandomGeneratorFactory;
 import java.util.regex.Pattern;
 
 /**
- * The core of node 1 of three, with a log of eight entries, that is told whatever a fuzzer thinks of. Of well-formed
- * messages some can only be lies, of which the core is not to know (docs/guarantees.md, "Assumptions"); it may stop at them,
- * with a sentence. Whatever else it throws is a bug, and so is a message of its own that its peers would refuse.
+ * The Raft core of node 1 in a cluster of three, with eight log entries, driven by a fuzzer.
+ *
+ * <p>Some well-formed messages could only come from a Byzantine peer (docs/guarantees.md, "Assumptions"), and may stop
+ * the core with a known error. Any other exception is a bug, and so is an outgoing message that a peer would refuse.
  */
 public final class CoreUnderFuzz {
-    /** This node. */
+    /** The ID of the fuzzed node. */
     public static final int SELF = 1;
 
     private static final long TERM = 3;
@@ -41,7 +42,7 @@ public final class CoreUnderFuzz {
     private static final long MILLI = 1_000_000;
     private static final int ELECTION_STEPS_MAX = 20;
 
-    private static final Pattern LIE =
+    private static final Pattern BYZANTINE_ERROR =
             Pattern.compile("leader \\d+ contradicts committed entry \\d+|node \\d+ leads term \\d+ too"
                     + "|truncation at \\d+ of committed \\d+");
 
@@ -55,7 +56,6 @@ public final class CoreUnderFuzz {
     private long committed;
     private boolean stopped;
 
-    /** Starts it. */
     public CoreUnderFuzz() {
         RaftLog log = new RaftLog();
         log.append(LineEncoder.noOp(1));
@@ -90,25 +90,24 @@ public final class CoreUnderFuzz {
         term = raft.currentTerm();
     }
 
-    /** Whether it has stopped at a lie. */
+    /** Returns whether a Byzantine message has stopped the core. */
     public boolean isStopped() {
         return stopped;
     }
 
-    /** A message of a peer. */
     public void receive(int from, PeerMessage message) {
         if (message instanceof Message ofCore) {
             step(new Input.Receive(from, ofCore));
         }
     }
 
-    /** Time passes, up to when the core wants to be woken, and a little more. */
+    /** Advances the clock by {@code millis} or to the core's next timer, whichever comes first. */
     public void pass(int millis) {
         nowNanos = Math.max(nowNanos, Math.min(raft.wakeAtNanos(), nowNanos + millis * MILLI)) + 1;
         step(new Input.Tick());
     }
 
-    /** A client writes. */
+    /** Proposes a client's write, if this node is the leader. */
     public void propose() {
         if (raft.role() == Role.LEADER) {
             step(new Input.Propose(1, LineEncoder.set("k", "v", 9, 1, raft.currentTerm())));
@@ -116,27 +115,27 @@ public final class CoreUnderFuzz {
         }
     }
 
-    /** The link to a peer breaks. */
+    /** Reports that the connection to a peer was lost. */
     public void lose(int peer) {
         step(new Input.LinkLost(peer));
     }
 
-    /** Nobody listens at a peer. */
+    /** Reports that a peer refuses connections. */
     public void hint(int peer) {
         step(new Input.PeerGone(peer));
     }
 
-    /** The link to a peer stands again. */
+    /** Reports that a peer is connected again. */
     public void link(int peer) {
         step(new Input.LinkUp(peer));
     }
 
-    /** Leadership is to move. */
+    /** Requests a leadership transfer. */
     public void transfer(int target) {
         step(new Input.Transfer(2, target, Long.MAX_VALUE));
     }
 
-    /** The disk does what waits for it. */
+    /** Completes all pending log writes. */
     public void persist() {
         long seq = 0;
         for (Persist next = raft.takePersist(); next != null; next = raft.takePersist()) {
@@ -147,7 +146,7 @@ public final class CoreUnderFuzz {
         }
     }
 
-    /** The disk answers, or fails to, what it was asked besides writing. */
+    /** Completes or fails the pending log reads and snapshot tasks. */
     public void answerDisk(Choices choices) {
         for (Output.DiskTask task : List.copyOf(diskTasks)) {
             if (task instanceof Output.StoreChunk store) {
@@ -165,7 +164,7 @@ public final class CoreUnderFuzz {
         diskTasks.clear();
     }
 
-    /** Has it elected, by everybody. */
+    /** Makes this node the leader by granting it all votes. */
     public void elect() {
         for (int i = 0; i < ELECTION_STEPS_MAX && raft.role() != Role.LEADER && !stopped; i++) {
             sent.clear();
@@ -185,7 +184,7 @@ public final class CoreUnderFuzz {
         }
     }
 
-    /** What a malformed frame must not change. */
+    /** Describes the state that a malformed frame must not change. */
     public String state() {
         return raft.role() + " of term " + raft.currentTerm() + ", vote " + raft.votedFor() + ", log up to "
                 + raft.log().last() + ", committed " + raft.commitIndex() + ", leader " + raft.leader();
@@ -198,13 +197,13 @@ public final class CoreUnderFuzz {
         try {
             raft.step(nowNanos, input);
             Output output = raft.finishTurn();
-            // Only a lie can bring it there, and there is no room for the next election.
+            // Only a forged message can raise the term this high, where further elections would overflow it.
             stopped = raft.currentTerm() > TERM_MAX;
             if (!stopped) {
                 check(output);
             }
         } catch (IllegalStateException e) {
-            if (!LIE.matcher(String.valueOf(e.getMessage())).matches()) {
+            if (!BYZANTINE_ERROR.matcher(String.valueOf(e.getMessage())).matches()) {
                 throw e;
             }
             stopped = true;
@@ -243,9 +242,9 @@ public final class CoreUnderFuzz {
         }
     }
 
-    private void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new AssertionError(otherwise + ": " + state());
+    private void require(boolean condition, String message) {
+        if (!condition) {
+            throw new AssertionError(message + ": " + state());
         }
     }
 }

@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The inputs that are kept, as text: {@code fuzz/<target>.txt} among the test resources, one case a line, {@code <name>
- * <input>}. In an input, printable ASCII stands for itself; a backslash is {@code \\}, a line feed {@code \n}, every other
- * byte {@code \xNN}. Lines that begin with {@code #} are comments.
+ * Reads the saved fuzzer inputs from the test resources {@code fuzz/<target>.txt}. Each line is {@code <name> <input>},
+ * or a comment that begins with {@code #}. In an input, a backslash is written as {@code \\}, a line feed as {@code
+ * \n}, and any other byte that is not printable ASCII as {@code \xNN}.
  */
 public final class Corpus {
-    /** A kept input; the name says what it is for. */
+    /** A saved input. Its name describes its purpose, or how it was found. */
     public static final class Case {
         private final String name;
         private final byte[] input;
@@ -24,12 +24,10 @@ public final class Corpus {
             this.input = input;
         }
 
-        /** What the input is for; or, of one that was found, what found it. */
         public String name() {
             return name;
         }
 
-        /** The input itself. */
         public byte[] input() {
             return input;
         }
@@ -42,7 +40,6 @@ public final class Corpus {
 
     private Corpus() {}
 
-    /** The cases of a target. */
     public static List<Case> of(FuzzTarget target) {
         String file = "/fuzz/" + target.label() + ".txt";
         List<Case> cases = new ArrayList<>();
@@ -67,7 +64,7 @@ public final class Corpus {
         return cases;
     }
 
-    /** An input as it stands in a corpus file. */
+    /** Encodes an input for a corpus file. */
     public static String escape(byte[] input) {
         StringBuilder text = new StringBuilder(input.length * 2);
         for (byte unit : input) {
@@ -84,7 +81,7 @@ public final class Corpus {
         return text.toString();
     }
 
-    /** What {@link #escape} has made text of. */
+    /** Reverses {@link #escape}. */
     public static byte[] unescape(String text) {
         ByteArrayOutputStream input = new ByteArrayOutputStream(text.length());
         int at = 0;

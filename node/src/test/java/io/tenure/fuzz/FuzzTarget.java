@@ -21,31 +21,31 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** What is fuzzed. A target takes any input; whatever it throws is a bug. */
+/** The fuzz targets. A target must accept any input, so any exception is a bug. */
 public enum FuzzTarget {
     /** Bytes on a connection to the peer port, through handshake, frames and codec, into a core. */
     PEER_PORT,
-    /** Messages of peers, well formed and spoilt, to a core in every role. */
+    /** Valid and corrupt peer messages, sent to a Raft core in every role. */
     PEER_MESSAGES,
     /** Bytes on a connection to the client port, through handshake and frames, into a gateway. */
     CLIENT_PORT,
-    /** What the other side answers to a node or client that connects. */
+    /** The handshake response that a connecting node or client receives. */
     HANDSHAKE_REPLY,
     /** A line of {@code logs.txt}; keys and values to be written there. */
     LOG_LINE,
     /** A record of {@code logs.idx}. */
     INDEX_RECORD,
-    /** {@code metadata.txt}, its checksum set right or not. */
+    /** {@code metadata.txt}, with a valid or invalid checksum. */
     METADATA,
-    /** A node's folder with damage in any of its files. */
+    /** A data directory with corruption in any of its files. */
     LOG_FOLDER,
-    /** A snapshot file, its checksums set right or not. */
+    /** A snapshot file, with valid or invalid checksums. */
     SNAPSHOT,
     /** A settings file. */
     SETTINGS,
     /** A line of a recorded history. */
     HISTORY,
-    /** Bytes on a connection of a Redis client, up to the plans of its commands. */
+    /** Bytes from a Redis client, which are parsed and planned as commands. */
     REDIS_PORT,
     /** Bytes on a connection of an HTTP client, up to its parsed requests. */
     HTTP_PORT,
@@ -67,7 +67,6 @@ public enum FuzzTarget {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Runs the target once. */
     public void run(byte[] input) {
         switch (this) {
             case PEER_PORT -> PeerPortTarget.run(input);
@@ -92,7 +91,6 @@ public enum FuzzTarget {
         }
     }
 
-    /** The target of this label. */
     public static FuzzTarget of(String label) {
         return Stream.of(values())
                 .filter(target -> target.label().equals(label))

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The kept corpus of each target, and a short run of the fuzzer over all of them. {@code node/fuzz.sh} runs longer. */
+/** Replays the saved corpus of each target, and fuzzes all targets briefly. {@code node/fuzz.sh} runs longer. */
 class FuzzTest {
     private static final int SHORT_RUN_SECONDS = 8;
     private static final int KEPT_BYTES_MAX = 512;
@@ -29,13 +29,13 @@ class FuzzTest {
 
     @ParameterizedTest
     @MethodSource("keptCases")
-    void keptInputsFindNothing(FuzzTarget target, Corpus.Case one) {
+    void noCorpusInputFailsItsTarget(FuzzTarget target, Corpus.Case one) {
         assertThatCode(() -> target.run(one.input())).doesNotThrowAnyException();
     }
 
-    /** A case that is refused at its first byte, as its format has changed since, leads the fuzzer nowhere. */
+    /** A seed input that a format change has made invalid is rejected at once, and gives the fuzzer no coverage. */
     @Test
-    void goodCasesAreGood() {
+    void theValidPeerInputsOfTheCorpusAreStillAccepted() {
         List<Corpus.Case> good = Corpus.of(FuzzTarget.of("peer-port")).stream()
                 .filter(one -> one.name().startsWith("good-"))
                 .toList();
@@ -44,7 +44,7 @@ class FuzzTest {
     }
 
     @Test
-    void inputsAreKeptAsTheyAre() {
+    void corpusEscapingRoundTripsEveryByte() {
         byte[] all = new byte[256];
         for (int i = 0; i < all.length; i++) {
             all[i] = (byte) i;
@@ -59,21 +59,21 @@ class FuzzTest {
     @Test
     @DisabledIfSystemProperty(named = "fuzz.minutes", matches = ".*")
     @Tag("full")
-    void shortRunFindsNothing(@TempDir Path folder) throws Exception {
-        String found = new FuzzerRun(null, folder)
+    void shortRunFindsNothing(@TempDir Path directory) throws Exception {
+        String found = new FuzzerRun(null, directory)
                 .briefly()
                 .run(List.of("-max_total_time=" + SHORT_RUN_SECONDS, "-print_final_stats=1"), line -> {});
 
         assertThat(found).isEmpty();
     }
 
-    /** What {@code node/fuzz.sh} runs. */
+    /** {@code node/fuzz.sh} runs this test. */
     @Test
     @EnabledIfSystemProperty(named = "fuzz.minutes", matches = ".*")
-    void longRunFindsNothing(@TempDir Path folder) throws Exception {
+    void longRunFindsNothing(@TempDir Path directory) throws Exception {
         String label = System.getProperty("fuzz.name", "all");
         double minutes = Double.parseDouble(System.getProperty("fuzz.minutes"));
-        FuzzerRun run = new FuzzerRun(label.equals("all") ? null : FuzzTarget.of(label), folder);
+        FuzzerRun run = new FuzzerRun(label.equals("all") ? null : FuzzTarget.of(label), directory);
 
         String found = run.run(List.of("-max_total_time=" + Math.round(minutes * 60), "-print_final_stats=1"), line -> {
             if (!line.contains("REDUCE") && !line.contains("NEW ")) {

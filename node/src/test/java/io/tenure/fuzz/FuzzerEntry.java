@@ -3,9 +3,9 @@ package io.tenure.fuzz;
 import java.util.Arrays;
 import java.util.List;
 
-/** Where the fuzzer calls in. Without a target's name, the first byte of each input chooses one. */
+/** Jazzer's entry point. If no target is configured, the first byte of each input selects one. */
 public final class FuzzerEntry {
-    /** Names the target. */
+    /** The system property that names the target. */
     static final String TARGET = "fuzz.target";
 
     private static final List<FuzzTarget> TARGETS = List.of(FuzzTarget.values());
@@ -14,7 +14,10 @@ public final class FuzzerEntry {
 
     private FuzzerEntry() {}
 
-    /** Called by the fuzzer, once. To load and instrument classes takes its time, which must not count as a target's. */
+    /**
+     * Jazzer calls this once. Running the corpus here keeps class loading and instrumentation out of the timeout per
+     * input.
+     */
     public static void fuzzerInitialize() {
         String label = System.getProperty(TARGET);
         only = label == null ? null : FuzzTarget.of(label);
@@ -28,25 +31,24 @@ public final class FuzzerEntry {
         if (only != null) {
             only.run(input);
         } else if (input.length > 0) {
-            addressee(input).run(withoutAddress(input));
+            selectedTarget(input).run(withoutSelector(input));
         }
     }
 
-    /** An input of one target, where there are all. */
-    static byte[] addressed(FuzzTarget target, byte[] input) {
-        byte[] addressed = new byte[1 + input.length];
-        addressed[0] = (byte) TARGETS.indexOf(target);
-        System.arraycopy(input, 0, addressed, 1, input.length);
-        return addressed;
+    /** Prefixes the input with the byte that selects its target. */
+    static byte[] withSelector(FuzzTarget target, byte[] input) {
+        byte[] withSelector = new byte[1 + input.length];
+        withSelector[0] = (byte) TARGETS.indexOf(target);
+        System.arraycopy(input, 0, withSelector, 1, input.length);
+        return withSelector;
     }
 
-    /** Whom an input is for. */
-    static FuzzTarget addressee(byte[] addressed) {
-        return TARGETS.get(Math.floorMod(addressed[0], TARGETS.size()));
+    /** Returns the target that the first byte selects. */
+    static FuzzTarget selectedTarget(byte[] withSelector) {
+        return TARGETS.get(Math.floorMod(withSelector[0], TARGETS.size()));
     }
 
-    /** The input without what says whom it is for. */
-    static byte[] withoutAddress(byte[] addressed) {
-        return Arrays.copyOfRange(addressed, 1, addressed.length);
+    static byte[] withoutSelector(byte[] withSelector) {
+        return Arrays.copyOfRange(withSelector, 1, withSelector.length);
     }
 }

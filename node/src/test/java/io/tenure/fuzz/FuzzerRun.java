@@ -12,54 +12,54 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** One run of the fuzzer, in a process of its own, starting from the kept corpus. */
+/** Runs Jazzer in a separate process, starting from the saved corpus. */
 final class FuzzerRun {
     private static final String FUZZER = "com.code_intelligence.jazzer.Jazzer";
     private static final String INSTRUMENTED = "io.tenure.**:org.snakeyaml.engine.**";
     private static final String NOT_INSTRUMENTED = "io.tenure.fuzz.Corpus:io.tenure.fuzz.Fuzzer**";
 
-    /** Takes Netty's own use of memory for an attack, and fails. */
-    private static final String NO_HOOKS = "com.code_intelligence.jazzer.sanitizers.UnsafeSanitizer";
+    /** This sanitizer is disabled because it reports Netty's normal use of Unsafe as a bug. */
+    private static final String DISABLED_HOOKS = "com.code_intelligence.jazzer.sanitizers.UnsafeSanitizer";
 
-    /** A leak shows as an end of memory. */
+    /** The heap is small, so that a leak causes an OutOfMemoryError. */
     private static final String HEAP = "-Xmx256m";
 
     private static final int INPUT_SECONDS_MAX = 30;
     private static final int LAST_LINES = 60;
 
     private final FuzzTarget target;
-    private final Path folder;
+    private final Path directory;
     private boolean isShort;
     private final List<String> lines = new ArrayList<>();
 
     /**
      * Prepares a run.
      *
-     * @param target null for all of them in turn
-     * @param folder for what the fuzzer writes
+     * @param target the target, or null for all targets
+     * @param directory the directory for the fuzzer's output
      */
-    FuzzerRun(FuzzTarget target, Path folder) {
+    FuzzerRun(FuzzTarget target, Path directory) {
         this.target = target;
-        this.folder = folder;
+        this.directory = directory;
     }
 
-    /** For a run that ends before the second compiler has earned its time. */
+    /** Disables the C2 compiler, which a short run does not benefit from. */
     FuzzerRun briefly() {
         isShort = true;
         return this;
     }
 
     /**
-     * Fuzzes until the limits are reached or something is found.
+     * Fuzzes until a limit is reached or a bug is found.
      *
-     * @param limits in the fuzzer's own words
-     * @param progress sees each line that it prints
-     * @return what it found: the stack trace and the line for the corpus; empty if nothing
+     * @param limits libFuzzer options, such as {@code -max_total_time}
+     * @param progress receives each line of the fuzzer's output
+     * @return the stack trace and the corpus line of a failure, or an empty string
      */
     String run(List<String> limits, Consumer<String> progress) throws IOException, InterruptedException {
-        Path found = Files.createDirectories(folder.resolve("found"));
-        Path grown = Files.createDirectories(folder.resolve("grown"));
-        Path kept = Files.createDirectories(folder.resolve("kept"));
+        Path found = Files.createDirectories(directory.resolve("found"));
+        Path grown = Files.createDirectories(directory.resolve("grown"));
+        Path kept = Files.createDirectories(directory.resolve("kept"));
         writeKept(kept);
         List<String> command = new ArrayList<>(command());
         command.addAll(limits);
@@ -69,18 +69,18 @@ final class FuzzerRun {
     }
 
     /**
-     * The inputs that cover more than the kept ones, fewest and smallest first choice, as lines for the corpus file.
+     * Returns a minimal set of inputs that add coverage to the saved corpus, as lines for the corpus file.
      *
-     * @param bytesMax larger ones are left out
+     * @param bytesMax the size limit of an input
      */
     List<String> worthKeeping(int bytesMax, Consumer<String> progress) throws IOException, InterruptedException {
-        Path merged = Files.createDirectories(folder.resolve("merged"));
+        Path merged = Files.createDirectories(directory.resolve("merged"));
         List<String> command = new ArrayList<>(command());
         command.add("-merge=1");
         command.add("-max_len=" + bytesMax);
-        // What covers something new is copied into the first folder, which has the kept ones already.
+        // The merge copies inputs with new coverage into the first directory, which starts with the saved corpus.
         writeKept(merged);
-        command.addAll(List.of(merged.toString(), folder.resolve("grown").toString()));
+        command.addAll(List.of(merged.toString(), directory.resolve("grown").toString()));
         fuzz(command, progress);
         List<String> worth = new ArrayList<>();
         for (Path input : filesOf(merged)) {
@@ -114,11 +114,10 @@ final class FuzzerRun {
         command.add("--instrumentation_includes=" + INSTRUMENTED);
         command.add("--instrumentation_excludes=" + NOT_INSTRUMENTED);
         command.add("--custom_hook_includes=" + INSTRUMENTED);
-        command.add("--disabled_hooks=" + NO_HOOKS);
-        command.add("--reproducer_path=" + folder);
+        command.add("--disabled_hooks=" + DISABLED_HOOKS);
+        command.add("--reproducer_path=" + directory);
         command.add("-timeout=" + INPUT_SECONDS_MAX);
-        // What it takes for its own peak is, on Linux, at least that of the process which started it. The heap is
-        // bounded.
+        // On Linux, the fuzzer's peak RSS includes that of its parent process, so only the heap is limited.
         command.add("-rss_limit_mb=0");
         return command;
     }
@@ -126,7 +125,7 @@ final class FuzzerRun {
     private void writeKept(Path kept) throws IOException {
         for (FuzzTarget each : target == null ? FuzzTarget.values() : new FuzzTarget[] {target}) {
             for (Corpus.Case one : Corpus.of(each)) {
-                byte[] input = target == null ? FuzzerEntry.addressed(each, one.input()) : one.input();
+                byte[] input = target == null ? FuzzerEntry.withSelector(each, one.input()) : one.input();
                 Files.write(kept.resolve("kept-" + each.label() + "-" + one.name()), input);
             }
         }
@@ -134,7 +133,7 @@ final class FuzzerRun {
 
     private int fuzz(List<String> command, Consumer<String> progress) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command)
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
         Thread hook = new Thread(process::destroyForcibly, "end-fuzzer");
@@ -161,8 +160,8 @@ final class FuzzerRun {
             byte[] bytes = Files.readAllBytes(input);
             FuzzTarget hit = target;
             if (target == null && bytes.length > 0) {
-                hit = FuzzerEntry.addressee(bytes);
-                bytes = FuzzerEntry.withoutAddress(bytes);
+                hit = FuzzerEntry.selectedTarget(bytes);
+                bytes = FuzzerEntry.withoutSelector(bytes);
             }
             text.append("a line for the corpus of ")
                     .append(hit == null ? "any target" : hit.label())
@@ -176,8 +175,8 @@ final class FuzzerRun {
         return text.toString();
     }
 
-    private static List<Path> filesOf(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static List<Path> filesOf(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.sorted().toList();
         }
     }

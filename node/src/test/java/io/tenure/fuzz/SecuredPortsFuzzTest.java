@@ -44,13 +44,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sends spoilt input to every port of a secured node, at each step from the first byte to an authenticated request. No caller may write,
+ * Sends corrupt input to every port of a secured node, at each step from the first byte to an authenticated request. No caller may write,
  * so the node must stay as it was. {@code -Dfuzz.rounds=N} makes the run longer.
  */
 @Tag("full")
 final class SecuredPortsFuzzTest {
     private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 6);
-    private static final int MILLIS_MAX = 20_000;
+    private static final int TIMEOUT_MILLIS = 20_000;
 
     private final Choices choices = Choices.by(new SplittableRandom(1));
     private final Token token = Token.generate();
@@ -62,10 +62,13 @@ final class SecuredPortsFuzzTest {
         void run() throws IOException;
     }
 
-    /** It has one node, because a node of a larger cluster opens connections of its own for Redis and HTTP requests. */
+    /**
+     * The cluster has one node, because in a larger cluster a node opens connections of its own for Redis and HTTP
+     * requests.
+     */
     @Test
-    void nothingChangesAndNothingLeaks(@TempDir Path folder) throws Exception {
-        try (SecuredCluster cluster = new SecuredCluster(folder, 1)) {
+    void corruptInputChangesNoDataAndLeaksNothing(@TempDir Path directory) throws Exception {
+        try (SecuredCluster cluster = new SecuredCluster(directory, 1)) {
             try (TenureClient root = connectAsRoot(cluster)) {
                 root.users().add("reader", Rights.NONE.withRead(""), token);
             }
@@ -74,8 +77,8 @@ final class SecuredPortsFuzzTest {
     }
 
     @Test
-    void theSameHoldsAfterTheHandshakeOfAMember(@TempDir Path folder) throws Exception {
-        try (SecuredCluster cluster = new SecuredCluster(folder, 3)) {
+    void corruptInputFromAnAuthenticatedMemberChangesNoDataAndLeaksNothing(@TempDir Path directory) throws Exception {
+        try (SecuredCluster cluster = new SecuredCluster(directory, 3)) {
             int leader = cluster.leader();
             Hello ofMember = stopAFollower(cluster, leader);
             checkUnharmed(cluster, leader, () -> fuzzAsMember(cluster, ofMember));
@@ -97,7 +100,7 @@ final class SecuredPortsFuzzTest {
             fuzzing.run();
 
             Await.until("all connections are closed", () -> openFiles() <= filesBefore);
-            System.gc(); // The next buffer that is allocated reports those that were lost.
+            System.gc(); // Netty reports leaked buffers at the next allocation.
             try (TenureClient root = connectAsRoot(cluster)) {
                 assertThat(root.get("k")).contains("v");
             }
@@ -131,7 +134,7 @@ final class SecuredPortsFuzzTest {
                 byte[] whole = port.login().concat(port.requests()).toByteArray();
                 send(connect(port.number()), Spoiler.bytes(whole, choices));
                 send(connect(port.number()), Spoiler.bytes(clientHello, choices));
-                send(connect(port.number()), FramedBytes.join(clientHello, spoiltRecord()));
+                send(connect(port.number()), FramedBytes.join(clientHello, randomTlsRecord()));
                 send(secure(anonymous, connect(port.number())), Spoiler.bytes(whole, choices));
                 send(
                         secure(anonymous, connect(port.number())),
@@ -142,7 +145,7 @@ final class SecuredPortsFuzzTest {
                 send(secure(certified, connect(port.number())), Spoiler.bytes(whole, choices));
                 Socket underTls = connect(port.number());
                 secure(certified, underTls).getOutputStream().write(port.login().toByteArray());
-                send(underTls, spoiltRecord());
+                send(underTls, randomTlsRecord());
             }
         }
     }
@@ -152,7 +155,7 @@ final class SecuredPortsFuzzTest {
         int follower = cluster.follower();
         HelloReply identity;
         try (BlockingLink link =
-                new BlockingLink(Duration.ofMillis(MILLIS_MAX), SecuredCluster.dialer(cluster.root(), ""))) {
+                new BlockingLink(Duration.ofMillis(TIMEOUT_MILLIS), SecuredCluster.dialer(cluster.root(), ""))) {
             identity = link.connect(new HostPort("127.0.0.1", cluster.clientPort(follower)));
         }
         cluster.stop(follower);
@@ -182,7 +185,7 @@ final class SecuredPortsFuzzTest {
 
             Socket underTls = connect(cluster.peerPort(leader));
             shakeHands(secure(node, underTls), hello);
-            send(underTls, spoiltRecord());
+            send(underTls, randomTlsRecord());
         }
         assertThat(cluster.status(leader).getTerm()).isEqualTo(term);
     }
@@ -239,8 +242,8 @@ final class SecuredPortsFuzzTest {
         return Arrays.copyOf(record.array(), bytes);
     }
 
-    /** A record of any of the four types, with random contents. */
-    private byte[] spoiltRecord() {
+    /** Returns a TLS record of any of the four types, with random contents. */
+    private byte[] randomTlsRecord() {
         byte[] body = choices.bytes(200);
         return ByteBuffer.allocate(5 + body.length)
                 .put((byte) (20 + choices.below(4)))
@@ -252,7 +255,7 @@ final class SecuredPortsFuzzTest {
 
     private static Socket connect(int port) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(MILLIS_MAX);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         socket.setTcpNoDelay(true);
         return socket;
     }

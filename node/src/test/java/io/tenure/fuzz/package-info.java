@@ -1,6 +1,6 @@
 /**
- * Fuzzing: what comes from outside a node (frames, files, settings) is thrown at the code that reads it, by a fuzzer that
- * is guided by coverage, and at running nodes. {@link io.tenure.fuzz.FuzzTarget} lists the targets, {@code node/fuzz.sh}
- * runs one for long, {@link io.tenure.fuzz.Corpus} keeps the inputs worth keeping as text.
+ * Fuzzes the code that parses a node's input (frames, files and settings) with a coverage-guided fuzzer, and sends
+ * corrupt input to running nodes. {@link io.tenure.fuzz.FuzzTarget} lists the targets, {@link io.tenure.fuzz.Corpus}
+ * reads their saved inputs, and {@code node/fuzz.sh} starts a long run.
  */
 package io.tenure.fuzz;

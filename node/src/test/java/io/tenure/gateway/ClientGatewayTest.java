@@ -358,14 +358,15 @@ public class ClientGatewayTest {
                 Arguments.of(set(1, "k".repeat(5000), "v", 1), "a key of 5000 bytes; at most 4096 are allowed"),
                 Arguments.of(set(1, "ü".repeat(2049), "v", 1), "a key of 4098 bytes; at most 4096 are allowed"),
                 Arguments.of(set(1, "k", "v".repeat(101), 1), "a value of 101 bytes; at most 100 are allowed"),
-                Arguments.of(spoiled(s -> s.setKey(notUtf8)), "the key is not valid UTF-8"),
-                Arguments.of(spoiled(s -> s.setKey(loneSurrogate)), "the key is not valid UTF-8"),
-                Arguments.of(spoiled(s -> s.setValue(notUtf8)), "the value is not valid UTF-8"),
-                Arguments.of(spoiled(s -> s.setSession(0)), "a write needs a session; open one first"),
-                Arguments.of(spoiled(s -> s.setNumber(0)), "number 0 is not in 1..9223372036854775807"),
+                Arguments.of(invalidSet(s -> s.setKey(notUtf8)), "the key is not valid UTF-8"),
+                Arguments.of(invalidSet(s -> s.setKey(loneSurrogate)), "the key is not valid UTF-8"),
+                Arguments.of(invalidSet(s -> s.setValue(notUtf8)), "the value is not valid UTF-8"),
+                Arguments.of(invalidSet(s -> s.setSession(0)), "a write needs a session; open one first"),
+                Arguments.of(invalidSet(s -> s.setNumber(0)), "number 0 is not in 1..9223372036854775807"),
                 Arguments.of(
-                        spoiled(s -> s.setNumber(-1)), "number 18446744073709551615 is not in 1..9223372036854775807"),
-                Arguments.of(spoiled(s -> s.setBirthIndex(-2)), "birth_index -2 is negative"),
+                        invalidSet(s -> s.setNumber(-1)),
+                        "number 18446744073709551615 is not in 1..9223372036854775807"),
+                Arguments.of(invalidSet(s -> s.setBirthIndex(-2)), "birth_index -2 is negative"),
                 Arguments.of(
                         ClientRequest.newBuilder()
                                 .setId(1)
@@ -429,9 +430,9 @@ public class ClientGatewayTest {
                 .build();
     }
 
-    private static ClientRequest spoiled(UnaryOperator<SetRequest.Builder> spoil) {
+    private static ClientRequest invalidSet(UnaryOperator<SetRequest.Builder> change) {
         ClientRequest good = set(1, "k", "v", 1);
-        return good.toBuilder().setSet(spoil.apply(good.getSet().toBuilder())).build();
+        return good.toBuilder().setSet(change.apply(good.getSet().toBuilder())).build();
     }
 
     static ByteString utf8(String text) {

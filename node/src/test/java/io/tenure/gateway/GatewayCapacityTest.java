@@ -61,7 +61,7 @@ class GatewayCapacityTest {
     }
 
     @Test
-    void aFullRingIsBusyAndGivesTheTicketBack() {
+    void aFullRequestRingReturnsBusyAndReleasesTheTicket() {
         fillRing();
 
         node.gateway.onRequest(clientOne, ClientGatewayTest.set(7, "k", "v".repeat(4000), 1));

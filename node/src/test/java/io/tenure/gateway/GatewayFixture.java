@@ -43,7 +43,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
 
-/** The gateway of node 1 in a cluster of three. The test plays all other stages. */
+/** The gateway of node 1 in a cluster of three. The test stands in for all other stages. */
 public final class GatewayFixture {
     public static final Caller CALLER = new Caller(Caller.Port.CLIENT, "127.0.0.1:1", Identity.UNSECURED);
 

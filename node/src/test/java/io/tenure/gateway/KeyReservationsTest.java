@@ -21,7 +21,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The order in which requests reach the Raft core. No request is answered, so their slots count them from 0. Request 0 reserves the key k. */
+/**
+ * Tests the order in which requests reach the Raft core while a script has reserved keys. No request completes, so the
+ * ticket slots number the requests from 0. Request 0 reserves the key k.
+ */
 final class KeyReservationsTest {
     private static final int TICKETS_MAX = 64;
     private static final int WINDOW = 100;

@@ -1,5 +1,6 @@
 package io.tenure.gateway;
 
+import static io.tenure.gateway.ClientGatewayTest.utf8;
 import static io.tenure.security.TestUsers.ADMIN;
 import static io.tenure.security.TestUsers.OBSERVER;
 import static io.tenure.security.TestUsers.OTHER;
@@ -61,7 +62,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Every request passes the gate, whichever way it takes into the gateway. */
+/** Every request is authorized, whichever way it enters the gateway. */
 final class RequestGateTest {
     private static final String KEY = "app/a";
     private static final KeySpan APP = Spans.ofPrefix(utf8("app/"));
@@ -218,7 +219,7 @@ final class RequestGateTest {
         return request().setPublish(PublishRequest.newBuilder().addMessages(message));
     }
 
-    private static final class SilentHost implements PublishHost {
+    static final class SilentHost implements PublishHost {
         @Override
         public boolean isOrdered() {
             return true;
@@ -259,7 +260,7 @@ final class RequestGateTest {
     }
 
     @Test
-    void aWriteThatIsParsedWithoutProtobufPassesTheGate() {
+    void aWriteThatIsParsedWithoutProtobufIsAuthorized() {
         FrameDecoder decoder = AcceptHandshake.newDecoder();
         decoder.expect(ClientRequest.parser(), 1024);
         decoder.readWrites();
@@ -271,7 +272,7 @@ final class RequestGateTest {
     }
 
     @Test
-    void aRedisGetUnderTheLeasePassesTheGate() {
+    void aRedisGetUnderTheLeaseIsAuthorized() {
         assertThat(EVERYBODY.stream().filter(this::readsAtOnce).map(Identity::toString))
                 .containsExactlyInAnyOrder(READERS.split(" "));
     }
@@ -285,7 +286,7 @@ final class RequestGateTest {
     }
 
     @Test
-    void aRequestThatDeclaresNothingIsRefusedEvenToRoot() {
+    void aRequestThatDeclaresNoRequiredRightsIsRefusedEvenToRoot() {
         assertThat(node.gateway
                         .admit(new Caller(Caller.Port.REDIS, "", Identity.ROOT), "NEW", visitor -> {})
                         .reason())
@@ -482,7 +483,8 @@ final class RequestGateTest {
     private static ClientRequest.Builder getMany(String... keys) {
         return request()
                 .setGetMany(GetManyRequest.newBuilder()
-                        .addAllKeys(Stream.of(keys).map(RequestGateTest::utf8).toList()));
+                        .addAllKeys(
+                                Stream.of(keys).map(ByteString::copyFromUtf8).toList()));
     }
 
     private static ClientRequest.Builder scan(KeySpan span) {
@@ -514,9 +516,5 @@ final class RequestGateTest {
 
     private static KeyCondition.Builder present(String key) {
         return KeyCondition.newBuilder().setKey(utf8(key)).setPresent(true);
-    }
-
-    private static ByteString utf8(String text) {
-        return ByteString.copyFromUtf8(text);
     }
 }

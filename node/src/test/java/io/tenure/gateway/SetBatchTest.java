@@ -12,7 +12,6 @@ import io.tenure.protocol.Frames;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.ChannelMessage;
-import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.PublishRequest;
@@ -26,7 +25,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -129,22 +127,7 @@ final class SetBatchTest {
     @Test
     void aTransactionThatPublishesGetsNoProvisionalResponse() {
         node.published.confirmingNodes.set(Set.of(0));
-        node.gateway.publishWith(new PublishHost() {
-            @Override
-            public boolean isOrdered() {
-                return true;
-            }
-
-            @Override
-            public boolean hasRoom() {
-                return true;
-            }
-
-            @Override
-            public ClientConnection begin(List<ChannelMessage> messages, Consumer<ClientReply> onReply) {
-                return onReply::accept;
-            }
-        });
+        node.gateway.publishWith(new RequestGateTest.SilentHost());
         TransactionRequest.Builder write = Transactions.compareAndSet(ByteString.EMPTY, 0, ByteString.EMPTY)
                 .setSession(7)
                 .setNumber(1);

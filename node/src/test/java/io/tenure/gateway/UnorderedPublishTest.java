@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** Node 2 publishes by itself, as it does while a node of version 0.2.0 is connected. Node 1 leads, with early commit. */
 final class UnorderedPublishTest {
-    private static final int PATIENCE_MILLIS = 60_000;
+    private static final int TIMEOUT_MILLIS = 60_000;
     private static final GatewayLimits LIMITS = new GatewayLimits(100, 100, 64, 64, 1000);
     private static final TransactionRequest WRITE = TransactionRequest.newBuilder()
             .addSteps(KeyStep.newBuilder().setKind(StepKind.DELETE).setKey(ByteString.copyFromUtf8("a")))
@@ -84,9 +84,9 @@ final class UnorderedPublishTest {
     void aWriteWithAMessageAsksForNoProvisionalResponse() {
         Broker broker =
                 new Broker(new Broker.Node(network, Databases.ONLY_ZERO, publication -> {}, () -> 0, () -> 0, null));
-        Publisher publisher = new Publisher(broker, forwarder, GatewayFixture.CALLER, PATIENCE_MILLIS);
+        Publisher publisher = new Publisher(broker, forwarder, GatewayFixture.CALLER, TIMEOUT_MILLIS);
         Supplier<CompletableFuture<Result>> plain =
-                () -> forwarder.onBehalfOf(GatewayFixture.CALLER).transact(WRITE, PATIENCE_MILLIS);
+                () -> forwarder.onBehalfOf(GatewayFixture.CALLER).transact(WRITE, TIMEOUT_MILLIS);
         ClusterWithPorts.await("a write without a message asks for one", () -> asksForProvisional(plain));
 
         List<Message> messages = List.of(new Message(ChannelMessage.getDefaultInstance()));
@@ -94,7 +94,7 @@ final class UnorderedPublishTest {
         ClusterWithPorts.await("later writes ask for one again", () -> asksForProvisional(plain));
     }
 
-    /** Plays the leader's core until the write has ended. */
+    /** Acts as the leader's core until the write ends, and returns whether it asked for a provisional response. */
     private boolean asksForProvisional(Supplier<CompletableFuture<Result>> write) {
         Future<?> result = CompletableFuture.completedFuture(write).thenComposeAsync(Supplier::get, network.loop());
         List<Long> tickets = new CopyOnWriteArrayList<>();

@@ -20,13 +20,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class CheckHistoryTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     @Test
-    void writesWhatItReads() throws IOException {
+    void aHistoryRoundTripsThroughItsFileFormat() throws IOException {
         History history = History.of(
                 Operation.write("c1", "k 1", "ü\n\"", 10, 25),
                 Operation.read("c1", "k", null, 10, 25),
@@ -40,7 +40,7 @@ class CheckHistoryTest {
     }
 
     @Test
-    void refusesALineWithoutEnd() {
+    void refusesAnEndlessLine() {
         assumeThat(Path.of("/dev/zero")).exists();
         int exitCode = CheckHistory.run(
                 new String[] {"/dev/zero"}, new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8));
@@ -81,7 +81,7 @@ class CheckHistoryTest {
                 "{\"key\":\"k\",\"op\":\"write\",\"value\":\"v\",\"invoke\":1.5,\"return\":2,\"outcome\":\"ok\",\"client\":\"c\"}|invoke is not a whole number of nanoseconds",
                 "{\"op\":\"write\",\"value\":\"v\",\"invoke\":1,\"return\":2,\"outcome\":\"ok\",\"client\":\"c\"}|key is not a string",
             })
-    void namesTheLineThatIsNoOperation(String line, String reason) {
+    void aMalformedLineIsReportedWithItsNumber(String line, String reason) {
         String good = HistoryFile.format(Operation.write("c", "k", "v", 0, 1)) + "\n";
         assertThatThrownBy(() -> HistoryFile.read(new BufferedReader(new StringReader(good + line)), "h.jsonl"))
                 .hasMessageStartingWith("h.jsonl:2: " + reason);
@@ -106,15 +106,15 @@ class CheckHistoryTest {
     }
 
     @Test
-    void saysWhatIsWrongWithItsArguments() {
+    void invalidArgumentsAreExplained() {
         assertThat(run()).isOne();
         assertThat(err.toString(UTF_8)).contains("usage: CheckHistory FILE");
-        assertThat(run(folder.resolve("none").toString())).isOne();
+        assertThat(run(directory.resolve("none").toString())).isOne();
         assertThat(err.toString(UTF_8)).contains("cannot read");
     }
 
     private int check(History history) throws IOException {
-        Path file = folder.resolve("history.jsonl");
+        Path file = directory.resolve("history.jsonl");
         StringWriter text = new StringWriter();
         HistoryFile.write(history, text);
         Files.writeString(file, text.toString());

@@ -2,11 +2,10 @@ package io.tenure.history;
 
 import java.nio.charset.StandardCharsets;
 
-/** A line of a history file: it is refused with a sentence, or says the same after it has been written again. */
+/** Fuzzes a line of a history file, which must either be rejected or round-trip. */
 public final class HistoryTarget {
     private HistoryTarget() {}
 
-    /** Runs it. */
     public static void run(byte[] input) {
         Operation operation;
         try {
@@ -15,7 +14,7 @@ public final class HistoryTarget {
             return;
         }
         if (!HistoryFile.parse(HistoryFile.format(operation)).equals(operation)) {
-            throw new AssertionError("read otherwise: " + operation);
+            throw new AssertionError("parsed differently: " + operation);
         }
     }
 }

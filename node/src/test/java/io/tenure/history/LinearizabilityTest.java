@@ -9,10 +9,10 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 class LinearizabilityTest {
-    private static final Linearizability JUDGE = new Linearizability(0, 0, 10_000_000);
+    private static final Linearizability CHECKER = new Linearizability(0, 0, 10_000_000);
 
     @Test
-    void bothJudgesAgreeOnSmallHistories() {
+    void bothCheckersAgreeOnSmallHistories() {
         int good = 0;
         int bad = 0;
         for (int seed = 0; seed < 20_000; seed++) {
@@ -28,10 +28,10 @@ class LinearizabilityTest {
     }
 
     @Test
-    void acceptsWhatARegisterDoesAndRefusesItOnceOneAnswerIsStale() {
+    void aValidHistoryIsAcceptedUntilAStaleReadIsAdded() {
         for (int seed = 0; seed < 200; seed++) {
             Random random = new Random(seed);
-            List<Operation> operations = ofARegister(random, 200, false);
+            List<Operation> operations = linearizableHistory(random, 200, false);
             assertThat(UniqueValues.check(operations)).as("seed %d", seed).isEqualTo(Verdict.GOOD);
             assertThat(Search.check(operations, 10_000_000)).as("seed %d", seed).isEqualTo(Verdict.GOOD);
             Operation last = operations.stream()
@@ -46,10 +46,10 @@ class LinearizabilityTest {
     }
 
     @Test
-    void valuesWrittenTwiceAreSearched() {
+    void historiesWithRepeatedValuesAreCheckedBySearch() {
         for (int seed = 0; seed < 50; seed++) {
-            List<Operation> operations = ofARegister(new Random(seed), 150, true);
-            assertThat(JUDGE.check(History.of(operations.toArray(new Operation[0]))))
+            List<Operation> operations = linearizableHistory(new Random(seed), 150, true);
+            assertThat(CHECKER.check(History.of(operations.toArray(new Operation[0]))))
                     .as("seed %d", seed)
                     .isEqualTo(Verdict.GOOD);
         }
@@ -58,11 +58,11 @@ class LinearizabilityTest {
                 Operation.write("a", "k", "1", 20, 30),
                 Operation.write("a", "k", "2", 40, 50),
                 Operation.read("a", "k", "1", 60, 70));
-        assertThat(JUDGE.check(stale).kind()).isEqualTo(Verdict.Kind.VIOLATION);
+        assertThat(CHECKER.check(stale).kind()).isEqualTo(Verdict.Kind.VIOLATION);
     }
 
     @Test
-    void anUndecidedSearchIsNoSuccess() {
+    void aSearchThatReachesItsLimitFailsAsUndecided() {
         List<Operation> operations = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             operations.add(Operation.write("c" + i, "k", "v" + i % 10, 0, 1000));
@@ -74,7 +74,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void anEmptyOrNearlyIdleHistoryIsNoSuccess() {
+    void anEmptyOrNearlyIdleHistoryFailsAsIdle() {
         assertThat(Linearizability.STANDARD.check(new History()).kind()).isEqualTo(Verdict.Kind.IDLE);
         History idle = new History();
         for (int i = 0; i < 100; i++) {
@@ -85,14 +85,14 @@ class LinearizabilityTest {
     }
 
     @Test
-    void judgesAMillionOperationsOnAHotKeyInSeconds() {
-        List<Operation> operations = ofARegister(new Random(1), 1_000_000, false);
+    void checksAMillionOperationsOnAHotKeyInSeconds() {
+        List<Operation> operations = linearizableHistory(new Random(1), 1_000_000, false);
         long begin = System.nanoTime();
         assertThat(UniqueValues.check(operations)).isEqualTo(Verdict.GOOD);
         assertThat(System.nanoTime() - begin).isLessThan(20_000_000_000L);
     }
 
-    /** Operations with arbitrary times and answers: most of these histories are wrong somewhere. */
+    /** Returns operations with random times and results. Most such histories are not linearizable. */
     private static List<Operation> arbitrary(RandomGenerator random, int count) {
         List<Operation> operations = new ArrayList<>();
         int writes = 1 + random.nextInt(count);
@@ -111,8 +111,8 @@ class LinearizabilityTest {
         return operations;
     }
 
-    /** What clients of a real register see: each operation takes effect at an instant between its ends, or never. */
-    private static List<Operation> ofARegister(RandomGenerator random, int count, boolean repeatValues) {
+    /** Returns a linearizable history: each operation takes effect between its invocation and its return, or never. */
+    private static List<Operation> linearizableHistory(RandomGenerator random, int count, boolean repeatValues) {
         List<Operation> operations = new ArrayList<>();
         String value = null;
         for (int i = 0; i < count; i++) {

@@ -8,7 +8,6 @@ import io.tenure.config.SettingsKeys;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetRequest;
-import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.SetRequest;
@@ -142,8 +141,7 @@ final class ChangedSettingsTest {
             for (int id = 0; id < chosen.length; id++) {
                 cluster.start(settings(id));
             }
-            session = cluster.ask(ClientRequest.newBuilder().setOpenSession(OpenSessionRequest.getDefaultInstance()))
-                    .getSession();
+            session = cluster.openSession();
             for (int number = 1; number <= WRITES; number++) {
                 assertThat(write("name", "v" + number, number).getOutcome()).isEqualTo(Outcome.DONE);
             }

@@ -10,6 +10,7 @@ import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerSender;
 import io.tenure.config.Settings;
+import io.tenure.gateway.ClientGateway;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.ProtocolVersion;
@@ -18,12 +19,16 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.raft.Input;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Role;
 import io.tenure.replica.history.HistoryStage;
+import io.tenure.security.Caller;
+import io.tenure.security.Identity;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Stage;
 import io.tenure.storage.disk.Disk;
@@ -43,6 +48,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Complete replicas with real settings, on one thread, with a simulated disk, network and clock. */
@@ -189,7 +195,7 @@ final class ClusterInMemory {
         return () -> now;
     }
 
-    /** Gives turns to a further stage of a node, until that node stops. */
+    /** Runs an additional stage on a node until that node stops. */
     void addStage(int id, Stage stage) {
         running.get(id).moreStages.add(stage);
     }
@@ -202,13 +208,13 @@ final class ClusterInMemory {
         return disks.computeIfAbsent(id, each -> new MemoryDisk());
     }
 
-    /** Changes the disk and the resources for the history of the nodes that start from now on. */
+    /** Sets the disk wrapper and the history resources for nodes that start from now on. */
     void equip(UnaryOperator<Disk> diskWrapper, HistoryStage.Resources resources) {
         wrapper = diskWrapper;
         history = resources;
     }
 
-    /** Gives the stages of this role no more turns, and lets all others run. */
+    /** Pauses the stages with this role name, and resumes all others. */
     void hold(String role) {
         heldRole = role;
     }
@@ -282,5 +288,35 @@ final class ClusterInMemory {
                 throw new IllegalStateException(e);
             }
         }
+    }
+
+    SessionOpened openSession() {
+        return ask(ClientRequest.newBuilder().setOpenSession(OpenSessionRequest.getDefaultInstance()))
+                .getSession();
+    }
+
+    /** Sends a request to one node. The returned supplier runs the cluster until the response arrives. */
+    Supplier<ClientReply> send(int id, Identity identity, ClientRequest.Builder request) {
+        List<ClientReply> replies = new ArrayList<>();
+        ClientGateway gateway = node(id).gateway();
+        gateway.onRequest(
+                gateway.connect(new Caller(Caller.Port.CLIENT, "test", identity), replies::add), request.build());
+        return () -> {
+            await(() -> !replies.isEmpty());
+            return replies.get(0);
+        };
+    }
+
+    /** Returns the settings of one node in a cluster of three, with these YAML lines appended. */
+    static Settings settings(int id, String more) {
+        return Settings.parse("node.yaml", """
+                nodeId: %d
+                clusterId: test
+                members:
+                  - {id: 0, peer: "h:1", client: "h:2"}
+                  - {id: 1, peer: "h:3", client: "h:4"}
+                  - {id: 2, peer: "h:5", client: "h:6"}
+                %s
+                """.formatted(id, more));
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.tenure.cluster.CheckMessage;
 import io.tenure.config.Settings;
-import io.tenure.gateway.ClientGateway;
 import io.tenure.protocol.proto.CheckFrame;
 import io.tenure.protocol.proto.CheckRequest;
 import io.tenure.protocol.proto.CheckResult;
@@ -13,7 +12,6 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.MemberCheck;
-import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.StepKind;
@@ -23,11 +21,9 @@ import io.tenure.protocol.proto.UsersRequest;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
 import io.tenure.replica.check.CheckFindings;
-import io.tenure.security.Caller;
 import io.tenure.security.Identity;
 import io.tenure.security.TestUsers;
 import io.tenure.storage.entry.KeyHash;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -43,7 +39,7 @@ final class ConsistencyCheckTest {
     private long writes;
 
     @Test
-    void aFollowerHashesInsideABatch() {
+    void aFollowerHashesAtTheCheckIndexEvenInsideABatch() {
         start(0);
         cluster.filter((from, to, message) -> to != follower || !(message instanceof Message.AppendEntry));
         long index = increment();
@@ -100,7 +96,7 @@ final class ConsistencyCheckTest {
     }
 
     @Test
-    void aDifferenceStopsNothingAndIsRememberedAfterTheLeaderHasSpreadIt() {
+    void aDivergenceIsStillReportedAfterAWriteHasMadeAllMembersEqual() {
         start(0);
         alter(leader);
         long index = check().getIndex();
@@ -197,22 +193,13 @@ final class ConsistencyCheckTest {
         cluster.shakeHands();
         leader = cluster.leader();
         follower = (leader + 1) % 3;
-        session = cluster.ask(ClientRequest.newBuilder().setOpenSession(OpenSessionRequest.getDefaultInstance()))
-                .getSession();
+        session = cluster.openSession();
         increment();
         cluster.settle();
     }
 
     private static Settings settings(int id, int everyMillis) {
-        return Settings.parse("node.yaml", """
-                nodeId: %d
-                clusterId: test
-                check: {everyMillis: %d}
-                members:
-                  - {id: 0, peer: "127.0.0.1:1", client: "127.0.0.1:2"}
-                  - {id: 1, peer: "127.0.0.1:3", client: "127.0.0.1:4"}
-                  - {id: 2, peer: "127.0.0.1:5", client: "127.0.0.1:6"}
-                """.formatted(id, everyMillis));
+        return ClusterInMemory.settings(id, "check: {everyMillis: " + everyMillis + "}");
     }
 
     /** Returns the index of the write. */
@@ -267,12 +254,7 @@ final class ConsistencyCheckTest {
     }
 
     private ClientReply askAs(Identity identity, ClientRequest.Builder request) {
-        List<ClientReply> replies = new ArrayList<>();
-        ClientGateway gateway = cluster.node(leader).gateway();
-        gateway.onRequest(
-                gateway.connect(new Caller(Caller.Port.CLIENT, "test", identity), replies::add), request.build());
-        cluster.await(() -> !replies.isEmpty());
-        return replies.get(0);
+        return cluster.send(leader, identity, request).get();
     }
 
     private CheckFindings findings(int node) {

@@ -1,5 +1,6 @@
 package io.tenure.replica;
 
+import static io.tenure.replica.ClusterInMemory.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +12,6 @@ import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.MemberJoin;
 import io.tenure.protocol.proto.MemberUpdate;
 import io.tenure.protocol.proto.MembersRequest;
-import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
@@ -29,18 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** When a cluster enters storage format 4, and when it does not. */
 final class FourthFormatTest {
     private final ClusterInMemory cluster = new ClusterInMemory();
-
-    private static Settings settings(int id, String more) {
-        return Settings.parse("node.yaml", """
-                nodeId: %d
-                clusterId: test
-                members:
-                  - {id: 0, peer: "h:1", client: "h:2"}
-                  - {id: 1, peer: "h:3", client: "h:4"}
-                  - {id: 2, peer: "h:5", client: "h:6"}
-                %s
-                """.formatted(id, more));
-    }
 
     private void start(String... more) {
         IntStream.range(0, 3).forEach(id -> cluster.start(settings(id, more[id])));
@@ -70,7 +58,7 @@ final class FourthFormatTest {
     }
 
     @Test
-    void aMemberThatDoesNotAllowTheFormatIsNamedAndHoldsBackTheSetting() {
+    void aMemberThatDoesNotAllowTheFormatIsNamedAndDelaysTheUpgrade() {
         start("dataFormat: 4", "dataFormat: 4", "formatMax: 3");
         assertThat(upgradeTo(4).getReason()).startsWith("node 2 did not allow storage format 4");
         cluster.stop(2);
@@ -177,9 +165,7 @@ final class FourthFormatTest {
     }
 
     private void deleteAKey() {
-        SessionOpened session = cluster.ask(
-                        ClientRequest.newBuilder().setOpenSession(OpenSessionRequest.getDefaultInstance()))
-                .getSession();
+        SessionOpened session = cluster.openSession();
         cluster.ask(ClientRequest.newBuilder()
                 .setTransaction(TransactionRequest.newBuilder()
                         .setSession(session.getSession())

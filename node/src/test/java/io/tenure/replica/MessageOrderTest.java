@@ -11,7 +11,6 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
-import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.Publication;
 import io.tenure.protocol.proto.PublishRequest;
@@ -55,8 +54,7 @@ final class MessageOrderTest {
     @BeforeEach
     void start() {
         IntStream.range(0, 3).forEach(nodes::start);
-        session = cluster.ask(ClientRequest.newBuilder().setOpenSession(OpenSessionRequest.getDefaultInstance()))
-                .getSession();
+        session = cluster.openSession();
         // The first transaction upgrades the storage format.
         cluster.await(() -> cluster.ask(ClientRequest.newBuilder().setTransaction(step(StepKind.SET)))
                         .getOutcome()
@@ -110,7 +108,7 @@ final class MessageOrderTest {
                         .build()));
     }
 
-    private void handOver(int from, int to) {
+    private void transferAndWait(int from, int to) {
         assertThat(await(transfer(from, to)).getOutcome()).isEqualTo(Outcome.DONE);
         cluster.passMillis(1);
     }
@@ -249,11 +247,11 @@ final class MessageOrderTest {
     }
 
     @Test
-    void aHandoverKeepsAllSubscribersEvenIfTheNextLeaderIsHeardFirst() {
+    void aLeadershipTransferKeepsAllSubscribersEvenIfTheNewLeadersMessageArrivesFirst() {
         nodes.isDelayed = note -> note.from() == leader && note.to() == third;
         send(leader, write("old"));
         cluster.passMillis(1);
-        handOver(leader, second);
+        transferAndWait(leader, second);
         List<ClientReply> next = send(second, write("new"));
         cluster.passMillis(1);
         assertReceived(third, true);
@@ -266,30 +264,30 @@ final class MessageOrderTest {
     }
 
     @Test
-    void aTermEndsOnlyAfterItsLastMessage() {
+    void aLeadershipTransferDeliversAllPendingMessages() {
         String text = "x".repeat(1 << 20);
         PublishRequest.Builder many = write(text);
         IntStream.range(1, 16).forEach(i -> many.addMessages(many.getMessages(0)));
         List<ClientReply> replies = send(leader, many);
         cluster.await(() -> !listeners.get(leader).messages.isEmpty());
-        handOver(leader, second);
+        transferAndWait(leader, second);
         assertThat(await(replies).getReceiversList()).hasSize(16).containsOnly(3);
     }
 
     @Test
-    void aHandoverProvesNothingAboutATermThatWasNotHeard() {
+    void aNodeThatMissedAWholeTermDisconnectsItsSubscribers() {
         nodes.isLost = note -> note.from() == second && note.to() == third;
-        handOver(leader, second);
+        transferAndWait(leader, second);
         send(second, message("missed"));
         cluster.passMillis(1);
-        handOver(second, leader);
+        transferAndWait(second, leader);
         call(leader, message("later"));
         assertReceived(third, false);
         assertReceived(second, true, "missed", "later");
     }
 
     @Test
-    void aLeaderThatStepsDownWithAnUnknownTransactionProvesNothing() {
+    void aLeaderThatStepsDownWithAnUnknownOutcomeDisconnectsAllSubscribers() {
         cluster.filter((from, to, message) -> to != leader);
         List<ClientReply> unknown = send(leader, write("commits later"));
         assertThat(call(leader, message("waits beyond the lease")).getOutcome()).isEqualTo(Outcome.NOT_LEADER);
@@ -317,7 +315,7 @@ final class MessageOrderTest {
     }
 
     @Test
-    void aChangeOfThePathDisconnectsSubscribers() {
+    void switchingBetweenOrderedAndUnorderedDeliveryDisconnectsSubscribers() {
         nodes.pubSub(leader).onLinkUp(3, false);
         assertThat(call(leader, message("refused")).getReason()).isEqualTo(FixedReasons.NOT_ORDERED);
         cluster.passMillis(1);
@@ -336,7 +334,7 @@ final class MessageOrderTest {
     }
 
     @Test
-    void besideAnOlderNodeEveryLostPeerDisconnectsSubscribers() {
+    void whileAnOlderNodeIsConnectedEveryLostPeerDisconnectsSubscribers() {
         nodes.pubSub(second).onLinkUp(3, false);
         cluster.passMillis(1);
         Listener unordered = nodes.subscribe(second);
@@ -356,13 +354,13 @@ final class MessageOrderTest {
             send(random.nextInt(4) == 0 ? random.nextInt(3) : cluster.leader(), requests.get(round));
             int[] turns = {random.nextInt(8)};
             cluster.await(() -> turns[0]-- == 0);
-            disturb(random);
+            injectFault(random);
             all.add(nodes.subscribe(random.nextInt(3)));
         }
         heal();
         cluster.passMillis(5000);
 
-        // A retry tells whether the first copy has committed, and where.
+        // A retry reveals whether the first attempt was committed, and at which index.
         Map<Long, String> byIndex = new TreeMap<>();
         for (PublishRequest.Builder request : requests) {
             ClientReply retry = cluster.ask(ClientRequest.newBuilder().setTransaction(request.getTransaction()));
@@ -378,7 +376,7 @@ final class MessageOrderTest {
                 .allSatisfy(listener -> assertThat(committed).containsSequence(listener.messages));
     }
 
-    private void disturb(SplittableRandom random) {
+    private void injectFault(SplittableRandom random) {
         int node = random.nextInt(3);
         switch (random.nextInt(40)) {
             case 0 -> {

@@ -75,7 +75,7 @@ final class PastFilesTest {
     }
 
     @Test
-    void theHistoryGivesWayBeforeTheDiskCountsAsShort() {
+    void theHistoryIsDeletedBeforeTheDiskIsReportedAsFull() {
         past.start(1);
         past.fill(80);
         long bytes = past.historyBytes();
@@ -124,7 +124,7 @@ final class PastFilesTest {
 
     /** A rollback to a version without history leaves the same files. */
     @Test
-    void compactionWithoutLinksLeavesAGapWhoseEdgesAreNamed() {
+    void compactionWithoutHardLinksLeavesAGapWhoseBoundsAreReported() {
         past.start(1);
         past.fill(40);
         past.hasHardLinks = false;
@@ -148,7 +148,7 @@ final class PastFilesTest {
                 file.write(file.size() - 100, ByteBuffer.wrap(new byte[] {'w'}));
             }
         }
-        // An older base takes the place of a snapshot, but nothing can replace a segment.
+        // A read can replay from an older state instead of a corrupt snapshot, but nothing can replace a log segment.
         assertThat(past.refused().isEmpty()).isEqualTo(name.equals("snapshot"));
         assertThat(past.ask(scanAt(past.fill(1))).hasScan()).isTrue();
         assertThat(past.openFiles).isZero();

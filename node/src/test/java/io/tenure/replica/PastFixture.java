@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.tenure.config.Settings;
-import io.tenure.gateway.ClientGateway;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HistoryReply;
@@ -21,7 +20,6 @@ import io.tenure.protocol.proto.SetRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.replica.history.HistoryStage;
-import io.tenure.security.Caller;
 import io.tenure.security.Identity;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
@@ -39,7 +37,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Whole replicas with tiny segments and slices. It records what an ordinary scan returns after each write, to compare the past with. */
+/**
+ * Replicas with tiny log segments and memory limits, for tests of history reads. The fixture records a scan after each
+ * write as the expected state of that revision.
+ */
 final class PastFixture {
     static final KeySpan ALL = KeySpan.getDefaultInstance();
     static final long SLICE_BYTES = 2_500;
@@ -47,14 +48,14 @@ final class PastFixture {
 
     final ClusterInMemory cluster = new ClusterInMemory();
     final NavigableMap<Long, List<KeyState>> states = new TreeMap<>();
-    /** The node that is asked about the past. */
+    /** The node that receives the history requests. */
     int node;
 
     String bytesMax = "1 MiB";
     long clockOffsetMillis = 1_000_000_000;
     long memoryBytes;
     long memoryBytesPeak;
-    /** The space that the history shares with nothing else. */
+    /** The disk capacity. Only history files count against it. */
     long capacityBytes = 1L << 40;
 
     boolean hasHardLinks = true;
@@ -216,14 +217,7 @@ final class PastFixture {
 
     /** Sends a request at once. The result waits for its response. */
     Supplier<ClientReply> send(Identity identity, ClientRequest.Builder request) {
-        List<ClientReply> replies = new ArrayList<>();
-        ClientGateway gateway = cluster.node(node).gateway();
-        gateway.onRequest(
-                gateway.connect(new Caller(Caller.Port.CLIENT, "test", identity), replies::add), request.build());
-        return () -> {
-            cluster.await(() -> !replies.isEmpty());
-            return replies.get(0);
-        };
+        return cluster.send(node, identity, request);
     }
 
     Supplier<ClientReply> send(HistoryRequest.Builder request) {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Past pages and lists of changes from whole replicas, in a fixed order of events. */
+/** Tests scans of past revisions and lists of changes on deterministic in-memory replicas. */
 final class PastReadsTest {
     private final PastFixture past = new PastFixture();
     private final ClusterInMemory cluster = past.cluster;
@@ -149,7 +149,7 @@ final class PastReadsTest {
     }
 
     @Test
-    void anAbandonedPassEndsEarlyOnAFullDisk() {
+    void anAbandonedHistoryReadEndsEarlyOnAFullDisk() {
         past.start(1);
         long revision = past.fill(12);
         past.capacityBytes = 0;
@@ -158,7 +158,7 @@ final class PastReadsTest {
         Supplier<ClientReply> reply = past.send(scanAt(revision));
         cluster.node(0).history().doWork();
         cluster.passMillis(10);
-        cluster.hold("journal"); // It has opened the first of two segments.
+        cluster.hold("journal"); // The history stage has opened the first of two segments.
         assertThat(reply.get().getHistory().hasProgressPercent()).isTrue();
         assertThat(past.memoryBytes).isPositive();
         cluster.passMillis(4_500);
@@ -250,7 +250,7 @@ final class PastReadsTest {
     }
 
     @Test
-    void aWrongRequestGetsItsReason() {
+    void anInvalidHistoryRequestIsRefusedWithTheReason() {
         past.start(1);
         Map.of(
                         HistoryRequest.newBuilder(),

@@ -11,13 +11,13 @@ import io.tenure.protocol.proto.PastScanReply;
 import io.tenure.protocol.proto.StepKind;
 import org.junit.jupiter.api.Test;
 
-/** How whole replicas turn a time into a revision. */
+/** Tests how replicas resolve a wall-clock time to a revision. */
 final class PastTimesTest {
     private final PastFixture past = new PastFixture();
     private final ClusterInMemory cluster = past.cluster;
 
     @Test
-    void aTimeMeansTheStateThenAlsoAfterARestart() {
+    void aTimeResolvesToTheRevisionOfThatMomentEvenAfterARestart() {
         past.start(1);
         long first = past.set("k", "1");
         cluster.passMillis(20_000);

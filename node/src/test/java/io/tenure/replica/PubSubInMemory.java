@@ -9,7 +9,6 @@ import io.tenure.api.redis.pubsub.Broker;
 import io.tenure.api.redis.pubsub.ClusterPubSub;
 import io.tenure.api.redis.pubsub.Subscriber;
 import io.tenure.api.redis.resp.Reply;
-import io.tenure.config.Settings;
 import io.tenure.protocol.Transport;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -27,14 +26,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Three whole replicas with their brokers and pub/sub stages, in a fixed order of events. The test decides which notes arrive. */
+/**
+ * Three deterministic in-memory replicas with their brokers and pub/sub stages. The test decides which pub/sub messages
+ * between nodes (notes) arrive.
+ */
 final class PubSubInMemory {
     static final String CHANNEL = "news";
 
     final ClusterInMemory cluster = new ClusterInMemory();
     final ClientMemory memory = new ClientMemory(1 << 30, cluster.clock());
 
-    /** Notes that match stay on the wire, and those that match the other predicate are lost. */
+    /** Notes stay in flight for as long as they match this predicate. */
     Predicate<Note> isDelayed = note -> false;
 
     Predicate<Note> isLost = note -> false;
@@ -128,15 +130,7 @@ final class PubSubInMemory {
     }
 
     void start(int id) {
-        cluster.start(Settings.parse("node.yaml", """
-                nodeId: %d
-                clusterId: test
-                dataDir: data
-                members:
-                  - {id: 0, peer: '127.0.0.1:7000', client: '127.0.0.1:7100'}
-                  - {id: 1, peer: '127.0.0.1:7001', client: '127.0.0.1:7101'}
-                  - {id: 2, peer: '127.0.0.1:7002', client: '127.0.0.1:7102'}
-                """.formatted(id)));
+        cluster.start(ClusterInMemory.settings(id, ""));
         cluster.shakeHands();
         Node started = new Node(id);
         cluster.addStage(id, started);
@@ -147,7 +141,7 @@ final class PubSubInMemory {
         nodes.put(id, started);
     }
 
-    /** What it has sent and has not arrived is lost. */
+    /** Stops a node, and drops the notes that are in flight from or to it. */
     void kill(int id) {
         cluster.stop(id);
         nodes.remove(id).pubSub.onClose();

@@ -147,7 +147,9 @@ final class RaftAgentTest {
         assertThat(reply.session()).isEqualTo((agent.raft().currentTerm() + 1) << 32 | 1);
     }
 
-    /** Otherwise it would keep an unreplicated entry, and its longer log would make it deny its vote to every candidate. */
+    /**
+     * Otherwise the leader would keep an unreplicated entry, and with that longer log deny its vote to every candidate.
+     */
     @Test
     void aLeaderPausedBeyondItsLeaseStepsDownBeforeAcceptingWrites() {
         lead();
@@ -175,7 +177,7 @@ final class RaftAgentTest {
         assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
     }
 
-    /** Otherwise they would wait until all other expired keys are deleted. */
+    /** Otherwise these keys would wait until all other expired keys are deleted. */
     @Test
     void keysWhoseDeletionTheCoreHasRefusedAreTheNextToBeSwept() {
         lead();

@@ -40,7 +40,7 @@ final class ReadLeaseSettingsTest {
     }
 
     @Test
-    void theFirstLeaderPutsTheHoldersOfItsSettingsIntoTheLogOnce() {
+    void theFirstLeaderLogsTheConfiguredReadLeasesOnlyOnce() {
         start(true, "");
         int holder = cluster.leader() == 0 ? 1 : 0;
         cluster.await(() -> cluster.node(holder).published().readLease.get() != null);

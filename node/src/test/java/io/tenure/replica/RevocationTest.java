@@ -1,5 +1,6 @@
 package io.tenure.replica;
 
+import static io.tenure.replica.ClusterInMemory.settings;
 import static io.tenure.security.TestUsers.ADMIN;
 import static io.tenure.security.TestUsers.OTHER;
 import static io.tenure.security.TestUsers.WRITER;
@@ -7,8 +8,6 @@ import static io.tenure.security.TestUsers.identityOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.tenure.config.Settings;
-import io.tenure.gateway.ClientGateway;
 import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -52,7 +51,7 @@ final class RevocationTest {
     @BeforeEach
     void start() {
         for (int id = 0; id < 3; id++) {
-            cluster.start(settings(id));
+            cluster.start(settings(id, ""));
         }
         cluster.shakeHands();
         leader = cluster.leader();
@@ -60,17 +59,6 @@ final class RevocationTest {
         put(WRITER);
         put(ADMIN);
         cluster.settle();
-    }
-
-    private static Settings settings(int id) {
-        return Settings.parse("node.yaml", """
-                nodeId: %d
-                clusterId: test
-                members:
-                  - {id: 0, peer: "127.0.0.1:1", client: "127.0.0.1:2"}
-                  - {id: 1, peer: "127.0.0.1:3", client: "127.0.0.1:4"}
-                  - {id: 2, peer: "127.0.0.1:5", client: "127.0.0.1:6"}
-                """.formatted(id));
     }
 
     @Test
@@ -82,11 +70,11 @@ final class RevocationTest {
         failOverAfter(REMOVE_WRITER);
 
         List<Supplier<ClientReply>> replies = List.of(
-                send(follower, identityOf(WRITER), set(session, 2, "after")),
-                send(follower, identityOf(WRITER), add(session, 3)),
-                send(follower, Identity.NODE, forwarded(set(ofNode, 9, "after"))),
-                send(follower, identityOf(WRITER), get(ReadMode.LEASE)),
-                send(follower, identityOf(WRITER), get(ReadMode.QUORUM)));
+                cluster.send(follower, identityOf(WRITER), set(session, 2, "after")),
+                cluster.send(follower, identityOf(WRITER), add(session, 3)),
+                cluster.send(follower, Identity.NODE, forwarded(set(ofNode, 9, "after"))),
+                cluster.send(follower, identityOf(WRITER), get(ReadMode.LEASE)),
+                cluster.send(follower, identityOf(WRITER), get(ReadMode.QUORUM)));
 
         assertThat(replies).map(Supplier::get).map(ClientReply::getOutcome).containsOnly(Outcome.BUSY);
         cluster.settle();
@@ -139,9 +127,9 @@ final class RevocationTest {
         ClientRequest.Builder sessionRead = get(ReadMode.SESSION);
         sessionRead.getGetBuilder().setLeastIndex(index);
         List<Supplier<ClientReply>> replies = List.of(
-                send(follower, identityOf(WRITER), get(ReadMode.FOLLOWER)),
-                send(follower, identityOf(WRITER), sessionRead),
-                send(
+                cluster.send(follower, identityOf(WRITER), get(ReadMode.FOLLOWER)),
+                cluster.send(follower, identityOf(WRITER), sessionRead),
+                cluster.send(
                         follower,
                         identityOf(WRITER),
                         ClientRequest.newBuilder()
@@ -166,7 +154,7 @@ final class RevocationTest {
     @Test
     void fullDisksBlockNoRevocation() {
         SessionOpened session = open(Identity.ROOT);
-        cluster.setUsableBytes(settings(0).limits().diskReserveBytes() - 1);
+        cluster.setUsableBytes(settings(0, "").limits().diskReserveBytes() - 1);
         long number = 1;
         while (ask(leader, Identity.ROOT, set(session, number, "x")).getOutcome() != Outcome.DISK_FULL) {
             assertThat(++number).isLessThan(100);
@@ -207,7 +195,7 @@ final class RevocationTest {
         change(REMOVE_WRITER);
         for (int id = 0; id < 3; id++) {
             cluster.stop(id);
-            cluster.start(settings(id));
+            cluster.start(settings(id, ""));
         }
         leader = cluster.leader();
         put(WRITER);
@@ -277,19 +265,7 @@ final class RevocationTest {
     }
 
     private ClientReply ask(int node, Identity identity, ClientRequest.Builder request) {
-        return send(node, identity, request).get();
-    }
-
-    /** Sends a request now; the supplier lets time pass until it has its response. */
-    private Supplier<ClientReply> send(int node, Identity identity, ClientRequest.Builder request) {
-        List<ClientReply> replies = new ArrayList<>();
-        ClientGateway gateway = cluster.node(node).gateway();
-        gateway.onRequest(
-                gateway.connect(new Caller(Caller.Port.CLIENT, "test", identity), replies::add), request.build());
-        return () -> {
-            cluster.await(() -> !replies.isEmpty());
-            return replies.get(0);
-        };
+        return cluster.send(node, identity, request).get();
     }
 
     private static ClientRequest.Builder forwarded(ClientRequest.Builder request) {

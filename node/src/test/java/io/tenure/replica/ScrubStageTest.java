@@ -26,7 +26,9 @@ final class ScrubStageTest {
             nowNanos += TimeUnit.SECONDS.toNanos(1);
             assertThat(stage.wakeAtNanos()).isLessThanOrEqualTo(nowNanos);
             stage.doWork();
-            assertThat(stage.wakeAtNanos()).as("the next one is due as ever").isGreaterThan(nowNanos);
+            assertThat(stage.wakeAtNanos())
+                    .as("the next pass is still scheduled")
+                    .isGreaterThan(nowNanos);
         }
         assertThat(stage.passes()).isZero();
         stage.onClose();

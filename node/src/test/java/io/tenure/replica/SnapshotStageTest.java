@@ -127,7 +127,7 @@ final class SnapshotStageTest {
                 .contains("last 7 2");
     }
 
-    /** The schedule must learn of it, or it would never start another snapshot. */
+    /** The schedule must learn that the snapshot has ended, or it would never start another one. */
     @Test
     void aSnapshotThatTheApplierDeclinesIsReportedAsAbandoned() throws IOException {
         SnapshotStage stage = stage();

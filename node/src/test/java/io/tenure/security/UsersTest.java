@@ -41,7 +41,7 @@ final class UsersTest {
     }
 
     @Test
-    void aChangedLineIsRefusedOrMeansExactlyWhatItSays() {
+    void aCorruptUserLineIsRejectedOrRoundTrips() {
         String line = UserText.of(new User(
                 12,
                 34,
@@ -101,7 +101,7 @@ final class UsersTest {
     }
 
     @Test
-    void aTokenProvesItsOwnUserAndOnlyOverTls() {
+    void aTokenAuthenticatesOnlyItsOwnUserAndOnlyOverTls() {
         RecordedAudit audit = new RecordedAudit();
         Access access = new Access(() -> TestUsers.ALL, audit);
         Caller caller = new Caller(Caller.Port.REDIS, "", Identity.NOBODY);

@@ -15,20 +15,20 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands in processes of their own, in a locale that knows ASCII alone. */
+/** Runs commands in separate processes, in a locale that supports only ASCII. */
 @Timeout(60)
 @EnabledOnOs(OS.LINUX)
 class CommandProcessTest {
     @TempDir
-    Path folder;
+    Path directory;
 
-    /** Prints each argument, and what stands in the file of that name. */
+    /** Prints each argument, and the contents of the file with that name. */
     static final class Echo {
         private Echo() {}
 
         public static void main(String[] args) {
             System.exit(CommandProcess.run("echo", 7, args, (out, err, typed) -> {
-                // A node needs both. On JDK 17, each loads a class that resolves the working directory.
+                // A node uses both of these APIs. On JDK 17, each loads a class that resolves the working directory.
                 if (!System.getLogger("echo").getName().equals("echo")
                         || ManagementFactory.getRuntimeMXBean().getUptime() < 0) {
                     return 1;
@@ -46,9 +46,9 @@ class CommandProcessTest {
         }
     }
 
-    /** What a script said, errors too; {@code run} there is {@link Echo}. */
-    private String said(String script) throws IOException, InterruptedException {
-        // The shell makes the bytes, as this JVM may itself be in a locale that can't.
+    /** Returns a shell script's standard output and error. In the script, {@code run} starts {@link Echo}. */
+    private String output(String script) throws IOException, InterruptedException {
+        // The shell generates the non-ASCII bytes, because this JVM's locale may be unable to encode them.
         String begin =
                 "export LC_ALL=C; java=$0 classes=$1 main=$2; run() { \"$java\" -cp \"$classes\" \"$main\" \"$@\"; }\n";
         Process process = new ProcessBuilder(
@@ -58,12 +58,12 @@ class CommandProcessTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         System.getProperty("java.class.path"),
                         Echo.class.getName())
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         process.waitFor();
-        return said;
+        return output;
     }
 
     @Test
@@ -72,36 +72,36 @@ class CommandProcessTest {
                 printf 1 > "$(printf '\\303\\251')"
                 run $(printf '\\303\\251 \\303\\274 \\360\\237\\230\\200 \\357\\277\\275') plain
                 """;
-        assertThat(said(script))
+        assertThat(output(script))
                 .isEqualTo("\u00e9: 1\n\u00fc: no file\n\ud83d\ude00: no file\n\ufffd: no file\nplain: no file\n");
     }
 
     @Test
-    void aFolderThatTheLocaleCannotNameIsWorkedIn() throws Exception {
+    void aNonAsciiWorkingDirectoryWorksInAnAsciiLocale() throws Exception {
         String script = """
                 folder=$(printf '\\303\\251'); mkdir "$folder"; cd "$folder"
                 printf 1 > a
                 run a "$PWD/a"
                 """;
-        assertThat(said(script)).isEqualTo("a: 1\n" + folder.toRealPath() + "/\u00e9/a: 1\n");
+        assertThat(output(script)).isEqualTo("a: 1\n" + directory.toRealPath() + "/\u00e9/a: 1\n");
     }
 
     @Test
-    void whatIsNoTextIsRefused() throws Exception {
-        assertThat(said("run a $(printf 'b\\377'); echo $?"))
+    void anArgumentThatIsNotUtf8IsRefused() throws Exception {
+        assertThat(output("run a $(printf 'b\\377'); echo $?"))
                 .isEqualTo("echo: argument 2 is not UTF-8 from byte 2 on\n7\n");
     }
 
     @Test
-    void nobodyIsToldDoneAboutAnAnswerThatIsLost() throws Exception {
-        assertThat(said("run a > /dev/full; echo $?"))
+    void aFailedWriteToStandardOutputFailsTheCommand() throws Exception {
+        assertThat(output("run a > /dev/full; echo $?"))
                 .startsWith("echo: can't write to standard output: ")
                 .endsWith("\n7\n")
                 .hasLineCount(2);
     }
 
     @Test
-    void whereTheBytesCannotBeHadTheCauseIsTold() {
+    void anUndecodableArgumentFailsWithAdviceAboutTheLocale() {
         byte[] others = "jar".getBytes(StandardCharsets.UTF_8);
         assertThatThrownBy(() -> TypedText.argument("\ufffd\ufffd", 1, others, StandardCharsets.US_ASCII))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -16,7 +16,7 @@ class FrameGroupTest {
     private final FrameGroup group = new FrameGroup(channel);
 
     @Test
-    void whatIsAddedLeavesInOnePieceWhenFlushed() {
+    void aFlushSendsAllAddedFramesInOneBuffer() {
         for (int id = 1; id <= 100; id++) {
             group.add(get(id, 10));
         }
@@ -34,7 +34,7 @@ class FrameGroupTest {
     }
 
     @Test
-    void muchDoesNotPileUp() {
+    void aLargeGroupIsSplitIntoBoundedBuffers() {
         for (int id = 1; id <= 100; id++) {
             group.add(get(id, 10_000));
         }
@@ -71,9 +71,12 @@ class FrameGroupTest {
         assertThat(channel.<Object>readOutbound()).isNull();
     }
 
-    /** No memory for one client's answers is no reason to fail for all: the connection is told, and sends nothing more. */
+    /**
+     * A lack of memory for one client's responses must not affect other clients. The channel gets the exception and
+     * sends nothing more.
+     */
     @Test
-    void aFailureIsTheChannelsAlone() {
+    void anAllocationFailureFailsOnlyItsChannel() {
         channel.config().setAllocator(new NoMemory());
         group.add(get(1, 1));
         group.addWritten(2, 0, 1, 0, 5, 1);

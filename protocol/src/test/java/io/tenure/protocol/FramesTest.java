@@ -19,7 +19,7 @@ class FramesTest {
     private static final int BYTES_MAX = 1000;
 
     @Test
-    void whatIsEncodedIsDecoded() {
+    void aFrameRoundTrips() {
         ByteBuf frame = Frames.encode(get(7), UnpooledByteBufAllocator.DEFAULT);
 
         assertThat(frame.readableBytes()).isEqualTo(Frames.sizeBytes(get(7))).isEqualTo(frame.capacity());
@@ -29,7 +29,7 @@ class FramesTest {
     }
 
     @Test
-    void framesArriveInAnyPieces() {
+    void framesAreDecodedWhenTheyArriveByteByByte() {
         EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder(ClientRequest.parser(), BYTES_MAX));
         ByteBuf bytes = Unpooled.buffer();
         for (int id = 1; id <= 5; id++) {
@@ -51,7 +51,7 @@ class FramesTest {
     }
 
     @Test
-    void aMessageWithoutBytesIsAFrameToo() {
+    void anEmptyFrameDecodesToTheDefaultMessage() {
         ByteBuf frame = Unpooled.buffer().writeInt(0);
 
         assertThat(Frames.decode(frame, ClientRequest.parser(), BYTES_MAX))
@@ -69,7 +69,7 @@ class FramesTest {
         tooLong.release();
     }
 
-    /** A health check or a browser that came to the wrong port. */
+    /** A health check or a browser may connect to the wrong port. */
     @ParameterizedTest
     @CsvSource({"GET / HTTP/1.1, HTTP", "PRI * HTTP/2.0, HTTP", "'\u0016\u0003\u0001\u0002', TLS"})
     void otherProtocolsAreNamed(String begin, String name) {
@@ -91,7 +91,7 @@ class FramesTest {
     }
 
     @Test
-    void bytesThatAreNoMessageAreRefused() {
+    void aFrameWithInvalidProtobufIsRefused() {
         ByteBuf garbage = Unpooled.buffer().writeInt(3).writeBytes(new byte[] {-1, -1, -1});
 
         assertThatThrownBy(() -> Frames.decode(garbage, ClientRequest.parser(), BYTES_MAX))

@@ -16,7 +16,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Looking ahead tells the keys, and changes nothing of what is read. */
+/** The lookahead reports the keys of buffered GETs, and does not affect how they are decoded. */
 final class GetsAheadTest implements GetsAhead.Listener {
     private final List<String> keys = new ArrayList<>();
     private final List<Integer> ends = new ArrayList<>();
@@ -68,7 +68,7 @@ final class GetsAheadTest implements GetsAhead.Listener {
     }
 
     @Test
-    void noBytesMakeItFailOrTakeAny() {
+    void theLookaheadNeitherFailsNorConsumesBytesOnCorruptInput() {
         Random random = new Random(1);
         GetsAhead ahead = new GetsAhead(this);
         ByteBuf good = framed(List.of(get(300, "a"), get(0, "k".repeat(120)), get(-1, "b")));

@@ -28,8 +28,8 @@ class HandshakeTest {
 
     private final List<Object> events = new ArrayList<>();
 
-    /** Collects what the handshake tells the handlers behind it. */
-    private final class Behind extends ChannelInboundHandlerAdapter {
+    /** Records the events that the handshake passes to later handlers. */
+    private final class EventRecorder extends ChannelInboundHandlerAdapter {
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             events.add(event);
@@ -37,7 +37,7 @@ class HandshakeTest {
     }
 
     @Test
-    void theConnectingSideSpeaksFirstAndGoesOverToWhatFollows() {
+    void theConnectingSideSendsHelloAndThenDecodesReplies() {
         EmbeddedChannel channel = connecting(null);
         assertThat(channel.<Hello>readOutbound()).isEqualTo(HELLO);
 
@@ -63,7 +63,7 @@ class HandshakeTest {
     }
 
     @Test
-    void theConnectingSideMayObjectItself() {
+    void theConnectingSideCanRejectAnAcceptedHandshake() {
         EmbeddedChannel channel = connecting("wrong cluster");
 
         send(channel, ACCEPTED);
@@ -86,7 +86,7 @@ class HandshakeTest {
     }
 
     @Test
-    void theConnectingSideDoesNotWaitForEver() {
+    void theConnectingSideTimesOutWithoutAResponse() {
         EmbeddedChannel channel = connecting(null);
 
         channel.advanceTimeBy(Limits.HANDSHAKE_MILLIS_MAX, TimeUnit.MILLISECONDS);
@@ -97,7 +97,7 @@ class HandshakeTest {
     }
 
     @Test
-    void theAcceptingSideAnswersAndGoesOverToWhatFollows() {
+    void theAcceptingSideRepliesAndThenDecodesRequests() {
         EmbeddedChannel channel = accepting(ACCEPTED);
         ClientRequest first = ClientRequest.newBuilder().setId(1).build();
 
@@ -123,7 +123,7 @@ class HandshakeTest {
     }
 
     @Test
-    void aLongReasonIsCutSoThatItFitsTheFrame() {
+    void aLongReasonIsTruncatedToFitTheFrame() {
         EmbeddedChannel channel =
                 accepting(HelloReply.newBuilder().setReason("x".repeat(10_000)).build());
 
@@ -135,7 +135,7 @@ class HandshakeTest {
     }
 
     @Test
-    void whoSaysNothingIsClosed() {
+    void aConnectionWithoutAHandshakeIsClosedAfterTheTimeout() {
         EmbeddedChannel channel = accepting(ACCEPTED);
 
         channel.advanceTimeBy(5_000, TimeUnit.MILLISECONDS);
@@ -156,7 +156,7 @@ class HandshakeTest {
     }
 
     private EmbeddedChannel frozen(FrameDecoder decoder, ChannelInboundHandlerAdapter handshake) {
-        EmbeddedChannel channel = new EmbeddedChannel(decoder, handshake, new Behind());
+        EmbeddedChannel channel = new EmbeddedChannel(decoder, handshake, new EventRecorder());
         channel.freezeTime();
         return channel;
     }

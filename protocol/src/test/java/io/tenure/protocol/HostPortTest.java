@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HostPortTest {
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1:7200", "node0.example:1", "[::1]:65535", "localhost:0"})
-    void readsWhatItWrites(String text) {
+    void anAddressRoundTrips(String text) {
         assertThat(HostPort.parse(text)).hasToString(text);
     }
 
@@ -33,7 +33,7 @@ class HostPortTest {
                 "a:65536 | \"a:65536\" has no valid port; it is a number in 0..65535",
                 "a:999999999999 | \"a:999999999999\" has no valid port; it is a number in 0..65535",
             })
-    void saysWhatIsWrong(String text, String message) {
+    void anInvalidAddressIsRefusedWithTheReason(String text, String message) {
         assertThatThrownBy(() -> HostPort.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(message);

@@ -10,18 +10,20 @@ import java.util.HexFormat;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Earlier releases declare the numbers of a status as {@code map<string, int64>}. */
+/**
+ * Earlier versions declare the metrics in a status as {@code map<string, int64>}, so both encodings must be compatible.
+ */
 final class NamedNumbersTest {
     @Test
-    void aMapOfAnEarlierNodeIsRead() throws Exception {
-        // b: 300, a: 0, b: 7
+    void theMetricsMapOfAnOlderNodeIsParsed() throws Exception {
+        // These bytes encode the entries b=300, a=0 and b=7.
         byte[] status = HexFormat.of().parseHex("6a060a016210ac02" + "6a050a01611000" + "6a050a01621007");
         assertThat(NamedNumbers.of(NodeStatus.parseFrom(status)))
                 .containsExactly(Map.entry("a", 0L), Map.entry("b", 7L));
     }
 
     @Test
-    void anEarlierClientReadsEachAsAnEntryOfItsMap() throws Exception {
+    void anOlderClientParsesEachMetricAsAMapEntry() throws Exception {
         MapEntry<String, Long> entries =
                 MapEntry.newDefaultInstance(null, WireFormat.FieldType.STRING, "", WireFormat.FieldType.INT64, 0L);
         for (long value : new long[] {0, -1, 300, Long.MAX_VALUE}) {

@@ -11,7 +11,7 @@ class OneLineTest {
     }
 
     @Test
-    void whatBreaksOrTurnsALineIsAQuestionMark() {
+    void controlAndBidiCharactersBecomeQuestionMarks() {
         assertThat(OneLine.of("a\nb\r\u001b[2J\u0085\u2028\u2029\u202e\u0000\uD800z", 100))
                 .isEqualTo("a?b??[2J??????z");
     }

@@ -23,35 +23,35 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is read and written by hand is what the messages of {@code client.proto} are. */
+/** The hand-written fast paths must parse and encode exactly as the protobuf code for {@code client.proto} does. */
 class SetFrameTest {
     private final Random random = new Random(1);
     private final SetFrame set = new SetFrame();
 
     @Test
-    void aPlainWriteIsReadAsTheMessageWouldBe() {
+    void aPlainWriteIsParsedAsProtobufParsesIt() {
         for (int i = 0; i < 20_000; i++) {
             ClientRequest request = request(text(random.nextInt(40)), text(random.nextInt(300)));
             byte[] bytes = request.toByteArray();
             assertThat(read(bytes, bytes.length)).isTrue();
-            assertThat(again(set)).isEqualTo(request);
-            assertThat(again(set.copy())).isEqualTo(request);
+            assertThat(toRequest(set)).isEqualTo(request);
+            assertThat(toRequest(set.copy())).isEqualTo(request);
         }
     }
 
     @Test
-    void soIsACompareAndSet() {
+    void aCompareAndSetIsParsedAsProtobufParsesIt() {
         for (int i = 0; i < 20_000; i++) {
             ClientRequest request =
-                    onlyAt(number() & Long.MAX_VALUE, request(text(random.nextInt(40)), text(random.nextInt(300))));
+                    ifRevision(number() & Long.MAX_VALUE, request(text(random.nextInt(40)), text(random.nextInt(300))));
             assertThat(read(request)).isTrue();
-            assertThat(again(set.copy())).isEqualTo(request);
+            assertThat(toRequest(set.copy())).isEqualTo(request);
         }
     }
 
     @Test
-    void noOtherTransactionIsTakenForOne() {
-        TransactionRequest plain = onlyAt(7, request("key", "value")).getTransaction();
+    void noOtherTransactionIsMistakenForACompareAndSet() {
+        TransactionRequest plain = ifRevision(7, request("key", "value")).getTransaction();
         KeyCondition condition = plain.getConditions(0);
         KeyStep step = plain.getSteps(0);
         for (TransactionRequest.Builder other : List.of(
@@ -75,8 +75,8 @@ class SetFrameTest {
 
     @ParameterizedTest
     @ValueSource(longs = {SetFrame.ANY_REVISION, 0, 300})
-    void everythingElseIsLeftToTheMessages(long revision) throws Exception {
-        byte[] good = onlyAt(revision, request("key", "value")).toByteArray();
+    void otherRequestsFallBackToProtobuf(long revision) throws Exception {
+        byte[] good = ifRevision(revision, request("key", "value")).toByteArray();
         assertThat(read(ClientRequest.newBuilder()
                         .setId(1)
                         .setGet(GetRequest.newBuilder())
@@ -97,17 +97,17 @@ class SetFrameTest {
     }
 
     @Test
-    void aBatchIsReadAsTheMessageWouldBe() throws Exception {
+    void aBatchIsParsedAsProtobufParsesIt() throws Exception {
         for (int count = 2; count <= Limits.BATCH_WRITES_MAX; count++) {
             ClientRequest request = batch(2 * count, 200);
             assertThat(read(request)).isTrue();
-            assertThat(again(set.copy())).isEqualTo(request);
+            assertThat(toRequest(set.copy())).isEqualTo(request);
         }
         assertCorruptCopiesAreReadLikeMessages(batch(8, 4).toByteArray());
     }
 
     @Test
-    void aBatchBeyondItsLimitsIsLeftToTheMessages() {
+    void aBatchBeyondItsLimitsFallsBackToProtobuf() {
         assertThat(List.of(batch(0, 5), batch(3, 5), batch(130, 5), batch(100, 2000)))
                 .noneMatch(this::read);
     }
@@ -135,14 +135,14 @@ class SetFrameTest {
             }
             int length = random.nextInt(4) == 0 ? random.nextInt(bytes.length + 1) : bytes.length;
             if (read(bytes, length)) {
-                assertThat(again(set))
+                assertThat(toRequest(set))
                         .isEqualTo(withoutBatchOfOne(ClientRequest.parseFrom(ByteString.copyFrom(bytes, 0, length))));
             }
         }
     }
 
     @Test
-    void theAnswerToAWriteIsTheMessageByteForByte() {
+    void theResponseToAWriteMatchesTheProtobufEncoding() {
         for (int i = 0; i < 20_000; i++) {
             ClientReply reply = ClientReply.newBuilder()
                     .setId(number())
@@ -169,7 +169,7 @@ class SetFrameTest {
     }
 
     @Test
-    void soIsTheAnswerToASetThatWasJudged() {
+    void theResponseToAConditionalSetMatchesTheProtobufEncoding() {
         for (int i = 0; i < 20_000; i++) {
             long index = number();
             long timeMillis = number();
@@ -205,7 +205,7 @@ class SetFrameTest {
         return SetFrame.begins(frame, 0, length) && set.read(frame, 0, length);
     }
 
-    private static ClientRequest again(SetFrame read) {
+    private static ClientRequest toRequest(SetFrame read) {
         SetBatch.Builder batch = SetBatch.newBuilder()
                 .setSession(read.session())
                 .setBirthIndex(read.birthIndex())
@@ -219,7 +219,7 @@ class SetFrameTest {
         if (read.confirmingNode() != SetFrame.NO_NODE) {
             request.setConfirmingNode(read.confirmingNode());
         }
-        return onlyAt(read.revision(), withoutBatchOfOne(request.build()));
+        return ifRevision(read.revision(), withoutBatchOfOne(request.build()));
     }
 
     private static ClientRequest withoutBatchOfOne(ClientRequest request) {
@@ -236,7 +236,7 @@ class SetFrameTest {
                         .build();
     }
 
-    private static ClientRequest onlyAt(long revision, ClientRequest plain) {
+    private static ClientRequest ifRevision(long revision, ClientRequest plain) {
         SetRequest write = plain.getSet();
         return revision == SetFrame.ANY_REVISION
                 ? plain
@@ -260,7 +260,7 @@ class SetFrameTest {
                 .build();
     }
 
-    /** Of any length, often 0. */
+    /** Returns a number of random bit length, which is often 0. */
     private long number() {
         return random.nextInt(4) == 0 ? 0 : random.nextLong() >>> random.nextInt(64);
     }

@@ -19,15 +19,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Followers hasten when nobody listens at the leader's address any more: in whatever language the system says so. */
+/**
+ * Followers start an election sooner if the leader refuses connections, so a refusal must be recognized in any locale.
+ */
 class SocketErrorsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void knowsARefusalByEachTransport(boolean isNative) throws Exception {
+    void aRefusedConnectionIsRecognizedWithEachTransport(boolean isNative) throws Exception {
         Transport transport = isNative ? Transport.best() : Transport.NIO;
         EventLoopGroup group = transport.newGroup(1, Thread::new);
         try {
-            Throwable refusal = connect(group, transport, portOfNobody());
+            Throwable refusal = connect(group, transport, closedPort());
 
             assertThat(SocketErrors.isRefusal(refusal)).as("%s", refusal).isTrue();
             assertThat(SocketErrors.inWords(refusal)).isEqualTo("connection refused");
@@ -37,7 +39,7 @@ class SocketErrorsTest {
     }
 
     @Test
-    void knowsARefusalInOtherLanguages() {
+    void aRefusedConnectionIsRecognizedInOtherLanguages() {
         assertThat(SocketErrors.isRefusal(new ConnectException("Verbindungsaufbau abgelehnt: /127.0.0.1:7100")))
                 .isTrue();
         assertThat(SocketErrors.isRefusal(new ConnectTimeoutException("connection timed out after 500 ms")))
@@ -45,18 +47,18 @@ class SocketErrorsTest {
     }
 
     @Test
-    void goesByTheNumberOfANativeError() {
+    void aNativeErrorIsClassifiedByItsErrno() {
         assumeThat(Epoll.isAvailable()).isTrue();
         int refused = Errors.ERROR_ECONNREFUSED_NEGATIVE;
-        String told = "connect(..) failed with error(%d): %s";
+        String message = "connect(..) failed with error(%d): %s";
 
-        assertThat(SocketErrors.isRefusal(new ConnectException(told.formatted(refused, "Connexion refusée"))))
+        assertThat(SocketErrors.isRefusal(new ConnectException(message.formatted(refused, "Connexion refusée"))))
                 .isTrue();
-        assertThat(SocketErrors.isRefusal(new ConnectException(told.formatted(refused - 1, "refusée"))))
+        assertThat(SocketErrors.isRefusal(new ConnectException(message.formatted(refused - 1, "refusée"))))
                 .isFalse();
     }
 
-    private static int portOfNobody() throws Exception {
+    private static int closedPort() throws Exception {
         try (ServerSocket once = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return once.getLocalPort();
         }

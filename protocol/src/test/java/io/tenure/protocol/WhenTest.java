@@ -34,7 +34,7 @@ final class WhenTest {
                 "1.5h",
                 "90m ago"
             })
-    void allTheseNameOneTime(String text) {
+    void allSupportedFormatsParseToTheSameInstant(String text) {
         assertThat(When.parse(text, NOW)).isEqualTo(new When.Time(Instant.parse("2026-03-01T09:00:00Z")));
     }
 
@@ -56,7 +56,7 @@ final class WhenTest {
                 "100000000d|is not",
                 "-1s|is not"
             })
-    void nothingIsGuessed(String text, String problem) {
+    void ambiguousOrInvalidTimesAreRefused(String text, String problem) {
         assertThatThrownBy(() -> When.parse(text, NOW)).hasMessageContainingAll(problem, When.FORMS);
     }
 

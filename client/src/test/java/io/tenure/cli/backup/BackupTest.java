@@ -41,7 +41,7 @@ final class BackupTest {
     }
 
     @Test
-    void aSnapshotThatGrowsMayTakeLonger() throws IOException {
+    void aSnapshotThatKeepsGrowingDoesNotTimeOut() throws IOException {
         long endNanos = System.nanoTime() + Duration.ofSeconds(2).toNanos();
         Backup.Taken taken = take(poll -> System.nanoTime() - endNanos < 0
                 ? BackupReply.newBuilder().setTotalBytes(poll)

@@ -33,7 +33,7 @@ final class RedisPrefixesTest {
     }
 
     @Test
-    void nodesThatDisagreeNeedTheOption() throws IOException {
+    void nodesWithDifferentPrefixesRequireThePrefixOption() throws IOException {
         RedisPrefixes prefixes = new RedisPrefixes(List.of(node("a:"), node("b:")));
         assertThatThrownBy(() -> prefixes.choose(0, null, notes::add)).hasMessageContaining("'a:' and 'b:'");
         assertThat(prefixes.choose(0, "b:", notes::add)).isEqualTo("b:");

@@ -145,7 +145,7 @@ class RedisSourceTest {
     }
 
     @Test
-    void aNodeOfARedisClusterNeedsConsent() throws IOException {
+    void aRedisClusterNodeRequiresTheSingleNodeOption() throws IOException {
         replies.put("HELLO 2", hello("cluster"));
         assertThatThrownBy(this::copy).isInstanceOf(InvalidInputException.class).hasMessageContaining("--single-node");
         allowsClusterNode = true;

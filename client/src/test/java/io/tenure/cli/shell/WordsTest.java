@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How a line of the shell falls into words. */
+/** Tests how the shell splits a line into words. */
 class WordsTest {
     @ParameterizedTest
     @CsvSource(
@@ -26,12 +26,12 @@ class WordsTest {
                 "{\"a\":1} {\"a\":\"b c\"} {\"a\":\"b\\\"c\"}|{\"a\":1};{\"a\":\"b c\"};{\"a\":\"b\\\"c\"}",
                 "@sam #x $x x! ~/y *|@sam;#x;$x;x!;~/y;*",
             })
-    void wordsAreWhatWasTyped(String line, String words) {
+    void quotesAndEscapesAreAppliedWhenALineIsSplit(String line, String words) {
         assertThat(Words.of(line)).containsExactly(words.split(";", -1));
     }
 
     @Test
-    void blanksAreNothingAndOtherSpacesAreText() {
+    void onlyAsciiWhitespaceSeparatesWords() {
         assertThat(Words.of("")).isEmpty();
         assertThat(Words.of(" \t\r")).isEmpty();
         assertThat(Words.of("set a b\r")).isEqualTo(List.of("set", "a", "b"));

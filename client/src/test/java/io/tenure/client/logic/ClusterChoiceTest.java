@@ -78,7 +78,7 @@ final class ClusterChoiceTest {
     }
 
     @Test
-    void aServedClientKeepsItsClusterAndWarns() {
+    void aConnectedClientKeepsItsClusterAndWarnsAboutAnother() {
         serveAtNode0();
 
         greet(1, "shop@8");
@@ -125,7 +125,7 @@ final class ClusterChoiceTest {
     }
 
     @Test
-    void anotherClusterThatIsFirstSeenDuringARestartEndsNothing() {
+    void seeingAnotherClusterDuringARestartDoesNotMarkTheClusterAsGone() {
         serveAtNode0();
         script.disconnect(0);
         greet(1, "shop@8");
@@ -155,6 +155,6 @@ final class ClusterChoiceTest {
                         .setClusterId(identity.name())
                         .mergeFrom(identity.asHello())
                         .build());
-        script.absorb();
+        script.runActions();
     }
 }

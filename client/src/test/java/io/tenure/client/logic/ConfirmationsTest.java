@@ -25,18 +25,18 @@ final class ConfirmationsTest {
     private int follower;
 
     @Test
-    void oneQuestionAtATimeConfirmsTheWritesUpToTheAppliedIndex() {
+    void oneRequestToTheFollowerConfirmsAllWritesUpToItsAppliedIndex() {
         Sent batch = appendThreeFrom20();
-        Sent question = nextQuestion(20);
+        Sent confirmation = nextConfirmation(20);
         assertThat(script.results).isEmpty();
         assertThat(script.logic.seenIndex()).isLessThan(20);
 
-        applied(question, 21, 3);
+        applied(confirmation, 21, 3);
         assertThat(script.results.values())
                 .containsExactly(new Result.Written(leader, 3, 20), new Result.Written(leader, 3, 21));
         assertThat(script.logic.seenIndex()).isEqualTo(21);
 
-        Sent next = nextQuestion(22);
+        Sent next = nextConfirmation(22);
         script.answer(batch, reply(leader, Outcome.DONE).setIndex(20).setFollowing(2));
         applied(next, 22, 3);
         assertThat(script.results).hasSize(3);
@@ -48,20 +48,20 @@ final class ConfirmationsTest {
     @ValueSource(longs = {2, 4})
     void anEntryOfAnotherTermConfirmsNothing(long term) {
         appendThreeFrom20();
-        applied(nextQuestion(20), 30, term);
+        applied(nextConfirmation(20), 30, term);
         assertThat(script.results).isEmpty();
         assertThat(script.sent).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aFailedQuestionFailsNoWrite(boolean isDisconnected) {
+    void aFailedConfirmationRequestFailsNoWrite(boolean isDisconnected) {
         Sent batch = appendThreeFrom20();
-        Sent question = nextQuestion(20);
+        Sent confirmation = nextConfirmation(20);
         if (isDisconnected) {
             script.disconnect(follower);
         } else {
-            script.answer(question, reply(follower, Outcome.NOT_CURRENT));
+            script.answer(confirmation, reply(follower, Outcome.NOT_CURRENT));
         }
         assertThat(script.results).isEmpty();
         assertThat(script.sent).isEmpty();
@@ -77,7 +77,7 @@ final class ConfirmationsTest {
         Sent first = script.next();
         script.pass(200);
         script.answer(first, reply(leader, Outcome.PROVISIONAL).setIndex(20));
-        nextQuestion(20);
+        nextConfirmation(20);
         script.pass(60);
         Sent retry = script.next();
         assertThat(retry.request().getSet()).isEqualTo(first.request().getSet());
@@ -90,7 +90,7 @@ final class ConfirmationsTest {
     void anEarlyCompletionFreesItsRequestNumber() {
         appendThreeFrom20();
         script.set("beyond", "the window");
-        applied(nextQuestion(20), 22, 3);
+        applied(nextConfirmation(20), 22, 3);
         assertThat(script.next().request().getSet().getNumber()).isEqualTo(5);
     }
 
@@ -132,15 +132,16 @@ final class ConfirmationsTest {
         return batch;
     }
 
-    private Sent nextQuestion(long index) {
-        Sent question = script.next();
-        assertThat(question.node()).isEqualTo(follower);
-        assertThat(question.request().getAwaitApplied().getIndex()).isEqualTo(index);
+    private Sent nextConfirmation(long index) {
+        Sent confirmation = script.next();
+        assertThat(confirmation.node()).isEqualTo(follower);
+        assertThat(confirmation.request().getAwaitApplied().getIndex()).isEqualTo(index);
         assertThat(script.sent).isEmpty();
-        return question;
+        return confirmation;
     }
 
-    private void applied(Sent question, long index, long term) {
-        script.answer(question, reply(follower, Outcome.DONE).setIndex(index).setIndexTerm(term));
+    private void applied(Sent confirmation, long index, long term) {
+        script.answer(
+                confirmation, reply(follower, Outcome.DONE).setIndex(index).setIndexTerm(term));
     }
 }

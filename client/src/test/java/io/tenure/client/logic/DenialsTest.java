@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What denied requests and denied connections do to operations. */
+/** Tests how operations end when a node denies a request or a connection. */
 class DenialsTest {
     private LogicScript script = new LogicScript(1);
 
@@ -24,7 +24,7 @@ class DenialsTest {
         assertDenied(write, "no right");
 
         long read = script.logic.get(script.now, LogicScript.utf8("a"), ReadMode.SESSION, 0, Long.MAX_VALUE);
-        script.absorb();
+        script.runActions();
         deny(script.sent.stream()
                 .filter(sent -> sent.request().hasGet())
                 .findFirst()
@@ -70,7 +70,7 @@ class DenialsTest {
 
         script.denying.addAll(isDeniedAgain ? List.of(0, 1) : List.of());
         script.accepting(true);
-        script.absorb();
+        script.runActions();
         script.pass(300);
         if (isDeniedAgain) {
             operations.forEach(each -> assertThat(script.failed(each).refusal()).isEqualTo(Outcome.DENIED));

@@ -177,7 +177,7 @@ class FollowsMembersTest {
     }
 
     @Test
-    void anOwnerThatSuppliesTheMembersNeedsNoRefresh() {
+    void aClientThatIsGivenTheMembersDoesNotPollForThem() {
         read(ReadMode.FOLLOWER);
         for (int id = 0; id < 3; id++) {
             replace(id, 3 + id, "n" + id + ":1");

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which nodes a read of the past asks, and when it gives up. */
+/** Tests which nodes a history request is sent to, and when it fails. */
 final class HistoryRoutingTest {
     private static final HistoryRequest STATE = HistoryRequest.newBuilder()
             .setScan(PastScanRequest.newBuilder().setRevision(50))
@@ -49,7 +49,7 @@ final class HistoryRoutingTest {
     }
 
     @Test
-    void whileANodeIsDownAStateIsNotReportedAsLostButAListOfChangesEnds() {
+    void whileANodeIsDownAMissingStateFailsAsNotDoneAndAChangeListReportsTheGap() {
         script.down.add(2);
         Result.Failed failed = (Result.Failed) read(STATE, gap(10, 60), gap(10, 60));
         assertThat(failed.failure()).isEqualTo(Result.Failure.NOT_DONE);
@@ -144,7 +144,7 @@ final class HistoryRoutingTest {
     }
 
     @Test
-    void originsSkipNodesThatKnowOnlyTheOlderQueries() {
+    void originQueriesSkipNodesThatDoNotSupportThem() {
         HistoryRequest origins = HistoryRequest.newBuilder()
                 .setOrigins(OriginsRequest.newBuilder().addSessions(7))
                 .build();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Where default reads go. Node 0 leads. */
+/** Tests the routing of reads to followers that hold a read lease (holders). Node 0 is the leader. */
 final class HolderReadsTest {
     private final LogicScript script = new LogicScript(1);
     private List<ByteString> prefixes = List.of();
@@ -95,7 +95,7 @@ final class HolderReadsTest {
         assertThat(script.next().request().getGet().getMode()).isEqualTo(ReadMode.QUORUM);
     }
 
-    /** Has the client learn the holders from a status, and measure these round trips to the nodes. */
+    /** Lets the client learn which nodes hold read leases, and measure these round-trip times. */
     private void learn(Set<Integer> holders, long... roundTripMillis) {
         for (int round = 0; round < 2; round++) {
             for (int node = 0; node < 3; node++) {

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Finding the leader, and not being led in circles. */
+/** Tests how the client finds the leader, even if the nodes' leader hints are wrong or cyclic. */
 class LeaderSearchTest {
     private final LogicScript world = new LogicScript(1);
 
@@ -45,7 +45,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void aNodeThatNamesItselfIsNotBelieved() {
+    void aLeaderHintThatNamesItsSenderIsIgnored() {
         world.get("a");
         Sent first = world.next();
         world.notLeader(first, first.node());
@@ -91,7 +91,7 @@ class LeaderSearchTest {
         assertThat(last.node()).isNotEqualTo(suspect);
         world.leadsNow(last, suspect, 9);
         world.get("d");
-        assertThat(world.sent).as("the same hint again is no news").noneMatch(sent -> sent.node() == suspect);
+        assertThat(world.sent).as("a repeated hint is ignored").noneMatch(sent -> sent.node() == suspect);
     }
 
     @Test
@@ -107,7 +107,7 @@ class LeaderSearchTest {
         world.notLeader(elsewhere, leader.node());
         assertThat(world.sent).as("no hint to a silent node is followed").isEmpty();
         world.done(silent);
-        assertThat(world.results).as("a late answer is as good").containsKey(get);
+        assertThat(world.results).as("a late response completes the read").containsKey(get);
     }
 
     @Test
@@ -136,7 +136,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void othersAreConnectedToAsSoonAsThereIsALeader() {
+    void theClientConnectsToAllNodesOnceItKnowsTheLeader() {
         aLeaderAnsweringIn(10);
         assertThat(world.connections).containsOnlyKeys(0, 1, 2);
     }
@@ -180,7 +180,9 @@ class LeaderSearchTest {
         assertThat(world.connects).as("the others were tried").hasSizeGreaterThan(3);
         assertThat(world.sent).isEmpty();
         world.pass(3_000);
-        assertThat(world.next().connection()).as("a new connection, a new copy").isNotEqualTo(first.connection());
+        assertThat(world.next().connection())
+                .as("the retry uses a new connection")
+                .isNotEqualTo(first.connection());
     }
 
     @Test
@@ -210,7 +212,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void anAddressThatOnlyAHintKnowsIsTried() {
+    void anUnknownAddressInALeaderHintIsTried() {
         world.get("a");
         Sent first = world.next();
         world.answer(
@@ -264,7 +266,7 @@ class LeaderSearchTest {
                 world.now,
                 world.connections.get(second),
                 LogicScript.hello(second).setClusterId("other").build());
-        world.absorb();
+        world.runActions();
         assertThat(world.failed(read).reason()).contains("different clusters", "c at ", "other at ");
         assertThat(world.sent).isEmpty();
     }
@@ -278,7 +280,7 @@ class LeaderSearchTest {
         world.disconnect(second.node());
         Sent third = world.next();
         world.logic.disconnected(world.now, first.connection(), "late");
-        world.absorb();
+        world.runActions();
         world.done(third);
         assertThat(world.results).hasSize(1);
     }

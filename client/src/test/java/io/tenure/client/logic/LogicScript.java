@@ -44,7 +44,7 @@ final class LogicScript {
 
     long now = 5;
     private boolean accepting = true;
-    /** Nodes at which nobody listens. */
+    /** The nodes that refuse connections. */
     final Set<Integer> down = new TreeSet<>();
 
     /** Nodes that deny each connection. */
@@ -58,7 +58,7 @@ final class LogicScript {
         logic = new RequestLogic(1_000 * MILLIS, addresses, new Random(seed));
     }
 
-    /** Whether connections open by themselves. */
+    /** Sets whether handshakes succeed automatically. */
     void accepting(boolean accept) {
         accepting = accept;
     }
@@ -67,7 +67,7 @@ final class LogicScript {
         return after(startSet(key, value, DEADLINE_MILLIS));
     }
 
-    /** Starts a write that leaves at the next {@link #absorb}. */
+    /** Starts a write that is sent at the next {@link #runActions}. */
     long startSet(String key, String value, long timeoutMillis) {
         return logic.write(now, OperationCase.SET, utf8(key), utf8(value), now + timeoutMillis * MILLIS, null);
     }
@@ -88,18 +88,18 @@ final class LogicScript {
         return after(logic.transfer(now, target, now + DEADLINE_MILLIS * MILLIS));
     }
 
-    /** Lets time pass in the steps that the logic asks for. */
+    /** Advances the clock, and runs each timer of the logic when it is due. */
     void pass(long millis) {
         long until = now + millis * MILLIS;
         while (logic.wakeAt() <= until) {
             now = Math.max(now, logic.wakeAt());
             logic.tick(now);
             assertThat(logic.wakeAt()).as("after a tick nothing is due").isGreaterThan(now);
-            absorb();
+            runActions();
         }
         now = until;
         logic.tick(now);
-        absorb();
+        runActions();
     }
 
     /** Takes the next request sent. */
@@ -118,7 +118,7 @@ final class LogicScript {
                 now,
                 to.connection(),
                 reply.setId(to.request().getId() + position).build());
-        absorb();
+        runActions();
     }
 
     void done(Sent to) {
@@ -162,13 +162,13 @@ final class LogicScript {
 
     void disconnect(int node) {
         logic.disconnected(now, connections.get(node), "connection reset");
-        absorb();
+        runActions();
     }
 
     /** Answers the handshake on a node's connection. */
     void welcome(int node) {
         logic.connected(now, connections.get(node), hello(node).build());
-        absorb();
+        runActions();
     }
 
     static HelloReply.Builder hello(int node) {
@@ -198,11 +198,11 @@ final class LogicScript {
     }
 
     private long after(long operation) {
-        absorb();
+        runActions();
         return operation;
     }
 
-    void absorb() {
+    void runActions() {
         for (List<Action> actions = logic.takeActions(); !actions.isEmpty(); actions = logic.takeActions()) {
             actions.forEach(this::carryOut);
         }

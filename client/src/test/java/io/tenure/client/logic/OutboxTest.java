@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** SETs that wait together share a frame, and nothing else. */
+/** Queued SETs are batched into one frame, but each keeps its own request ID, deadline and outcome. */
 final class OutboxTest {
     private final LogicScript script = new LogicScript(1);
 
@@ -85,7 +85,7 @@ final class OutboxTest {
         script.answer(batch, 0, reply(batch.node(), Outcome.BUSY));
         script.answer(batch, 1, reply(batch.node(), Outcome.BUSY));
         script.logic.close(script.now, "closed");
-        script.absorb();
+        script.runActions();
         assertThat(script.failed(uncertain).failure()).isEqualTo(Result.Failure.UNKNOWN);
         assertThat(script.failed(fresh).failure()).isEqualTo(Result.Failure.NOT_DONE);
     }

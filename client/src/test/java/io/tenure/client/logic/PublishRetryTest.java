@@ -41,7 +41,7 @@ final class PublishRetryTest {
     }
 
     @Test
-    void anOlderLeaderIsSentNothing() {
+    void noMessageIsSentToALeaderThatCannotOrderMessages() {
         assertThat(publishWithoutResponse(with(StepKind.SET), false).reason()).isEqualTo(FixedReasons.NOT_ORDERED);
         assertThat(copies).isZero();
     }

@@ -286,7 +286,7 @@ class RequestLogicTest {
         long queued = world.set("b", "2");
         long read = world.get("c");
         world.logic.close(world.now, "the client was closed");
-        world.absorb();
+        world.runActions();
         assertThat(world.failed(sent).failure()).isEqualTo(Failure.UNKNOWN);
         assertThat(world.failed(queued).failure()).isEqualTo(Failure.NOT_DONE);
         assertThat(world.failed(read).failure()).isEqualTo(Failure.NOT_DONE);
@@ -321,7 +321,7 @@ class RequestLogicTest {
         world.accepting(false);
         long refused = world.status(1);
         world.logic.disconnected(world.now, world.connections.get(1), "connection refused");
-        world.absorb();
+        world.runActions();
         assertThat(world.failed(refused).reason()).isEqualTo("connection refused");
     }
 
@@ -357,7 +357,7 @@ class RequestLogicTest {
                 world.now,
                 sent.connection() + 5,
                 reply(0, Outcome.DONE).setId(sent.request().getId()).build());
-        world.absorb();
+        world.runActions();
         assertThat(world.results).doesNotContainKey(get);
     }
 
@@ -365,7 +365,7 @@ class RequestLogicTest {
     void aRetriedTransactionAcceptsOnlyAResultThatIsLogged() {
         long lock = world.logic.transact(
                 world.now, TransactionRequest.getDefaultInstance(), null, RequestLogic.NEVER, null);
-        world.absorb();
+        world.runActions();
         world.openSession(8);
         Sent first = world.next();
         world.pass(1_000);

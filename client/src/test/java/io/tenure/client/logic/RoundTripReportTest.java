@@ -18,7 +18,7 @@ class RoundTripReportTest {
         ask();
         world.pass(2_900);
         ask();
-        assertThat(world.sent).as("who is done soon says nothing").isEmpty();
+        assertThat(world.sent).as("a short-lived client sends no probes").isEmpty();
 
         world.pass(200);
         List<Sent> first = askAndTakeProbes();
@@ -37,7 +37,7 @@ class RoundTripReportTest {
                 .containsExactlyInAnyOrder(10_000L, 20_000L, 30_000L);
 
         world.pass(9_000);
-        assertThat(askAndTakeProbes()).as("seldom from then on").isEmpty();
+        assertThat(askAndTakeProbes()).as("later probes are less frequent").isEmpty();
     }
 
     private void ask() {

@@ -24,14 +24,14 @@ class SendWindowTest {
 
     @ParameterizedTest
     @CsvSource({"20, 93, 102400", "50, 93, 102400", "20, 400, 102400", "500, 248, 102400", "20, 93, 2000"})
-    void itFillsTheLinkAndKeepsItsQueueShort(int megabits, int roundTripMillis, int valueBytes) {
+    void theSendWindowFillsTheLinkAndKeepsItsQueueShort(int megabits, int roundTripMillis, int valueBytes) {
         assertThat(utilization(megabits, roundTripMillis, valueBytes, 1_000, 60_000))
                 .isGreaterThan(0.85);
         assertThat(queueNanosMax / MILLIS).isLessThan(450);
     }
 
     @Test
-    void whatTheLinkCannotCarryInTimeIsNotDone() {
+    void writesThatTheLinkCannotCarryInTimeFailAsNotDone() {
         assertThat(utilization(20, 93, 100 << 10, 200, 3_000)).isGreaterThan(0.85);
         assertThat(script.results.values())
                 .filteredOn(Result.Failed.class::isInstance)

@@ -25,7 +25,7 @@ class SilenceTest {
         script.pass(0);
     }
 
-    /** Skips probes. */
+    /** Returns the next write that was sent, and skips status probes. */
     private LogicScript.Sent nextWrite() {
         LogicScript.Sent sent = script.next();
         while (!sent.request().hasSet()) {
@@ -162,7 +162,7 @@ class SilenceTest {
                 LogicScript.utf8("1"),
                 script.now + LogicScript.DEADLINE_MILLIS * LogicScript.MILLIS,
                 name -> false);
-        script.absorb();
+        script.runActions();
         script.openSession(64);
         assertThat(script.sent).isEmpty();
         assertThat(script.failed(write).failure()).isEqualTo(Failure.NOT_DONE);

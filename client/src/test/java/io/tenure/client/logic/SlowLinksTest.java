@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a client sends, repeats and closes while its writes take long. */
+/** Tests the client's send window, retries and connection timeouts while writes are slow. */
 class SlowLinksTest {
     private static final String LARGE = "x".repeat(100 << 10);
     private static final int REQUEST_IDS = 256;
@@ -95,7 +95,7 @@ class SlowLinksTest {
     }
 
     @Test
-    void renewalsAndReservedCommitsPassFullWindows() {
+    void ttlRenewalsAndScriptCommitsBypassAFullSendWindow() {
         set(10, LARGE, 10_000);
         set(100, "x".repeat(4000), 10_000);
         assertThat(takeWrites()).hasSize(3 + 65);
@@ -168,7 +168,7 @@ class SlowLinksTest {
         }
         script.logic.publish(
                 script.now, PublishRequest.newBuilder().setTransaction(reads).build(), 10_000 * MILLIS);
-        script.absorb();
+        script.runActions();
         assertThat(takeWrites()).hasSize(1);
         assertThat(passWithLeader(1_000, follower, TERM + 1)).isEmpty();
     }
@@ -194,7 +194,7 @@ class SlowLinksTest {
     }
 
     @Test
-    void eachNodeOwesAtMostOneStatus() {
+    void eachNodeHasAtMostOneStatusRequestInFlight() {
         script.set("a", LARGE);
         script.next();
         script.pass(2_000);
@@ -245,14 +245,14 @@ class SlowLinksTest {
     @Test
     void largeScriptsAndMessagesWaitInOrderAndWritesPassThem() {
         for (int i = 0; i < 3; i++) {
-            handOver(LARGE);
+            sendScript(LARGE);
             publish(LARGE);
         }
         List<Sent> first = takeWrites();
         assertThat(first).extracting(sent -> sent.request().hasScript()).containsExactly(true, false, true);
         transact(step(StepKind.EXPIRE));
         script.set("a", LARGE);
-        handOver("small");
+        sendScript("small");
         publish("small");
         assertThat(takeWrites()).hasSize(4);
         first.forEach(sent -> script.answer(sent, reply(leader, Outcome.DONE).setLeaderId(leader)));
@@ -262,8 +262,8 @@ class SlowLinksTest {
     @Test
     void aNewLeaderGetsOnlyTheLargeScriptsAndMessagesThatWereRefusedOrNeverSent() {
         publish(LARGE);
-        List<Long> uncertain = List.of(handOver(LARGE), publish(LARGE));
-        handOver(LARGE);
+        List<Long> uncertain = List.of(sendScript(LARGE), publish(LARGE));
+        sendScript(LARGE);
         script.leadsNow(takeWrites().get(0), follower, TERM + 1);
         script.disconnect(leader);
         assertThat(passWithLeader(500, follower, TERM + 1))
@@ -306,10 +306,10 @@ class SlowLinksTest {
     }
 
     @Test
-    void closingDoesNotCallANodeLate() {
+    void closingTheClientDoesNotReportANodeTimeout() {
         long write = script.set("a", "1");
         script.logic.close(script.now, "the client was closed");
-        script.absorb();
+        script.runActions();
         assertThat(script.failed(write).reason()).endsWith("has not responded yet");
     }
 
@@ -322,11 +322,11 @@ class SlowLinksTest {
         script.leadsNow(script.next(), follower, TERM + 1);
     }
 
-    private long handOver(String key) {
+    private long sendScript(String key) {
         ScriptRequest request =
                 ScriptRequest.newBuilder().addExpectedKeys(utf8(key)).build();
         long operation = script.logic.script(script.now, request, script.now + 10_000 * MILLIS);
-        script.absorb();
+        script.runActions();
         return operation;
     }
 
@@ -334,7 +334,7 @@ class SlowLinksTest {
         PublishRequest.Builder request = PublishRequest.newBuilder();
         request.addMessagesBuilder().setChannel(utf8(channel));
         long operation = script.logic.publish(script.now, request.build(), script.now + 10_000 * MILLIS);
-        script.absorb();
+        script.runActions();
         return operation;
     }
 
@@ -342,7 +342,7 @@ class SlowLinksTest {
         List<Long> writes = Stream.generate(() -> script.startSet("k", value, timeoutMillis))
                 .limit(count)
                 .toList();
-        script.absorb();
+        script.runActions();
         return writes;
     }
 
@@ -361,7 +361,7 @@ class SlowLinksTest {
 
     private void transact(TransactionRequest.Builder transaction) {
         script.logic.transact(script.now, transaction.build(), null, script.now + 10_000 * MILLIS, null);
-        script.absorb();
+        script.runActions();
     }
 
     /** Lets time pass while the nodes answer only status requests, and returns the writes that were sent. */
@@ -383,7 +383,8 @@ class SlowLinksTest {
     }
 
     private List<Sent> takeWrites() {
-        script.sent.removeIf(sent -> sent.request().getPublish().getMore()); // A message counts by its last part.
+        script.sent.removeIf(sent ->
+                sent.request().getPublish().getMore()); // A message is sent in parts, so only its last part is counted.
         return take(sent -> !sent.request().hasStatus());
     }
 

@@ -7,7 +7,7 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
 import org.junit.jupiter.api.Test;
 
-/** Leadership moved by a client, and clients while it moves. */
+/** Tests how the client requests a leadership transfer and follows the new leader. */
 final class TransferLogicTest {
     private final LogicScript world = new LogicScript(1);
 
@@ -20,7 +20,7 @@ final class TransferLogicTest {
         assertThat(second.node()).isEqualTo((first.node() + 1) % 3);
         assertThat(second.request().getTransfer().getTarget()).isEqualTo(2);
         world.pass(2_500);
-        assertThat(world.sent).as("no second attempt beside it").isEmpty();
+        assertThat(world.sent).as("no concurrent retry").isEmpty();
         world.answer(second, leading(second.node(), 2));
         assertThat(world.results.get(transfer)).isEqualTo(new Result.Transferred(2, 3));
     }
@@ -77,7 +77,7 @@ final class TransferLogicTest {
         world.answer(
                 again, LogicScript.reply(again.node(), Outcome.NOT_TRANSFERRED).setReason("under way"));
         assertThat(world.failed(transfer).failure())
-                .as("the first attempt may have had it moved")
+                .as("the first attempt may have transferred leadership")
                 .isEqualTo(Failure.UNKNOWN);
     }
 

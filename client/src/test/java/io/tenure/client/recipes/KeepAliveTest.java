@@ -25,7 +25,7 @@ final class KeepAliveTest {
     private static final Duration TIME_TO_LIVE = Duration.ofMillis(100);
 
     @Test
-    void aKeyWhoseAnswersCameTooLateIsGivenBackAndNotHandedOut() {
+    void aClaimThatIsAcknowledgedAfterItsTtlIsDeletedAndFails() {
         List<StepKind> asked = new CopyOnWriteArrayList<>();
         try (FakeCluster cluster = new FakeCluster(1);
                 TenureClient client = TenureClient.connect(cluster.addresses());

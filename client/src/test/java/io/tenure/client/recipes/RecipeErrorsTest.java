@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A recipe that finds something else in a key than it needs says in which. */
+/** A recipe that finds an unexpected value must name the key in its error. */
 @Timeout(60)
 final class RecipeErrorsTest {
     private final FakeCluster cluster = new FakeCluster(1);
@@ -29,7 +29,7 @@ final class RecipeErrorsTest {
     }
 
     @Test
-    void aCounterThatHoldsText() {
+    void aNonNumericCounterFailsWithItsKey() {
         client.set("visits", "many");
         cluster.script = (node, request) -> request.hasTransaction()
                 ? done().setTransaction(TransactionReply.newBuilder().setSettled(true))
@@ -45,7 +45,7 @@ final class RecipeErrorsTest {
     }
 
     @Test
-    void anInstanceWhoseDetailsAreNoText() {
+    void aRegistryValueThatIsNotUtf8FailsWithItsKey() {
         KeyState.Builder instance = KeyState.newBuilder()
                 .setKey(ByteString.copyFromUtf8("up/a"))
                 .setVersion(KeyVersion.newBuilder().setValue(ByteString.fromHex("ff")));

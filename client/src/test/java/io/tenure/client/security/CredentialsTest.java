@@ -79,7 +79,7 @@ class CredentialsTest {
     void aNewTokenAndANewCaNeedNoRestart() throws Exception {
         try (TenureClient client = connect(withToken)) {
             client.set("a", "1");
-            Files.writeString(tokenFile, ""); // As while a shell redirects a new token into it.
+            Files.writeString(tokenFile, ""); // The file is briefly empty while a shell redirects a new token into it.
             reconnect();
             assertThat(client.get("a")).contains("1");
 
@@ -196,7 +196,7 @@ class CredentialsTest {
     }
 
     @Test
-    void aClientWithoutTlsIsToldWhatToSet() {
+    void theErrorForAClientWithoutTlsNamesTheVariableToSet() {
         cluster.tls = null;
         assertDenied(Credentials.NONE, "set TENURE_CA");
     }

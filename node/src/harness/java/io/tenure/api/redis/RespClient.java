@@ -11,12 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A blocking client of the Redis protocol that adds nothing of its own: it never sends again. Text is a letter for each byte. Answers
- * are told as they stand on the wire, in short: {@code +OK}, {@code -ERR ...}, {@code :1}, {@code "value"}, {@code nil},
- * {@code [a, b]}; a map of RESP3 is <code>{a, b}</code>.
+ * A minimal blocking Redis client that never retries. Strings have one character per byte (ISO 8859-1). Replies are
+ * returned in a short form: {@code +OK}, {@code -ERR ...}, {@code :1}, {@code "value"}, {@code nil}, {@code [a, b]},
+ * and <code>{a, b}</code> for a RESP3 map.
  */
 public final class RespClient implements AutoCloseable {
-    private static final int PATIENCE_MILLIS = 30_000;
+    private static final int TIMEOUT_MILLIS = 30_000;
 
     private final Socket socket;
     private final InputStream in;
@@ -30,11 +30,11 @@ public final class RespClient implements AutoCloseable {
     public RespClient(Socket socket) throws IOException {
         this.socket = socket;
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         in = new BufferedInputStream(socket.getInputStream());
     }
 
-    /** A command as clients send it. */
+    /** Encodes a command as a RESP array of bulk strings. */
     public static String encode(String... words) {
         StringBuilder text = new StringBuilder("*" + words.length + "\r\n");
         for (String word : words) {
@@ -43,24 +43,24 @@ public final class RespClient implements AutoCloseable {
         return text.toString();
     }
 
-    /** Sends one command, and waits for its answer. */
+    /** Sends one command, and returns its reply. */
     public String call(String... words) throws IOException {
         send(encode(words));
         return read();
     }
 
-    /** Sends these bytes in one piece. */
+    /** Sends these bytes in a single write. */
     public void send(String bytes) throws IOException {
         socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /** Will send no more, and reads on. */
+    /** Shuts down the socket's output. Replies can still be read. */
     public void endOutput() throws IOException {
         socket.shutdownOutput();
     }
 
     /**
-     * The next answer.
+     * Reads the next reply.
      *
      * @throws EOFException if the connection is closed
      */

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** One node's process, or the lack of it. One thread at a time. */
+/** Starts, pauses and stops the process of one node. Not thread-safe. */
 public final class NodeProcess {
-    private static final Duration KILL_PATIENCE = Duration.ofSeconds(20);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
     private static final int LAST_LINES = 15;
 
     private final Supplier<ProcessBuilder> builder;
@@ -21,15 +21,15 @@ public final class NodeProcess {
     private boolean paused;
 
     /**
-     * Starts nothing yet.
+     * Does not start the process yet.
      *
-     * @param output takes what it prints, errors included, after what is there already
+     * @param output the file to which standard output and standard error are appended
      */
     public NodeProcess(List<String> command, Path output) {
         this(() -> command, output);
     }
 
-    /** {@code command} is asked for at each start. */
+    /** Calls {@code command} at each start, so the command line may change between starts. */
     NodeProcess(Supplier<List<String>> command, Path output) {
         this(() -> new ProcessBuilder(command.get()), false, output);
     }
@@ -60,7 +60,6 @@ public final class NodeProcess {
         paused = false;
     }
 
-    /** Whether it was started and has not ended. */
     public boolean isRunning() {
         return process != null && process.isAlive();
     }
@@ -69,37 +68,33 @@ public final class NodeProcess {
         return paused;
     }
 
-    /** Its id, once it was started. */
+    /** Returns the process ID. The process must have been started. */
     public long pid() {
         return process.pid();
     }
 
-    /** Processor time that it has used since its start. */
+    /** Returns the CPU time that the process has used since its last start. */
     public Duration cpuTime() {
         return process.info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
-    /** Ends it at once (KILL), and waits until it is gone. */
+    /** Sends SIGKILL, and waits for the process to exit. */
     public void kill() throws InterruptedException {
         if (!isRunning()) {
             return;
         }
         process.destroyForcibly();
-        if (!process.waitFor(KILL_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (!process.waitFor(KILL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
             throw new IllegalStateException("process " + process.pid() + " survives KILL");
         }
     }
 
-    /**
-     * Asks it to end (TERM).
-     *
-     * @return its exit code
-     */
-    public int terminate(Duration patience) throws InterruptedException {
+    /** Sends SIGTERM, waits for the process to exit, and returns its exit code. */
+    public int terminate(Duration timeout) throws InterruptedException {
         process.destroy();
-        if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
-            throw new IllegalStateException("process " + process.pid() + " did not end in " + patience.toSeconds()
-                    + " s after TERM; it said: " + lastWords());
+        if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+            throw new IllegalStateException("process " + process.pid() + " did not end in " + timeout.toSeconds()
+                    + " s after TERM; its last output was: " + lastWords());
         }
         return process.exitValue();
     }
@@ -116,19 +111,19 @@ public final class NodeProcess {
 
     private void signal(String name) throws IOException, InterruptedException {
         if (!isRunning()) {
-            throw new IllegalStateException("not running; it said: " + lastWords());
+            throw new IllegalStateException("not running; its last output was: " + lastWords());
         }
-        // The shell's own kill: not every machine has another one.
+        // Use the shell's builtin, because not every machine has a kill executable.
         Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
                 .redirectErrorStream(true)
                 .start();
-        String complaint = new String(kill.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String error = new String(kill.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (kill.waitFor() != 0) {
-            throw new IOException("kill -" + name + " " + process.pid() + ": " + complaint.strip());
+            throw new IOException("kill -" + name + " " + process.pid() + ": " + error.strip());
         }
     }
 
-    /** The end of what it printed. */
+    /** Returns the last lines of the process's output. */
     public String lastWords() {
         try {
             List<String> lines = Files.readAllLines(output);
@@ -139,7 +134,7 @@ public final class NodeProcess {
         }
     }
 
-    /** For a shutdown hook: ends it without waiting. */
+    /** Kills the process without waiting, as a shutdown hook must. */
     public void destroy() {
         if (isRunning()) {
             process.destroyForcibly();

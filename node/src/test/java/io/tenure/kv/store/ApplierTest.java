@@ -78,7 +78,7 @@ final class ApplierTest {
             String key = "k" + random.nextInt(50_000);
             // A value of the same length would be overwritten in place, and leave no garbage.
             int length = "v".repeat(100).equals(store.get(key)) ? 101 : 100;
-            Values.set(store, KeyValue.of(key, "v".repeat(length)));
+            StoreWrites.set(store, KeyValue.of(key, "v".repeat(length)));
         }
         store.endCatchingUp();
         store.advanceTo(1);

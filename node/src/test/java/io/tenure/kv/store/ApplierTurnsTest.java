@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Large work takes the applier several turns, and nobody sees it half done. */
+/** The applier splits large work over several turns, and readers never see a partial result. */
 final class ApplierTurnsTest {
     private static final String LARGE = "v".repeat(1 << 20);
 

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The races that {@link ConcurrentStoreTest} meets by chance, played for every step of the reader. */
+/** Reproduces the races that {@link ConcurrentStoreTest} hits by chance, at every step of the reader. */
 final class InterleavedReadsTest {
     private static final String NEW = "new".repeat(300);
 
@@ -29,7 +29,7 @@ final class InterleavedReadsTest {
     }
 
     @Test
-    void aReadWithinAnOverwriteIsNotIntact() {
+    void aReadDuringAnOverwriteIsDetected() {
         OverwriteMarks marks = new OverwriteMarks();
         marks.beginOverwrite(7);
         assertThat(marks.isIntact(7, marks.beginRead(7))).isFalse();
@@ -66,7 +66,7 @@ final class InterleavedReadsTest {
     static final class MovedRecord implements Runnable {
         @Override
         public void run() {
-            // After some of these counts, a new slab has the number of the one that held the old value.
+            // For some of these counts, a new slab reuses the number of the slab that held the old value.
             for (int overwrites = 1; overwrites <= 40; overwrites++) {
                 int steps = 0;
                 while (read(steps, overwrites)) {

@@ -15,7 +15,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
-/** The table against a map, with images of it that are taken, read and dropped at any time. */
+/** Compares the table with a map, while point-in-time images are taken, read and closed at random. */
 final class KeyTableTest {
     private static final int OPERATIONS = 4_000;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class KeyTreeTest {
     private final KeyTree tree = new KeyTree();
 
-    /** Long keys that begin alike make deep trees of few keys. */
+    /** Long keys with a common prefix give a deep tree even with few keys. */
     @ParameterizedTest
     @CsvSource({"0, 3, 12000", "60, 12, 6000", "4090, 14, 400", "0, 4104, 600"})
     void isASortedSetWhileItGrowsAndShrinks(int shared, int ownMax, int count) {

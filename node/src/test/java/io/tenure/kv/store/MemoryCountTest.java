@@ -17,7 +17,7 @@ final class MemoryCountTest {
     private long index;
 
     private void set(StateMachine target, String key, int valueLength) {
-        Values.set(target, KeyValue.of(key, "x".repeat(valueLength)));
+        StoreWrites.set(target, KeyValue.of(key, "x".repeat(valueLength)));
         target.advanceTo(++index);
     }
 
@@ -39,7 +39,7 @@ final class MemoryCountTest {
         assertThat(store.hasValueOfAtLeast(new byte[] {'b'}, 0)).isFalse();
     }
 
-    /** Members compare these numbers with each other's limits. */
+    /** Members compare their data sizes with each other's memory limits, so all must count alike. */
     @Test
     void appliedAndLoadedDataCountTheSameMemory() {
         for (int round = 0; round < 3; round++) {

@@ -129,7 +129,7 @@ class SessionTableTest {
         for (int session = 11; session <= 13; session++) {
             append(table, session, session, 1);
         }
-        // Another leader remembered it, or its write waited in the batch that evicted it.
+        // Another leader still had the session, or the write was queued in the batch that evicted the session.
         append(table, 14, SESSION, 2);
 
         assertThat(table.lookup(SESSION, 4, 2)).isEqualTo(Answer.FOUND);
@@ -221,7 +221,7 @@ class SessionTableTest {
         assertThat(table.lookup(SESSION, 0, 2)).isEqualTo(Answer.FOUND);
     }
 
-    /** Limits change over restarts and differ between the members whose snapshots are installed: nothing may be done twice. */
+    /** Limits may change at a restart, or differ on the member that sent a snapshot. No write may be applied twice. */
     @Property(tries = 2000)
     void aLoggedRequestIsNeverNewAfterTheLimitsChange(@ForAll long seed) {
         new ChangingLimits(new SplittableRandom(seed)).run(60);
@@ -326,7 +326,7 @@ class SessionTableTest {
         }
     }
 
-    /** What a node knows after a start from a snapshot at {@code index}, with limits of its own. */
+    /** Returns the table of a node that restarts with these limits from a snapshot at {@code index}. */
     private static SessionTable restarted(SessionTable table, long index, int sessionsMax, int window) {
         SessionTable restarted = new SessionTable(sessionsMax, window);
         restarted.reset(new SnapshotHeader(
@@ -340,7 +340,7 @@ class SessionTableTest {
         table.onAppend(index, entry);
     }
 
-    /** They share the table's arrays, and another thread writes them down much later. */
+    /** The records share the table's arrays, and another thread writes them to disk much later. */
     @Test
     void snapshotRecordsAreUnaffectedByLaterWrites() {
         append(table, 1, SESSION, 1);
@@ -365,7 +365,7 @@ class SessionTableTest {
         assertThat(table.lookup(7, 1, 1)).isEqualTo(SessionTable.Answer.SESSION_EXPIRED);
     }
 
-    /** A snapshot of format 1 cannot store them. */
+    /** A snapshot of format 1 cannot store receipts. */
     @Test
     void noReceiptsAreKeptBeforeTheFormatUpgrade() {
         SessionTable table = new SessionTable(4, 16);

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
 /**
- * A few keys are overwritten while others come and go, so that the bucket is replaced and each slab's number reused within microseconds:
- * any reader that is delayed in a read meets both. In a large table that is too rare to count on.
+ * Overwrites a few keys while others are added and deleted. The bucket is replaced and each slab number is reused
+ * within microseconds, so any delayed reader races with both. In a large table these races are too rare to test.
  */
 final class SmallTableStress {
     private static final int KEYS = 4;
@@ -20,7 +20,7 @@ final class SmallTableStress {
     private final KeyTable table = new KeyTable();
     private volatile boolean isOver;
 
-    /** Returns what was wrong, or null. */
+    /** Returns a description of the failure, or null. */
     String run() {
         for (int write = 0; write < KEYS; write++) {
             overwrite(write);

@@ -46,7 +46,7 @@ final class SnapshotScenarioTest {
             SnapshotValues next = store.snapshot();
             assertThat(next.next()).isTrue();
             assertThat(KeyValue.value(next.keyValue()))
-                    .as("the one before leaves nothing behind")
+                    .as("the previous snapshot does not affect this one")
                     .isEqualTo("later");
             next.close();
         }
@@ -88,7 +88,7 @@ final class SnapshotScenarioTest {
 
     private static void set(StateMachine store, String key, String value) {
         byte[] keyValue = KeyValue.of(key, value);
-        Values.set(store, keyValue);
+        StoreWrites.set(store, keyValue);
     }
 
     private static void overwriteAll(StateMachine store, String value) {

@@ -14,9 +14,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * One thread writes, others read, one writes snapshots. In round r the writer sets each of the first r * {@link #STEP} keys to r, so
- * an index says what every key must be at least, and what it is in a snapshot. Values have many lengths; meanwhile the table grows,
- * and slabs are cleaned and their numbers given again.
+ * Runs a writer, several readers and a snapshot reader concurrently. In round r, the writer sets the first r * {@link
+ * #STEP} keys to r. An index therefore determines each key's minimum value for a read, and its exact value in a
+ * snapshot. Meanwhile the table grows, slabs are compacted, and their numbers are reused.
  */
 final class StoreStress {
     private static final int STEP = 50;
@@ -26,11 +26,11 @@ final class StoreStress {
     private static final long LAST = indexBefore(ROUNDS + 1);
 
     private final StateMachine store = new StateMachine();
-    private final AtomicReference<Ordered> ordered = new AtomicReference<>();
+    private final AtomicReference<PendingSnapshot> pending = new AtomicReference<>();
 
-    private record Ordered(long index, SnapshotValues values) {}
+    private record PendingSnapshot(long index, SnapshotValues values) {}
 
-    /** Returns what was wrong, or null. */
+    /** Returns a description of the failure, or null. */
     String run() throws InterruptedException {
         ExecutorService threads = Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "stress");
@@ -66,17 +66,17 @@ final class StoreStress {
             for (int position = 0; position < round * STEP; position++) {
                 int key = keyAt(round, position);
                 byte[] keyValue = KeyValue.of("k" + key, round + padding(key, round));
-                Values.set(store, keyValue);
+                StoreWrites.set(store, keyValue);
                 store.advanceTo(++index);
-                if (ordered.get() == null) {
-                    ordered.set(new Ordered(index, store.snapshot()));
+                if (pending.get() == null) {
+                    pending.set(new PendingSnapshot(index, store.snapshot()));
                 }
             }
         }
         return index;
     }
 
-    /** Of many lengths; some records have slabs of their own. */
+    /** Returns padding of varying length. Some records become large enough to get a slab of their own. */
     private static String padding(int key, int round) {
         return " ".repeat((31 * key + 17 * round) % (key % 97 == 0 ? 100_000 : 150));
     }
@@ -101,45 +101,45 @@ final class StoreStress {
     private long readSnapshots() {
         long snapshots = 0;
         while (store.appliedIndex() < LAST) {
-            Ordered order = ordered.get();
-            if (order == null) {
+            PendingSnapshot snapshot = pending.get();
+            if (snapshot == null) {
                 Thread.onSpinWait();
                 continue;
             }
-            // Every fourth is given up.
+            // Every fourth snapshot is closed without being read.
             if (++snapshots % 4 != 0) {
-                check(order);
+                check(snapshot);
             }
-            order.values().close();
-            ordered.set(null);
+            snapshot.values().close();
+            pending.set(null);
         }
         return snapshots;
     }
 
-    private static void check(Ordered order) {
-        int round = roundAt(order.index());
-        int inRound = (int) (order.index() - indexBefore(round));
+    private static void check(PendingSnapshot snapshot) {
+        int round = roundAt(snapshot.index());
+        int inRound = (int) (snapshot.index() - indexBefore(round));
         int keys = (round - 1) * STEP;
         for (int position = 0; position < inRound; position++) {
             keys += keyAt(round, position) < (round - 1) * STEP ? 0 : 1;
         }
         int count = 0;
-        while (order.values().next()) {
-            byte[] keyValue = order.values().keyValue();
+        while (snapshot.values().next()) {
+            byte[] keyValue = snapshot.values().keyValue();
             int key = Integer.parseInt(KeyValue.key(keyValue).substring(1));
             int found = Integer.parseInt(KeyValue.value(keyValue).strip());
-            if (found != at(order.index(), key)) {
-                throw new AssertionError("key " + key + " is " + found + " in the snapshot at " + order.index()
-                        + ", not " + at(order.index(), key));
+            if (found != at(snapshot.index(), key)) {
+                throw new AssertionError("key " + key + " is " + found + " in the snapshot at " + snapshot.index()
+                        + ", not " + at(snapshot.index(), key));
             }
             count++;
         }
         if (count != keys) {
-            throw new AssertionError(count + " keys in the snapshot at " + order.index() + ", not " + keys);
+            throw new AssertionError(count + " keys in the snapshot at " + snapshot.index() + ", not " + keys);
         }
     }
 
-    /** Writes of all rounds before this one. */
+    /** Returns the number of writes in all earlier rounds. */
     private static long indexBefore(int round) {
         return (long) STEP * round * (round - 1) / 2;
     }
@@ -156,7 +156,7 @@ final class StoreStress {
         return round;
     }
 
-    /** Odd rounds write every other key first, which leaves the slabs half dead. */
+    /** Odd rounds write every other key first, which turns half of each slab into garbage. */
     private static int keyAt(int round, int position) {
         int half = round * STEP / 2;
         return round % 2 == 0 ? position : position < half ? 2 * position : 2 * (position - half) + 1;

@@ -9,7 +9,10 @@ import io.tenure.storage.entry.LineParser;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 
-/** A reader against the applier, on real threads: of two keys that change together, the second is never read older than the first. */
+/**
+ * Races a reader against the applier. Of two keys that change in one transaction, the key read second must never be
+ * older than the first.
+ */
 public final class TransactionStress {
     private static final int TRANSACTIONS = 30_000;
     private static final int READS_MIN = 30_000;
@@ -19,7 +22,7 @@ public final class TransactionStress {
             new LeaseRead(() -> new Lease(1, 0, 1, 0, Lease.Limbo.NONE), store, () -> 0, KeyHash::of);
     private volatile boolean isWritten;
 
-    /** Returns what was wrong, or null. */
+    /** Returns a description of the failure, or null. */
     String run() {
         CompletableFuture<String> reader =
                 CompletableFuture.supplyAsync(this::read, task -> new Thread(task, "reader").start());

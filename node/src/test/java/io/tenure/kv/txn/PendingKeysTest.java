@@ -64,7 +64,7 @@ final class PendingKeysTest {
     }
 
     @Test
-    void aRenewalLeavesAnAppliedValueToTheStore() {
+    void aTtlRenewalOfAnAppliedKeyDoesNotKeepItsValue() {
         line(1, "a", "SET a 1 0");
         renew(2, "a", 70);
         pending.forgetUpTo(1);

@@ -36,7 +36,7 @@ final class PendingStateTest {
 
     private final PendingState pendingState = new PendingState(log, store, budget);
 
-    /** A new leader whose applier lags may find such a log. */
+    /** A new leader whose applier lags can have all three entries unapplied. */
     @Test
     void aKeyFromBeforeTheFormatUpgradeSurvivesAPendingExpire() {
         append("SET k old 0", "FORMAT 2 0", "EXPIRE k 900 0");
@@ -86,7 +86,7 @@ final class PendingStateTest {
 
     @ParameterizedTest
     @CsvSource({"799, true", "800, false"})
-    void aKeyOutlastsOnlyWhatIsShorterThanItsRemainingTtl(long millis, boolean succeeds) throws TooLargeException {
+    void theOutlastsConditionSucceedsOnlyBelowTheRemainingTtl(long millis, boolean succeeds) throws TooLargeException {
         append("FORMAT 2 0", "SET k v UNTIL 900 0");
         applier.apply(1, List.of(log.entry(1), log.entry(2)));
         assertThat(pendingState.catchUp()).isTrue();

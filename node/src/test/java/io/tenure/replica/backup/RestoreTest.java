@@ -51,8 +51,8 @@ final class RestoreTest {
         for (int call = 1; call <= whole.calls; call++) {
             CrashDisk disk = interrupt(new CrashDisk(), call);
             boolean hasBegun = hasLoaded;
-            for (CrashDisk.Unsynced unforced : CrashDisk.Unsynced.values()) {
-                CrashDisk left = disk.afterCrash(unforced, new Random(call));
+            for (CrashDisk.Unsynced unsynced : CrashDisk.Unsynced.values()) {
+                CrashDisk left = disk.afterCrash(unsynced, new Random(call));
                 if (hasBegun || !left.contents().isEmpty()) {
                     refused += requireCompleteOrRefused(left) ? 0 : 1;
                 }

@@ -58,7 +58,7 @@ final class SurvivorTest {
 
     @ParameterizedTest
     @CsvSource({"86401000, 86400000", "1000, 0"})
-    void withoutItsTimeFileTheSnapshotsTimeCountsUnlessAKeyExpiresBeforeIt(long expiryMillis, long expectedMillis)
+    void withoutTheTimeFileRecoveryUsesTheSnapshotTimeUnlessAKeyExpiresEarlier(long expiryMillis, long expectedMillis)
             throws IOException {
         fill(expiryMillis);
         SavedState state = load(MemoryBounds.NONE);
@@ -98,7 +98,7 @@ final class SurvivorTest {
         return new Survivor(disk, DIRECTORY).load(memory);
     }
 
-    /** Segments 1..3, 4..6, 7..9 and 10, and a snapshot at 8 that has one lock. */
+    /** Writes the segments 1..3, 4..6, 7..9 and 10, and a snapshot at index 8 with one expiring key. */
     private void fill(long expiryMillis) throws IOException {
         try (Journal journal = JournalFixture.open(disk, new JournalLimits(50, 1 << 20))) {
             for (int i = 1; i <= 10; i++) {

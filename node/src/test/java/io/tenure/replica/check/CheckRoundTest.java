@@ -20,7 +20,7 @@ final class CheckRoundTest {
     }
 
     @Test
-    void failuresDoNotAgreeWithEachOther() {
+    void twoFailedHashesDoNotCountAsEqual() {
         StateHash.Builder failed = hash(0).setState(StateHash.State.SHORT_OF_MEMORY);
 
         assertThat(states(result(THREE, hash(1), failed, failed))).containsOnly("NOT_CHECKED 0");

@@ -205,7 +205,7 @@ final class DumpWriterTest {
 
     /** Under load nearly all statements are dropped, so dropping one must not allocate. */
     @Test
-    void leavingOutAllocatesNothing() {
+    void droppingAStatementAllocatesNothing() {
         DumpWriter writer = writer(1);
         var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
         Event accepted = new Event(Kind.APPEND_ACCEPTED, 1, 3);
@@ -414,7 +414,7 @@ final class DumpWriterTest {
             }
             now = work == 0 ? Math.max(now, writer.wakeAtNanos()) : now;
         }
-        throw new AssertionError("the stage does not come to rest");
+        throw new AssertionError("the stage never becomes idle");
     }
 
     private List<String> lines() throws IOException {

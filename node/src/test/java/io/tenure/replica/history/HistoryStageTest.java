@@ -18,7 +18,7 @@ final class HistoryStageTest {
     private int responses;
 
     @Test
-    void itPausesForAsLongAsItHasWorked() {
+    void theHistoryStagePausesForAsLongAsItHasWorked() {
         Inbox<HistoryCall> requests = new Inbox<>(2, () -> {});
         HistoryStage stage = new HistoryStage(
                 new SharedFiles(new HistoryDirectory(new MemoryDisk(), "data", 1), 0, () -> {}, () -> {}),

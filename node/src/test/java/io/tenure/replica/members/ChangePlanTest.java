@@ -56,7 +56,7 @@ final class ChangePlanTest {
             join {JOIN node_id: 40}                     | voters [0, 2, 3], learners [4, 40]
             join {JOIN peer_address: 'h0:1'} remove: 0  | voters [0, 2, 3], learners [4, 5]
             """)
-    void aRequestLeadsToOneStep(String request, String next) throws Exception {
+    void aRequestProducesTheExpectedNextConfiguration(String request, String next) throws Exception {
         assertThat(plan(request).orElseThrow()).hasToString(next);
     }
 
@@ -69,7 +69,7 @@ final class ChangePlanTest {
                 "join {JOIN incarnation: 14}",
                 "update {node_id: 0 priority: 0}"
             })
-    void aRepeatedRequestIsComplete(String request) throws Exception {
+    void anAlreadyAppliedRequestChangesNothing(String request) throws Exception {
         assertThat(plan(request)).isEmpty();
     }
 

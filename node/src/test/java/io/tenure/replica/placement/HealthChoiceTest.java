@@ -31,7 +31,7 @@ final class HealthChoiceTest {
     }
 
     @Test
-    void votersCountBeforeHealthAndHealthBeforeLearners() {
+    void candidatesRankByReachableVotersThenHealthThenReachableLearners() {
         link(0, 3, LinkState.CUT);
         assertThat(health.compare(1, 0)).isEqualTo(Standing.REACHES_MORE);
         fsync(1, 500);
@@ -66,7 +66,7 @@ final class HealthChoiceTest {
     }
 
     @Test
-    void aDiskIsSlowOnlyInAbsoluteAndRelativeTerms() {
+    void aDiskIsSlowOnlyIfItExceedsTheThresholdAndIsMuchSlowerThanItsPeers() {
         fsync(0, 250);
         assertThat(health.hasSlowDisk(0)).isFalse();
         fsync(0, 400);
@@ -77,7 +77,7 @@ final class HealthChoiceTest {
     }
 
     @Test
-    void betterReachMustLastThreeSecondsButTheSuccessorNeedOnlyBeFitAtTheEnd() {
+    void betterConnectivityMovesLeadershipAfterThreeSecondsIfTheTargetIsThenEligible() {
         link(0, 2, LinkState.CUT);
         choose(0);
         link(0, 2, LinkState.GOOD);

@@ -43,18 +43,18 @@ final class LayoutTest {
     }
 
     @Test
-    void aFollowerAmongFiveVotersWaitsForAReportAndSmallGainsAreNotUsed() {
+    void withFiveVotersEarlyCommitSpeedsUpOnlyDistantFollowers() {
         assertThat(writes(new Layout(GCP5, FIVE, 1, List.of(), false))).containsExactly(69L, 35L, 70L, 140L, 162L);
         assertThat(writes(new Layout(GCP5, FIVE, 1, List.of(), true))).containsExactly(69L, 35L, 70L, 116L, 127L);
     }
 
     @Test
-    void aLearnerDoesNotCountItself() {
+    void aLearnerDoesNotCountTowardTheEarlyCommitMajority() {
         assertThat(writes(new Layout(GCP5, THREE, 1, List.of(), true))).containsExactly(34L, 34L, 35L, 116L, 127L);
     }
 
     @Test
-    void twoVotersGainNothing() {
+    void earlyCommitGainsNothingWithTwoVoters() {
         assertThat(millis(new Layout(GCP3, List.of(0, 1), 0, List.of(), true).writeNanos(1)))
                 .isEqualTo(186);
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The distance is 100 ms. */
+/** The link's normal round-trip time is 100 ms. */
 final class LinkProbeTest {
     private static final long MILLI = 1_000_000;
 
@@ -51,7 +51,7 @@ final class LinkProbeTest {
     }
 
     @Test
-    void pongsThatArriveTogetherCountOnceAndKeepTheDistance() {
+    void pongsThatArriveTogetherCountOnceAndKeepTheBaseRoundTrip() {
         cutFor(12);
         assertThat(after(1, 300)).isEqualTo(LinkState.GOOD);
         assertThat(probe.distanceNanos()).isEqualTo(100 * MILLI);
@@ -78,7 +78,7 @@ final class LinkProbeTest {
     }
 
     @Test
-    void delaysUnderLoadMeanSaturationAndKeepTheDistance() {
+    void delaysUnderLoadMeanSaturationAndKeepTheBaseRoundTrip() {
         bytesPerPing = 128 << 10;
         assertThat(after(20, 100)).isEqualTo(LinkState.GOOD);
         assertThat(after(120, 600)).isEqualTo(LinkState.SATURATED);
@@ -89,7 +89,7 @@ final class LinkProbeTest {
     }
 
     @Test
-    void aFullUplinkExcusesLatePongsButHealsNoLink() {
+    void latePongsOnAFullUplinkLeaveTheLinkStateUnchanged() {
         isExcused = true;
         assertThat(after(10, 600)).isEqualTo(LinkState.GOOD);
         isExcused = false;
@@ -107,7 +107,7 @@ final class LinkProbeTest {
         }
     }
 
-    /** Returns the state after one ping in each of so many seconds. */
+    /** Sends one ping per second for this long, and returns the link's state. */
     private LinkState after(int seconds, long roundTripMillis) {
         for (int i = 0; i < seconds; i++) {
             carriedBytes += bytesPerPing;

@@ -10,7 +10,10 @@ import io.tenure.stage.TurnBudget;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** Which offered write a scan at the leader waits for. */
+/**
+ * With early commit, a follower may confirm a write first. These tests check which such write a scan at the leader
+ * waits for.
+ */
 final class OfferedWritesTest {
     private final OfferingLeader leader = new OfferingLeader();
     private final OfferedWrites offered = new OfferedWrites(leader.raft(), new TurnBudget(() -> 0));

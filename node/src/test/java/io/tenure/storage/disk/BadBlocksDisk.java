@@ -32,7 +32,7 @@ public final class BadBlocksDisk extends ForwardingDisk {
     }
 
     /** Makes these blocks unreadable until the file is replaced, or truncated before them. */
-    public void spoil(String path, Integer... blocks) {
+    public void makeUnreadable(String path, Integer... blocks) {
         blocksOf(path).addAll(List.of(blocks));
     }
 

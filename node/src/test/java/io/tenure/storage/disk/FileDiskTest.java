@@ -107,7 +107,7 @@ final class FileDiskTest {
         sent.close();
         sent.close();
         assertThat(waiting)
-                .as("a reader may be the last one to let go")
+                .as("a reader may be the last to close the file")
                 .hasSize(2)
                 .allSatisfy(Runnable::run);
     }
@@ -118,7 +118,7 @@ final class FileDiskTest {
         }
     }
 
-    /** Their space may be freed later, which callers must not notice. */
+    /** The space of a large file may be freed later, which callers must not notice. */
     @Test
     void renamingOrDeletingALargeFileTakesEffectAtOnce() throws IOException {
         FileDisk disk = new FileDisk();

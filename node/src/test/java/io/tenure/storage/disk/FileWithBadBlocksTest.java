@@ -28,8 +28,8 @@ final class FileWithBadBlocksTest {
         disk.setContent("file", expected);
     }
 
-    private void spoil(Integer... blocks) {
-        badDisk.spoil("file", blocks);
+    private void makeUnreadable(Integer... blocks) {
+        badDisk.makeUnreadable("file", blocks);
         for (int block : blocks) {
             Arrays.fill(expected, block * BLOCK, Math.min((block + 1) * BLOCK, SIZE), FileWithBadBlocks.FILLER);
         }
@@ -45,14 +45,14 @@ final class FileWithBadBlocksTest {
 
     @Test
     void aBadBlockDoesNotAffectItsNeighbours() throws IOException {
-        spoil(2);
+        makeUnreadable(2);
         assertThat(read(0, SIZE)).isEqualTo(expected);
         assertThat(badDisk.found).containsExactly(2L * BLOCK);
     }
 
     @Test
     void theLastBlockEndsWhereTheFileDoes() throws IOException {
-        spoil(5);
+        makeUnreadable(5);
         assertThat(read(0, SIZE)).isEqualTo(expected);
         try (DiskFile file = badDisk.openForReading("file")) {
             assertThat(file.read(5 * BLOCK, ByteBuffer.allocate(2 * BLOCK))).isEqualTo(700);
@@ -62,14 +62,14 @@ final class FileWithBadBlocksTest {
 
     @Test
     void aFullyUnreadableFileReadsAsFiller() throws IOException {
-        spoil(0, 1, 2, 3, 4, 5);
+        makeUnreadable(0, 1, 2, 3, 4, 5);
         assertThat(read(0, SIZE)).containsOnly(FileWithBadBlocks.FILLER);
         assertThat(badDisk.found).hasSize(6);
     }
 
     @Test
     void readsNeedNotBeAlignedToBlocks() throws IOException {
-        spoil(1, 3);
+        makeUnreadable(1, 3);
         for (int from = BLOCK - 3; from < 4 * BLOCK + 3; from += 1021) {
             for (int to = from + 1; to < SIZE; to += 1999) {
                 assertThat(read(from, to)).as("%d to %d", from, to).isEqualTo(Arrays.copyOfRange(expected, from, to));
@@ -79,7 +79,7 @@ final class FileWithBadBlocksTest {
 
     @Test
     void everyOtherErrorIsPassedOn() {
-        spoil(0);
+        makeUnreadable(0);
         for (IOException other : List.of(new ClosedChannelException(), new IOException("Stale file handle"))) {
             badDisk.error = other;
             assertThatThrownBy(() -> read(0, 10)).isSameAs(other);

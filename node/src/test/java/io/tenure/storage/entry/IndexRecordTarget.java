@@ -1,5 +1,7 @@
 package io.tenure.storage.entry;
 
+import static io.tenure.fuzz.FuzzAssertions.require;
+
 import io.tenure.fuzz.Choices;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -19,19 +21,19 @@ public final class IndexRecordTarget {
         ByteBuffer.wrap(bytes).order(java.nio.ByteOrder.LITTLE_ENDIAN).putInt(8, line.length);
         IndexRecord record = new IndexRecord();
         record.readFrom(ByteBuffer.wrap(bytes), 0);
-        require(Arrays.equals(written(record), bytes), "written otherwise");
+        require(Arrays.equals(written(record), bytes), "re-encoded differently");
 
         record.isTorn(previous, choices.below(3), line, 0, choices.flip(), choices.below(INDEX_MAX));
-        require(Arrays.equals(written(record), bytes), "changed by a question");
+        require(Arrays.equals(written(record), bytes), "isTorn changed the record");
 
         record.seal(previous, line, 0);
-        require(record.checksumMatches(previous, line, 0), "its own seal does not hold");
-        require(!record.checksumMatches(~previous, line, 0), "sealed after any other record");
+        require(record.checksumMatches(previous, line, 0), "a fresh checksum does not match");
+        require(!record.checksumMatches(~previous, line, 0), "the checksum ignores the previous record");
         byte[] sealed = written(record);
         sealed[flip / 8] ^= (byte) (1 << (flip % 8));
         record.readFrom(ByteBuffer.wrap(sealed), 0);
         if (record.length() == line.length) {
-            require(!record.checksumMatches(previous, line, 0), "a flipped bit does not show");
+            require(!record.checksumMatches(previous, line, 0), "a flipped bit is not detected");
         }
     }
 
@@ -39,11 +41,5 @@ public final class IndexRecordTarget {
         ByteBuffer target = ByteBuffer.allocate(IndexRecord.LENGTH);
         record.writeTo(target);
         return target.array();
-    }
-
-    private static void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new AssertionError(otherwise);
-        }
     }
 }

@@ -240,7 +240,7 @@ final class LineFormatTest {
                 "NO-OP.|column 1: neither \"SET <key> <value> <term>\" nor \"NO-OP <term>\"" + LATER_FORMS,
                 "NO-OP x.|column 7: the term is not a number"
             })
-    void saysWhatIsWrongAndWhere(String line, String problem) {
+    void aMalformedLineIsReportedWithItsColumnAndCause(String line, String problem) {
         byte[] bytes = line.replace('.', '\n').getBytes(StandardCharsets.UTF_8);
         assertThatThrownBy(() -> parser.parse(bytes, 0, bytes.length))
                 .isInstanceOf(MalformedLineException.class)

@@ -1,5 +1,7 @@
 package io.tenure.storage.entry;
 
+import static io.tenure.fuzz.FuzzAssertions.require;
+
 import io.tenure.raft.Entry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -36,7 +38,7 @@ public final class LogLineTarget {
         }
         Entry entry = parser.entry(5, 6);
         Entry again = encodeAgain(parser);
-        require(Arrays.equals(withoutBase64(input), again.bytes()), "formatted otherwise");
+        require(Arrays.equals(withoutBase64(input), again.bytes()), "re-encoded differently");
         require(entry.offset() == 3 && entry.length() == input.length, "not all of the line");
         require(entry.keyHash() == again.keyHash(), "another hash");
     }
@@ -90,15 +92,15 @@ public final class LogLineTarget {
                 encode(List.of(new Change(Operation.SET, keyValue)), 7, format).bytes();
         LineParser parser = new LineParser();
         parser.parse(line, 0, line.length);
-        require(Arrays.equals(parser.keyValue(), keyValue), "bytes read otherwise");
+        require(Arrays.equals(parser.keyValue(), keyValue), "the bytes were parsed differently");
         require(
                 Arrays.equals(new String(line, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8), line),
-                "no text");
+                "the line is not valid UTF-8");
         require(
                 input.length == 0
                         || LineFormat.escapedBytes(input, 0, input.length)
                                 == new EncodedField().encodeKey(input, 0, input.length),
-                "counted otherwise");
+                "the escaped length is wrong");
     }
 
     private static void write(byte[] input) {
@@ -108,20 +110,14 @@ public final class LogLineTarget {
         byte[] line = LineEncoder.set(key, value, 1, 1, 7).bytes();
         LineParser parser = new LineParser();
         parser.parse(line, 0, line.length);
-        require(parser.key().equals(key) && parser.value().equals(value), "read otherwise");
-        require(Arrays.equals(parser.keyValue(), KeyValue.of(key, value)), "copied otherwise");
-        require(LineFormat.unescape(LineFormat.escape(text)).equals(text), "unescaped otherwise");
+        require(parser.key().equals(key) && parser.value().equals(value), "parsed differently");
+        require(Arrays.equals(parser.keyValue(), KeyValue.of(key, value)), "the copied key and value differ");
+        require(LineFormat.unescape(LineFormat.escape(text)).equals(text), "escaping does not round-trip");
         require(
                 new String(line, 0, line.length - 1, StandardCharsets.UTF_8)
                                 .lines()
                                 .count()
                         == 1,
                 "more than a line");
-    }
-
-    private static void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new AssertionError(otherwise);
-        }
     }
 }

@@ -24,7 +24,7 @@ final class LongLinesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void stepsEncodeTheSameLine(int seed) {
+    void incrementalEncodingProducesTheSameLine(int seed) {
         Random random = new Random(seed);
         for (int i = 0; i < 300; i++) {
             List<Change> changes = changes(random, 200);
@@ -41,7 +41,7 @@ final class LongLinesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void stepsParseTheChangesThatWereEncoded(int seed) {
+    void incrementalParsingReturnsTheEncodedChanges(int seed) {
         Random random = new Random(seed);
         LineParser parser = new LineParser();
         for (int i = 0; i < 20; i++) {
@@ -72,7 +72,7 @@ final class LongLinesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void stepsRefuseTheSameCorruptLines(int seed) {
+    void incrementalParsingRejectsTheSameCorruptLines(int seed) {
         Random random = new Random(seed);
         byte[] wrong = " \\xue0c8\n\0".getBytes(UTF_8);
         int refused = 0;

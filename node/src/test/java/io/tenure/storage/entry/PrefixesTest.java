@@ -21,7 +21,7 @@ final class PrefixesTest {
     private final Random random = new Random(1);
 
     @Test
-    void aRandomEntryConcernsAHolderExactlyIfOneOfItsKeysHasThePrefix() {
+    void anEntryMatchesAPrefixExactlyIfOneOfItsKeysDoes() {
         int concerning = 0;
         for (int round = 0; round < 20_000; round++) {
             String prefix = text(4);
@@ -81,7 +81,7 @@ final class PrefixesTest {
     }
 
     @Test
-    void prefixesHaveExactlyOneText() {
+    void onlyTheCanonicalEncodingOfPrefixesIsAccepted() {
         String head =
                 "uid=0000000000000001 founders=0 next=1 id=0,role=voter,peer=h:1,client=h:2,region=,priority=0,incarnation=0,readLease=";
         assertThat(PrefixText.of(ConfigurationText.parse(head + "on,prefixes=2c20:c3bc")

@@ -54,7 +54,7 @@ final class ValueFormsTest {
     }
 
     @Test
-    void aRunNeverContainsMalformedTextOrACharacterThatNeedsAHexEscape() {
+    void theTextFastPathNeverAcceptsMalformedUtf8OrACharacterThatNeedsAHexEscape() {
         byte[] bytes = "0123456789abcdef".getBytes(UTF_8);
         int accepted = 0;
         for (int pair = 0x8000; pair <= 0xffff; pair++) {

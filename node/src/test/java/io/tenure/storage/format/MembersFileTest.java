@@ -79,7 +79,9 @@ final class MembersFileTest {
         assertThat(path()).content().startsWith("members 0 1\n");
     }
 
-    /** This is safe because the other members check the list too, and the settings are normally right. */
+    /**
+     * Recreating the file is safe because the other members check the list too, and the settings are normally right.
+     */
     @Test
     void aCorruptFileIsRecreated() throws IOException {
         file.checkOrStore(THREE, "node0.yaml");

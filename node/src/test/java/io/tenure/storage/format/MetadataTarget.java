@@ -1,8 +1,9 @@
 package io.tenure.storage.format;
 
+import static io.tenure.storage.wal.JournalFixture.checksum;
+
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /** Fuzzes {@code metadata.txt}: the input must be rejected or round-trip. It is tried as it is, and with a valid checksum. */
 public final class MetadataTarget {
@@ -12,10 +13,11 @@ public final class MetadataTarget {
 
     public static void run(byte[] input) {
         parse(input);
-        String lines = new String(input, StandardCharsets.UTF_8);
-        CRC32C crc = new CRC32C();
-        crc.update(lines.getBytes(StandardCharsets.UTF_8));
-        parse((lines + "checksum " + String.format("%08x", crc.getValue()) + "\n").getBytes(StandardCharsets.UTF_8));
+        parse(withChecksum(new String(input, StandardCharsets.UTF_8)));
+    }
+
+    static byte[] withChecksum(String lines) {
+        return (lines + "checksum " + checksum(lines, StandardCharsets.UTF_8) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     private static void parse(byte[] bytes) {
@@ -28,10 +30,10 @@ public final class MetadataTarget {
         byte[] again = metadata.toBytes();
         boolean isOlder = bytes.length < again.length && bytes[FORMAT_AT] == '1';
         if (!isOlder && !Arrays.equals(again, bytes)) {
-            throw new AssertionError("formatted otherwise: " + metadata);
+            throw new AssertionError("re-encoded differently: " + metadata);
         }
         if (!Metadata.parse(again).equals(metadata)) {
-            throw new AssertionError("read otherwise: " + metadata);
+            throw new AssertionError("parsed differently: " + metadata);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.tenure.storage.format;
 
+import static io.tenure.storage.format.MetadataTarget.withChecksum;
 import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
 import static io.tenure.storage.wal.JournalFixture.append;
 import static io.tenure.storage.wal.JournalFixture.set;
@@ -16,7 +17,6 @@ import io.tenure.storage.wal.JournalFixture;
 import io.tenure.storage.wal.RecoveredState;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,7 +55,7 @@ class MetadataTest {
 
     @Test
     void theFormatBeforeSnapshotsIsRead() {
-        assertThat(Metadata.parse(sealed(OLDER))).isEqualTo(METADATA);
+        assertThat(Metadata.parse(withChecksum(OLDER))).isEqualTo(METADATA);
     }
 
     @ParameterizedTest
@@ -70,15 +70,9 @@ class MetadataTest {
     })
     void nonCanonicalNumbersAreRejected(String good, String bad) {
         assertThat(OLDER).contains(good);
-        assertThatThrownBy(() -> Metadata.parse(sealed(OLDER.replace(good, bad))))
+        assertThatThrownBy(() -> Metadata.parse(withChecksum(OLDER.replace(good, bad))))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("the contents are not in the form that a node writes");
-    }
-
-    private static byte[] sealed(String lines) {
-        CRC32C crc = new CRC32C();
-        crc.update(lines.getBytes(StandardCharsets.UTF_8));
-        return (lines + String.format("checksum %08x%n", crc.getValue())).getBytes(StandardCharsets.UTF_8);
     }
 
     /** The metadata is rewritten in the layout of the version that had no snapshots. */
@@ -93,10 +87,7 @@ class MetadataTest {
             String text = new String(disk.content(DIRECTORY + copy), StandardCharsets.UTF_8);
             String lines = text.replace("format 2", "format 1")
                     .replaceAll("(?m)^(logStart|install|rejoining|checksum) .*\n", "");
-            CRC32C crc = new CRC32C();
-            crc.update(lines.getBytes(StandardCharsets.UTF_8));
-            lines += String.format("checksum %08x\n", crc.getValue());
-            disk.setContent(DIRECTORY + copy, lines.getBytes(StandardCharsets.UTF_8));
+            disk.setContent(DIRECTORY + copy, withChecksum(lines));
         }
         RecoveredState recovery = JournalFixture.open(disk).recovery();
         assertThat(recovery.commitIndex()).isEqualTo(1);

@@ -1,12 +1,13 @@
 package io.tenure.storage.history;
 
+import static io.tenure.storage.wal.JournalFixture.checksum;
+
 import io.tenure.storage.disk.MemoryDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
-import java.util.zip.CRC32C;
 
 /** Fuzzes a file of time marks, as it is and with valid checksums. No mark may be invented, and no time may get a later mark. */
 public final class MarksTarget {
@@ -19,9 +20,7 @@ public final class MarksTarget {
     }
 
     private static String sealed(String line) {
-        CRC32C crc = new CRC32C();
-        crc.update(line.getBytes(StandardCharsets.ISO_8859_1));
-        return String.format("%s %08x\n", line, crc.getValue());
+        return line + " " + checksum(line, StandardCharsets.ISO_8859_1) + "\n";
     }
 
     private static void check(String text) {
@@ -37,7 +36,7 @@ public final class MarksTarget {
         for (Mark mark : Mark.parseAll(bytes)) {
             if (!text.contains(mark.line().strip())
                     || times.resolve(mark.timeMillis()).orElse(mark).index() > mark.index()) {
-                throw new AssertionError("read otherwise: " + mark);
+                throw new AssertionError("parsed differently: " + mark);
             }
         }
     }

@@ -197,7 +197,9 @@ final class RepairTailTest {
             long begin = System.nanoTime();
             try (Repair repair = RepairFixture.repair(disk)) {
                 assertThat(repair.problemCount()).as(lost).isEqualTo(count);
-                assertThat(repair.problems()).as("as many as one may read").hasSizeLessThan(20);
+                assertThat(repair.problems())
+                        .as("the list stays short enough to read")
+                        .hasSizeLessThan(20);
                 for (int offers = 0; !repair.isDone(); offers++) {
                     assertThat(offers).isLessThan(50);
                     int first = (int) ((MissingData.Entries) repair.needs().get(0)).firstIndex();

@@ -88,7 +88,7 @@ final class UnreadableBlocksTest {
             int blocks = disk.content(file).length / BLOCK + 1;
             for (int block = 0; block < blocks; block++) {
                 BadBlocksDisk left = copy();
-                left.spoil(file, block);
+                left.makeUnreadable(file, block);
                 assertThatThrownBy(() -> JournalFixture.open(left))
                         .as("%s, block %d", file, block)
                         .isInstanceOf(CorruptionException.class)
@@ -110,7 +110,7 @@ final class UnreadableBlocksTest {
         int rejoins = 0;
         for (int block = 0; block < blocks; block++) {
             BadBlocksDisk left = copy();
-            left.spoil(TEXT, block);
+            left.makeUnreadable(TEXT, block);
             assertThatThrownBy(() -> JournalFixture.open(left)).isInstanceOf(CorruptionException.class);
             repair(left);
             left.found.clear();
@@ -154,8 +154,8 @@ final class UnreadableBlocksTest {
         }
         BadBlocksDisk left = new BadBlocksDisk(files.afterCrash(Unsynced.SURVIVES, new Random(1)));
         int block = files.content(TEXT).length / BLOCK;
-        left.spoil(TEXT, block);
-        left.spoil(INDEX, (int) linesBefore(block * BLOCK) * IndexRecord.LENGTH / BLOCK);
+        left.makeUnreadable(TEXT, block);
+        left.makeUnreadable(INDEX, (int) linesBefore(block * BLOCK) * IndexRecord.LENGTH / BLOCK);
         try (Repair repair = RepairFixture.repair(left)) {
             assertThat(repair.needs()).isEmpty();
             assertThat(repair.isRejoining()).isTrue();
@@ -168,7 +168,7 @@ final class UnreadableBlocksTest {
     @Test
     void aTemporarilyUnreadableBlockIsNotTruncated() {
         BadBlocksDisk left = copy();
-        left.spoil(TEXT, disk.content(TEXT).length / BLOCK);
+        left.makeUnreadable(TEXT, disk.content(TEXT).length / BLOCK);
         left.healOnWrite = true;
         repair(left);
         try (Journal journal = JournalFixture.open(left)) {
@@ -181,10 +181,10 @@ final class UnreadableBlocksTest {
     @Test
     void aRewriteFailsRatherThanShortenTheLog() {
         BadBlocksDisk left = copy();
-        left.spoil(TEXT, 0);
+        left.makeUnreadable(TEXT, 0);
         try (Repair repair = RepairFixture.repair(left)) {
             MissingData.Entries range = (MissingData.Entries) repair.needs().get(0);
-            left.spoil(TEXT, disk.content(TEXT).length / BLOCK);
+            left.makeUnreadable(TEXT, disk.content(TEXT).length / BLOCK);
             assertThatThrownBy(() -> repair.offer(
                             RepairFixture.ofPeer(entries, range.firstIndex(), range.lastIndex() + 1), LAST))
                     .isInstanceOf(JournalFailure.class)
@@ -198,7 +198,7 @@ final class UnreadableBlocksTest {
         CrashDisk files = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
         Map<String, String> before = files.contents();
         BadBlocksDisk left = new BadBlocksDisk(files);
-        left.spoil(TEXT, disk.content(TEXT).length / BLOCK);
+        left.makeUnreadable(TEXT, disk.content(TEXT).length / BLOCK);
         LostMetadata alone = new LostMetadata(77, HardState.INITIAL, false, false, 0, false);
         assertThatThrownBy(() -> Repair.open(left, DIRECTORY, JournalFixture.IDENTITY, alone))
                 .isInstanceOf(StorageException.class)
@@ -211,7 +211,7 @@ final class UnreadableBlocksTest {
     void whileAThirdVoterIsBeingAddedThePeersAreAskedFirst() {
         CrashDisk files = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
         BadBlocksDisk left = new BadBlocksDisk(files);
-        left.spoil(TEXT, disk.content(TEXT).length / BLOCK);
+        left.makeUnreadable(TEXT, disk.content(TEXT).length / BLOCK);
         LostMetadata whileJoint = new LostMetadata(77, HardState.forgotten(3000), false, true, 0, false);
         try (Repair repair = Repair.open(left, DIRECTORY, JournalFixture.IDENTITY, whileJoint)) {
             assertThat(repair.needs()).singleElement().isInstanceOf(MissingData.Majority.class);
@@ -240,7 +240,7 @@ final class UnreadableBlocksTest {
         int blocks = disk.content(INDEX).length / BLOCK + 1;
         for (int block = 0; block < blocks; block++) {
             BadBlocksDisk left = copy();
-            left.spoil(INDEX, block);
+            left.makeUnreadable(INDEX, block);
             try (Journal journal = JournalFixture.open(left)) {
                 assertThat(journal.lastIndex()).as("block %d", block).isEqualTo(LAST);
             } catch (CorruptionException e) {
@@ -256,7 +256,7 @@ final class UnreadableBlocksTest {
         commitAll();
         for (String name : List.of(MetadataFiles.NAME, MetadataFiles.COPY_NAME)) {
             BadBlocksDisk left = copy();
-            left.spoil(DIRECTORY + '/' + name, 0);
+            left.makeUnreadable(DIRECTORY + '/' + name, 0);
             try (Journal journal = JournalFixture.open(left)) {
                 assertThat(journal.recovery().bootCount()).isEqualTo(3);
             }
@@ -270,8 +270,8 @@ final class UnreadableBlocksTest {
         CrashDisk files = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
         Map<String, String> before = files.contents();
         BadBlocksDisk left = new BadBlocksDisk(files);
-        left.spoil(DIRECTORY + '/' + MetadataFiles.NAME, 0);
-        left.spoil(DIRECTORY + '/' + MetadataFiles.COPY_NAME, 0);
+        left.makeUnreadable(DIRECTORY + '/' + MetadataFiles.NAME, 0);
+        left.makeUnreadable(DIRECTORY + '/' + MetadataFiles.COPY_NAME, 0);
         assertThatThrownBy(() -> JournalFixture.open(left)).isInstanceOf(CorruptionException.class);
         assertThatThrownBy(() -> repair(left))
                 .isInstanceOf(StorageException.class)
@@ -285,7 +285,7 @@ final class UnreadableBlocksTest {
     void theScrubFindsAnUnreadableBlock() {
         commitAll();
         BadBlocksDisk left = copy();
-        left.spoil(TEXT, 1);
+        left.makeUnreadable(TEXT, 1);
         try (Scrub scrub = new Scrub(left, DIRECTORY, problem -> {})) {
             assertThatThrownBy(() -> onePass(scrub))
                     .isInstanceOf(CorruptionException.class)

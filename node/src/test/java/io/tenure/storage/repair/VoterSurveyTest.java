@@ -10,7 +10,7 @@ import io.tenure.storage.entry.LineEncoder;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Node 1 believes in two voters. No peer knows of a committed change. */
+/** Node 1's configuration has two voters. No peer knows of a committed membership change. */
 final class VoterSurveyTest {
     private static final Configuration TWO = Configuration.ofVoters(List.of(0, 1));
 

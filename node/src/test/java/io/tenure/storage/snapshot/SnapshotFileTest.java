@@ -1,6 +1,7 @@
 package io.tenure.storage.snapshot;
 
 import static io.tenure.storage.wal.JournalFixture.DIRECTORY;
+import static io.tenure.storage.wal.JournalFixture.checksum;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,7 +120,7 @@ public final class SnapshotFileTest {
     }
 
     @Test
-    void skippingPartsOmitsNoKeyFromTheNeededOneOn() throws IOException {
+    void skippingAheadToAKeyOmitsNoLaterKey() throws IOException {
         SnapshotHeader upgraded = new SnapshotHeader(HEADER.last(), 2500, 30, 12, 5, 0, 0, ClusterState.NONE);
         List<String> keys = IntStream.range(10, 40).mapToObj(i -> "key" + i).toList();
         try (SnapshotWriter writer = new SnapshotWriter(disk, DIRECTORY, upgraded)) {
@@ -227,9 +227,12 @@ public final class SnapshotFileTest {
     void malformedContentsAreRejected(String text) throws IOException {
         String head = "tenure-snapshot 1\nlast 90 4\nleasePromisedMillisMax 2500\nevictedUpTo 30\ntagsLostUpTo 12\n";
         String part = text.replace("HEAD ", head);
-        part += "part " + crc(part) + "\n";
+        part += "part " + checksum(part, StandardCharsets.UTF_8) + "\n";
         long values = part.lines().filter(line -> line.startsWith("SET")).count();
-        disk.setContent(FILE, (part + "end " + values + " " + crc(part) + "\n").getBytes(StandardCharsets.UTF_8));
+        disk.setContent(
+                FILE,
+                (part + "end " + values + " " + checksum(part, StandardCharsets.UTF_8) + "\n")
+                        .getBytes(StandardCharsets.UTF_8));
         assertThatThrownBy(() -> new SnapshotReader(disk, FILE).read(new Seen()))
                 .isInstanceOf(CorruptSnapshotException.class)
                 .hasMessageMatching("(?s).*, line [1-9]: .*");
@@ -263,11 +266,5 @@ public final class SnapshotFileTest {
         assertThatThrownBy(() -> new SnapshotReader(disk, FILE).readHeader())
                 .isInstanceOf(CorruptSnapshotException.class)
                 .hasMessageEndingWith("the end line is missing");
-    }
-
-    private static String crc(String text) {
-        CRC32C crc = new CRC32C();
-        crc.update(text.getBytes(StandardCharsets.UTF_8));
-        return String.format("%08x", crc.getValue());
     }
 }

@@ -1,5 +1,8 @@
 package io.tenure.storage.snapshot;
 
+import static io.tenure.fuzz.FuzzAssertions.require;
+import static io.tenure.storage.wal.JournalFixture.checksum;
+
 import io.tenure.model.snapshot.SessionRecord;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotVisitor;
@@ -11,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /** Fuzzes snapshots: the input must be rejected with file and line, or round-trip. It is tried as it is, and with valid checksums. */
 public final class SnapshotTarget {
@@ -37,9 +39,11 @@ public final class SnapshotTarget {
         try {
             SnapshotHeader header = new SnapshotReader(disk, FILE).read(content);
             require(header.equals(content.header), "another header");
-            require(new SnapshotReader(disk, FILE).readHeader().equals(header), "another header at first sight");
+            require(
+                    new SnapshotReader(disk, FILE).readHeader().equals(header),
+                    "readHeader returns a different header");
         } catch (CorruptSnapshotException e) {
-            require(e.file().equals(FILE) && e.line() >= 0, "a refusal that does not help: " + e.getMessage());
+            require(e.file().equals(FILE) && e.line() >= 0, "an unhelpful error message: " + e.getMessage());
             return;
         }
         try (SnapshotWriter writer = new SnapshotWriter(disk, DIRECTORY, content.header)) {
@@ -52,7 +56,7 @@ public final class SnapshotTarget {
             writer.finish();
         }
         byte[] written = disk.content(DIRECTORY + "/snapshot.tmp");
-        require(Arrays.equals(written, bytes) || differOnlyInBase64(written, bytes), "written otherwise");
+        require(Arrays.equals(written, bytes) || differOnlyInBase64(written, bytes), "re-encoded differently");
     }
 
     /** The reader accepts a value in either form, and the checksums depend on the form. */
@@ -69,20 +73,9 @@ public final class SnapshotTarget {
     private static byte[] closed(byte[] input) {
         String part = new String(input, StandardCharsets.ISO_8859_1);
         long values = part.lines().filter(line -> line.startsWith("SET ")).count();
-        String parts = part + "part " + checksum(part) + "\n";
-        return (parts + "end " + values + " " + checksum(parts) + "\n").getBytes(StandardCharsets.ISO_8859_1);
-    }
-
-    private static String checksum(String text) {
-        CRC32C crc = new CRC32C();
-        crc.update(text.getBytes(StandardCharsets.ISO_8859_1));
-        return String.format("%08x", crc.getValue());
-    }
-
-    private static void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new AssertionError(otherwise);
-        }
+        String parts = part + "part " + checksum(part, StandardCharsets.ISO_8859_1) + "\n";
+        return (parts + "end " + values + " " + checksum(parts, StandardCharsets.ISO_8859_1) + "\n")
+                .getBytes(StandardCharsets.ISO_8859_1);
     }
 
     private static final class Content implements SnapshotVisitor {

@@ -44,7 +44,7 @@ final class ThirdFormatTest {
                 LineEncoder.members(MEMBERS, 1),
                 LineEncoder.user("zo\u00eb old", 1),
                 LineEncoder.user("zo\u00eb new a\\sb", 1)));
-        // More than the first part of a snapshot usually holds.
+        // These users exceed the usual size of a snapshot's first checksummed part.
         IntStream.range(0, 1000)
                 .forEach(user -> entries.add(LineEncoder.user("user" + user + " " + "x".repeat(100), 1)));
         StateMachine store = new StateMachine();

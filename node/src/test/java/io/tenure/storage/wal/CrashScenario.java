@@ -8,7 +8,10 @@ import java.util.Random;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-/** Crashes a journal's workload at a chosen disk call. The workload tracks in a {@code K} what the check may then expect. */
+/**
+ * Crashes a journal workload at a chosen disk call. The workload records the expected state in a {@code K} for the
+ * check.
+ */
 record CrashScenario<K>(JournalLimits limits, Supplier<K> newKnown, BiConsumer<CrashDisk, K> workload, Check<K> check) {
     private static final int PARTIAL_SEEDS = Integer.getInteger("journal.crash.seeds", 12);
 

@@ -11,19 +11,15 @@ import static io.tenure.storage.wal.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.cluster.MemberFormats;
-import io.tenure.cluster.PeerRepairs;
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.PendingClusterTime;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.WrittenSnapshot;
 import io.tenure.model.status.DiskSpace;
-import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.HardState;
 import io.tenure.raft.Input;
-import io.tenure.raft.MemberView;
 import io.tenure.raft.Output;
 import io.tenure.raft.Persist;
 import io.tenure.raft.TimeReading;
@@ -32,9 +28,6 @@ import io.tenure.storage.disk.CrashDisk;
 import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.entry.IndexRecord;
 import io.tenure.storage.entry.LineEncoder;
-import io.tenure.storage.format.ConfigurationFile;
-import io.tenure.storage.format.FormatsFile;
-import io.tenure.storage.format.FoundingMark;
 import io.tenure.storage.format.TimeFile;
 import io.tenure.storage.snapshot.SnapshotFileTest;
 import java.io.IOException;
@@ -70,16 +63,7 @@ final class DiskFullTest {
                 () -> nowNanos,
                 new LogAgent.Core(persists, tasks, () -> commit, persisted::add, done::add),
                 new LogAgent.SnapshotQueues(0, written, received -> {}),
-                new LogAgent.Peers(
-                        List::of,
-                        stored -> {},
-                        new PeerRepairs(() -> {}, () -> {}),
-                        answer -> {},
-                        new MemberFormats(2, Map.of(), () -> {}),
-                        new FormatsFile(disk, DIRECTORY),
-                        new FoundingMark(disk, DIRECTORY, false),
-                        () -> MemberView.of(Configuration.ofVoters(List.of(0))),
-                        ConfigurationFile.read(disk, DIRECTORY)),
+                JournalFixture.noPeers(disk),
                 new LogAgent.Keys(
                         new PendingClusterTime(TimeReading.ZERO, () -> {}),
                         new TimeFile(disk, DIRECTORY),

@@ -107,7 +107,7 @@ final class JournalCrashTest {
             write(journal, known, append(++seq, i, set(i + 100, 3)));
         }
         recordCommit(journal, known, 19);
-        // Large enough that its first line can be torn and its last one whole.
+        // This write is large enough that its first line can be torn while its last line is intact.
         write(
                 journal,
                 known,

@@ -1,17 +1,27 @@
 package io.tenure.storage.wal;
 
+import io.tenure.cluster.MemberFormats;
+import io.tenure.cluster.PeerRepairs;
+import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
 import io.tenure.raft.HardState;
+import io.tenure.raft.MemberView;
 import io.tenure.raft.Persist;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.entry.LineEncoder;
+import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.FormatsFile;
+import io.tenure.storage.format.FoundingMark;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import java.util.zip.CRC32C;
 
 public final class JournalFixture {
     public static final String DIRECTORY = "data/logs_node_0";
@@ -97,5 +107,26 @@ public final class JournalFixture {
         byte[] both = Arrays.copyOf(first, first.length + second.length);
         System.arraycopy(second, 0, both, first.length, second.length);
         return both;
+    }
+
+    /** Returns the CRC32C of the text as eight hex digits, as the data files store it. */
+    public static String checksum(String text, Charset charset) {
+        CRC32C crc = new CRC32C();
+        crc.update(text.getBytes(charset));
+        return String.format("%08x", crc.getValue());
+    }
+
+    /** Returns the peers of a log stage that is the only member of its cluster. */
+    static LogAgent.Peers noPeers(Disk disk) {
+        return new LogAgent.Peers(
+                List::of,
+                stored -> {},
+                new PeerRepairs(() -> {}, () -> {}),
+                answer -> {},
+                new MemberFormats(2, Map.of(), () -> {}),
+                new FormatsFile(disk, DIRECTORY),
+                new FoundingMark(disk, DIRECTORY, false),
+                () -> MemberView.of(Configuration.ofVoters(List.of(0))),
+                ConfigurationFile.read(disk, DIRECTORY));
     }
 }

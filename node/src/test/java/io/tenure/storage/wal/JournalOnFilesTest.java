@@ -41,7 +41,7 @@ final class JournalOnFilesTest {
     }
 
     @Test
-    void keepsRollsTruncatesAndReads() throws IOException {
+    void aRolledAndTruncatedLogSurvivesReopening() throws IOException {
         JournalLimits limits = new JournalLimits(50, 1 << 20);
         try (Journal journal = open(limits)) {
             write(journal, append(1, 1, LineEncoder.noOp(0)));

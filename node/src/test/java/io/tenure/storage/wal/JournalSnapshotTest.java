@@ -97,7 +97,9 @@ final class JournalSnapshotTest {
                         "9 SET key\\s9 value9 1",
                         "10 SET key\\s10 value10 2");
         assertThat(recovery.snapshot()).isEqualTo(new EntryId(8, 1));
-        assertThat(recovery.commitIndex()).as("a snapshot is a proof").isEqualTo(8);
+        assertThat(recovery.commitIndex())
+                .as("a snapshot proves that its entries are committed")
+                .isEqualTo(8);
         assertThat(recovery.log().base()).isEqualTo(EntryId.NONE);
         assertThat(recovery.log().lastIndex()).isEqualTo(10);
         assertThat(recovery.log().firstInWindow()).isEqualTo(1);
@@ -167,7 +169,7 @@ final class JournalSnapshotTest {
         for (long base : List.of(2L, 4L, 5L)) {
             assertThat(reported).isEmpty();
             assertThat(work.adopt(false)).isPositive();
-            assertThat(work.adopt(false)).as("before its time").isZero();
+            assertThat(work.adopt(false)).as("before the next step is due").isZero();
             assertThat(journal.base().index()).isEqualTo(base);
             now.set(work.wakeAtNanos());
         }

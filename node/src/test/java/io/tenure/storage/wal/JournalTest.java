@@ -97,7 +97,7 @@ final class JournalTest {
 
     /** A group that is larger than the buffer takes several writes. */
     @Test
-    void largeGroupsAndLargeLines() {
+    void largeGroupCommitsAndEntriesSurviveReopening() {
         Journal journal = JournalFixture.open(disk);
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < 24; i++) {
@@ -231,7 +231,7 @@ final class JournalTest {
                 .hasMessage("data/logs_node_0 belongs to node 0 of cluster 'tenure', not to node 1 of cluster 'other'."
                         + " Correct nodeId and clusterId in the settings, or set dataDir to another directory");
         assertThat(JournalFixture.open(disk).recovery().bootCount())
-                .as("the lock was given back")
+                .as("the lock was released")
                 .isEqualTo(2);
     }
 

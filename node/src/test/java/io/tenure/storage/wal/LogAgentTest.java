@@ -8,14 +8,10 @@ import static io.tenure.storage.wal.JournalFixture.set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.cluster.MemberFormats;
-import io.tenure.cluster.PeerRepairs;
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.PendingClusterTime;
 import io.tenure.model.status.DiskSpace;
-import io.tenure.raft.Configuration;
 import io.tenure.raft.Input;
-import io.tenure.raft.MemberView;
 import io.tenure.raft.Output;
 import io.tenure.raft.Persist;
 import io.tenure.raft.TimeReading;
@@ -23,21 +19,17 @@ import io.tenure.stage.Inbox;
 import io.tenure.storage.disk.CrashDisk;
 import io.tenure.storage.disk.CrashDisk.Unsynced;
 import io.tenure.storage.entry.IndexRecord;
-import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.CorruptionException;
-import io.tenure.storage.format.FormatsFile;
-import io.tenure.storage.format.FoundingMark;
 import io.tenure.storage.format.TimeFile;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
-/** The stage that owns the journal: groups, completions, reads and what it does in the background. */
+/** Tests the stage that owns the journal: group commits, acknowledgments, reads and background fsyncs. */
 final class LogAgentTest {
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(DiskWatch.CHECK_MILLIS);
 
@@ -70,16 +62,7 @@ final class LogAgentTest {
                         },
                         each -> fetched.add((Input.Fetched) each)),
                 new LogAgent.SnapshotQueues(0, new Inbox<>(4, () -> {}), received -> {}),
-                new LogAgent.Peers(
-                        List::of,
-                        stored -> {},
-                        new PeerRepairs(() -> {}, () -> {}),
-                        answer -> {},
-                        new MemberFormats(2, Map.of(), () -> {}),
-                        new FormatsFile(disk, DIRECTORY),
-                        new FoundingMark(disk, DIRECTORY, false),
-                        () -> MemberView.of(Configuration.ofVoters(List.of(0))),
-                        ConfigurationFile.read(disk, DIRECTORY)),
+                JournalFixture.noPeers(disk),
                 new LogAgent.Keys(time, timeFile, history, history::answer),
                 new DiskWatch(disk, DIRECTORY, () -> nowNanos, 1 << 20, () -> 0, spaces::add));
     }
@@ -111,7 +94,9 @@ final class LogAgentTest {
     @Test
     void allQueuedWritesFormOneGroupCommit() {
         assertThat(agent.doWork()).isZero();
-        assertThat(agent.wakeAtNanos() - nowNanos).as("for its disk").isEqualTo(CHECK_NANOS);
+        assertThat(agent.wakeAtNanos() - nowNanos)
+                .as("the next check of free space")
+                .isEqualTo(CHECK_NANOS);
         persists.offer(append(1, 1, set(1, 0)));
         persists.offer(append(2, 2, set(2, 0)));
         persists.offer(append(3, 3, set(3, 0)));
@@ -150,7 +135,7 @@ final class LogAgentTest {
         agent.onClose();
         assertThat(persisted).isEmpty();
         assertThat(JournalFixture.open(disk).recovery().bootCount())
-                .as("the lock was given back")
+                .as("the lock was released")
                 .isEqualTo(2);
     }
 
@@ -222,7 +207,7 @@ final class LogAgentTest {
         agent.doWork();
         assertThat(journal.storedCommit()).isEqualTo(2);
         assertThat(agent.wakeAtNanos() - nowNanos)
-                .as("an idle journal sleeps, but for its disk")
+                .as("an idle journal wakes only to check the free space")
                 .isLessThanOrEqualTo(CHECK_NANOS);
     }
 

@@ -1,5 +1,7 @@
 package io.tenure.storage.wal;
 
+import static io.tenure.fuzz.FuzzAssertions.require;
+
 import io.tenure.fuzz.Choices;
 import io.tenure.fuzz.Spoiler;
 import io.tenure.raft.Entry;
@@ -101,12 +103,6 @@ public final class LogDirectoryTarget {
     private static List<String> open(CrashDisk disk) {
         try (Journal journal = JournalFixture.open(disk, LIMITS)) {
             return JournalFixture.describe(JournalFixture.readAll(journal));
-        }
-    }
-
-    private static void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new AssertionError(otherwise);
         }
     }
 }

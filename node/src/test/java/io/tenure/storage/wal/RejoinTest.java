@@ -196,7 +196,7 @@ class RejoinTest {
         }
     }
 
-    /** A disk that breaks once, after some calls. */
+    /** Returns a disk that fails once, after this many calls. */
     private Disk disk(int calls, boolean isMounted) {
         int[] left = {calls};
         FileDisk disk = new FileDisk();

@@ -10,7 +10,7 @@ import net.jqwik.api.Provide;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class KeyValueTest {
+final class KeyValueEncodingTest {
     @Provide
     static Arbitrary<String> anyText() {
         return LineFormatTest.anyText();

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** A script has no request ID, so the logic sends it only to a node that runs scripts, and again only after a refusal. */
-final class ScriptHandOverTest {
+final class ScriptForwardingTest {
     private static final long DEADLINE_NANOS = 60_000_000_000L;
 
     private final RequestLogic logic = new RequestLogic(1_000_000_000, List.of("a:1"), new SplittableRandom(1));
@@ -128,7 +128,7 @@ final class ScriptHandOverTest {
                         action instanceof Action.Send send && send.request().hasScript());
     }
 
-    /** The node stays silent. Returns the time. */
+    /** Runs the timers without any response until a script ends, and returns the time. */
     private long runUntilAScriptEnds() {
         long now;
         do {

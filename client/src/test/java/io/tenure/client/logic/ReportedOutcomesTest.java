@@ -25,25 +25,23 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Thousands of writes against a cluster that loses connections, stops, changes leaders, gives wrong hints, loses answers and forgets
  * sessions, all by seed. The reported outcomes are checked against its log.
  */
-class OutcomesHoldTest {
+class ReportedOutcomesTest {
     private static final long MILLIS = 1_000_000;
     private static final int WINDOW = 8;
 
-    private record Event(long at, long order, Runnable run) {}
+    private record RequestKey(long session, long number) {}
 
-    private record Name(long session, long number) {}
-
-    /** A world in virtual time: three nodes that share one log, of which one leads, and links that obey TCP. */
+    /** Simulates three nodes that share one log, with a virtual clock and ordered connections. */
     private static final class World {
         final Random random;
         final RequestLogic logic;
-        final StringBuilder story = new StringBuilder();
+        final StringBuilder trace = new StringBuilder();
         final List<String> log = new ArrayList<>();
-        final Map<Name, Integer> names = new HashMap<>();
+        final Map<RequestKey, Integer> indexByRequest = new HashMap<>();
         final Map<Long, String> writes = new TreeMap<>();
         final Map<Long, Long> deadlines = new TreeMap<>();
         final Map<Long, Result> results = new TreeMap<>();
-        private final Map<Long, List<Event>> events = new TreeMap<>();
+        private final Map<Long, List<Runnable>> events = new TreeMap<>();
         private final Map<Integer, Integer> nodeOf = new TreeMap<>();
         private final Map<Integer, Long> lastArrival = new TreeMap<>();
         private final boolean[] stopped = new boolean[3];
@@ -54,9 +52,8 @@ class OutcomesHoldTest {
         private long sessions;
         private long forgottenUpTo;
         private long now = 1;
-        private long order;
         private int duplicates;
-        boolean calm;
+        boolean isReliable;
         boolean recording;
 
         World(long seed) {
@@ -66,7 +63,7 @@ class OutcomesHoldTest {
 
         void at(long time, Runnable run) {
             long when = Math.max(time, now);
-            events.computeIfAbsent(when, t -> new ArrayList<>()).add(new Event(when, order++, run));
+            events.computeIfAbsent(when, t -> new ArrayList<>()).add(run);
         }
 
         void run(long until) {
@@ -82,17 +79,17 @@ class OutcomesHoldTest {
                     logic.tick(now);
                     assertThat(logic.wakeAt()).isGreaterThan(now);
                 } else {
-                    List<Event> batch = events.remove(next);
-                    batch.forEach(event -> event.run().run());
+                    List<Runnable> batch = events.remove(next);
+                    batch.forEach(Runnable::run);
                 }
-                absorb();
+                runActions();
             }
         }
 
-        void absorb() {
+        void runActions() {
             for (Action action : logic.takeActions()) {
                 if (recording) {
-                    story.append(now).append(' ').append(action).append('\n');
+                    trace.append(now).append(' ').append(action).append('\n');
                 }
                 if (action instanceof Action.Connect connect) {
                     nodeOf.put(connect.connection(), connect.node());
@@ -122,7 +119,7 @@ class OutcomesHoldTest {
         }
 
         private void accept(int connection) {
-            if (!calm && random.nextInt(10) == 0) {
+            if (!isReliable && random.nextInt(10) == 0) {
                 at(now, () -> logic.disconnected(now, connection, "connection refused"));
                 return;
             }
@@ -140,13 +137,13 @@ class OutcomesHoldTest {
                     .setId(request.getId())
                     .setNodeId(node)
                     .setTerm(term);
-            if (!calm && random.nextInt(20) == 0) {
+            if (!isReliable && random.nextInt(20) == 0) {
                 at(now, () -> logic.disconnected(now, connection, "connection reset"));
                 if (random.nextBoolean()) {
                     return;
                 }
             }
-            if (!calm && random.nextInt(10) == 0) {
+            if (!isReliable && random.nextInt(10) == 0) {
                 answer(connection, reply.setOutcome(Outcome.BUSY));
             } else if (node != leader) {
                 int hint = random.nextInt(4) == 0 ? random.nextInt(4) - 1 : leader;
@@ -166,12 +163,12 @@ class OutcomesHoldTest {
         }
 
         private void write(int connection, SetRequest set, ClientReply.Builder reply) {
-            Name name = new Name(set.getSession(), set.getNumber());
+            RequestKey name = new RequestKey(set.getSession(), set.getNumber());
             long largest = largestNumber.getOrDefault(set.getSession(), 0L);
             if (set.getSession() <= forgottenUpTo) {
                 answer(connection, reply.setOutcome(Outcome.SESSION_EXPIRED));
                 return;
-            } else if (names.containsKey(name)) {
+            } else if (indexByRequest.containsKey(name)) {
                 duplicates++;
             } else if (set.getNumber() <= largest - WINDOW) {
                 assertThat(results).as("only a straggler is below the window").containsKey(operationOf(set));
@@ -179,13 +176,13 @@ class OutcomesHoldTest {
                 return;
             } else {
                 largestNumber.put(set.getSession(), Math.max(largest, set.getNumber()));
-                names.put(name, log.size());
+                indexByRequest.put(name, log.size());
                 log.add(set.getKey().toStringUtf8());
             }
-            if (!calm && random.nextInt(10) == 0) {
+            if (!isReliable && random.nextInt(10) == 0) {
                 answer(connection, reply.setOutcome(Outcome.UNKNOWN));
-            } else if (calm || random.nextInt(10) > 0) {
-                answer(connection, reply.setOutcome(Outcome.DONE).setIndex(names.get(name)));
+            } else if (isReliable || random.nextInt(10) > 0) {
+                answer(connection, reply.setOutcome(Outcome.DONE).setIndex(indexByRequest.get(name)));
             }
         }
 
@@ -199,12 +196,12 @@ class OutcomesHoldTest {
         }
 
         private void answer(int connection, ClientReply.Builder reply) {
-            boolean slow = !calm && random.nextInt(8) == 0;
+            boolean slow = !isReliable && random.nextInt(8) == 0;
             ClientReply built = reply.build();
             at(now + random.nextLong((slow ? 500 : 5) * MILLIS), () -> logic.reply(now, connection, built));
         }
 
-        void disturb() {
+        void injectFault() {
             switch (random.nextInt(4)) {
                 case 0 -> {
                     leader = random.nextInt(3);
@@ -213,13 +210,13 @@ class OutcomesHoldTest {
                 case 1 -> {
                     int node = random.nextInt(3);
                     stopped[node] = true;
-                    if (calm && node == leader) {
+                    if (isReliable && node == leader) {
                         leader = (leader + 1) % 3;
                         term++;
                     }
-                    at(now + random.nextLong(1_500 * MILLIS), () -> goOn(node));
+                    at(now + random.nextLong(1_500 * MILLIS), () -> resume(node));
                 }
-                case 2 -> forgottenUpTo = !calm && random.nextInt(4) == 0 ? sessions : forgottenUpTo;
+                case 2 -> forgottenUpTo = !isReliable && random.nextInt(4) == 0 ? sessions : forgottenUpTo;
                 default -> {
                     leader = (leader + 1) % 3;
                     term++;
@@ -227,7 +224,7 @@ class OutcomesHoldTest {
             }
         }
 
-        void goOn(int node) {
+        void resume(int node) {
             stopped[node] = false;
             List<Runnable> arrivals = held.remove(node);
             if (arrivals != null) {
@@ -236,7 +233,7 @@ class OutcomesHoldTest {
         }
 
         void write(int i) {
-            long deadline = now + (calm ? 10_000 : 200 + random.nextInt(3_000)) * MILLIS;
+            long deadline = now + (isReliable ? 10_000 : 200 + random.nextInt(3_000)) * MILLIS;
             if (random.nextInt(5) == 0) {
                 ByteString key = ByteString.copyFromUtf8("r");
                 deadlines.put(logic.get(now, key, ReadMode.LEASE, 0, deadline), deadline);
@@ -255,17 +252,17 @@ class OutcomesHoldTest {
         }
     }
 
-    private static World play(long seed, boolean calm, boolean recording) {
+    private static World simulate(long seed, boolean isReliable, boolean recording) {
         World world = new World(seed);
         world.recording = recording;
-        world.calm = calm;
+        world.isReliable = isReliable;
         long until = 0;
         for (int i = 0; i < 400; i++) {
             int number = i;
             until += world.random.nextLong(20 * MILLIS);
             world.at(until, () -> world.write(number));
             if (i % 40 == 0) {
-                world.at(until, world::disturb);
+                world.at(until, world::injectFault);
             }
         }
         world.run(until + 10_000 * MILLIS);
@@ -281,14 +278,14 @@ class OutcomesHoldTest {
         int unknown = 0;
         int duplicates = 0;
         for (long seed = from; seed < from + 50; seed++) {
-            World world = play(seed, false, false);
+            World world = simulate(seed, false, false);
             duplicates += world.duplicates;
             Map<String, Integer> times = new HashMap<>();
             world.log.forEach(key -> times.merge(key, 1, Integer::sum));
             for (Map.Entry<Long, String> write : world.writes.entrySet()) {
                 int effects = times.getOrDefault(write.getValue(), 0);
                 Result result = world.results.get(write.getKey());
-                String description = "seed " + seed + ": " + write.getValue() + " was told " + result;
+                String description = "seed " + seed + ": " + write.getValue() + " returned " + result;
                 if (result instanceof Result.Written) {
                     assertThat(effects).as(description).isEqualTo(1);
                     done++;
@@ -304,14 +301,14 @@ class OutcomesHoldTest {
         assertThat(done).as("most get through").isGreaterThan(50 * 400 / 4);
         assertThat(notDone).isPositive();
         assertThat(unknown).isPositive();
-        assertThat(duplicates).as("resends that the cluster had to recognise").isGreaterThan(100);
+        assertThat(duplicates).as("retries that the cluster deduplicated").isGreaterThan(100);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {0, 100, 200, 300})
     void leaderChangesAndPausedNodesFailNoRequest(long from) {
         for (long seed = from; seed < from + 50; seed++) {
-            World world = play(seed, true, false);
+            World world = simulate(seed, true, false);
             world.results.values().removeIf(result -> !(result instanceof Result.Failed));
             assertThat(world.results).as("seed " + seed).isEmpty();
         }
@@ -320,7 +317,7 @@ class OutcomesHoldTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void theSameSeedGivesTheSameActions(long seed) {
-        assertThat(play(seed, false, true).story.toString())
-                .isEqualTo(play(seed, false, true).story.toString());
+        assertThat(simulate(seed, false, true).trace.toString())
+                .isEqualTo(simulate(seed, false, true).trace.toString());
     }
 }

@@ -13,9 +13,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What is told to who can't wait for the outcome: the client's own trouble, and the name of a write that may be done. */
+/**
+ * Tests the errors for calls that end before their outcome is known. An error must state the cause, and carry the
+ * request ID if the write may have been applied.
+ */
 @Timeout(60)
-class CallersWhoLeaveTest {
+class AbandonedCallsTest {
     private final FakeCluster cluster = new FakeCluster(3);
     private TenureClient client = TenureClient.connect(cluster.addresses());
 
@@ -26,7 +29,7 @@ class CallersWhoLeaveTest {
     }
 
     @Test
-    void aWriteInterruptedBeforeItHadANameIsNotDone() {
+    void aWriteInterruptedBeforeItHasARequestIdIsNotDone() {
         cluster.script = (node, request) -> FakeCluster.SILENCE;
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> client.set("a", "1"))
@@ -39,7 +42,7 @@ class CallersWhoLeaveTest {
     }
 
     @Test
-    void anInterruptedWriteCanBeAskedFor() {
+    void anInterruptedWriteCanBeRetriedByItsRequestId() {
         Thread caller = Thread.currentThread();
         cluster.script = (node, request) -> {
             if (!request.hasSet()) {
@@ -59,7 +62,7 @@ class CallersWhoLeaveTest {
     }
 
     @Test
-    void whoBlocksTheClientsThreadIsToldSoAndWhatIsKnown() throws Exception {
+    void callsFailWithTheCorrectOutcomeWhileACallbackBlocksTheClientThread() throws Exception {
         ClientOptions options = ClientOptions.of(cluster.addresses()).withTimeout(Duration.ofSeconds(2));
         client.close();
         client = TenureClient.connect(options);
@@ -91,7 +94,7 @@ class CallersWhoLeaveTest {
         assertThat(cluster.log).doesNotContain("a=3").endsWith("a=4");
     }
 
-    /** Returns once a callback blocks it; a read that fails on a busy machine is asked again. */
+    /** Returns once a callback blocks the client's thread. Retries the read, which may time out on a busy machine. */
     private CompletableFuture<Void> blockClientsThread(CountDownLatch end) throws InterruptedException {
         Thread caller = Thread.currentThread();
         CountDownLatch begun = new CountDownLatch(1);
@@ -120,7 +123,7 @@ class CallersWhoLeaveTest {
     }
 
     @Test
-    void aClientThatBreaksKeepsTheNameOfAWrite() {
+    void anInternalClientFailureReportsTheRequestIdOfAWrite() {
         Call.Write call = new Call.PlainSet(Utf8.encode("key", "a"), Utf8.encode("value", "1"), null, 0);
         assertThat(call.named(new WriteId(7, 3, 1))).isTrue();
         call.fail("the client failed: java.lang.Error", new Error());

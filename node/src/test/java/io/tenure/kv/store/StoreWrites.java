@@ -2,8 +2,8 @@ package io.tenure.kv.store;
 
 import io.tenure.storage.entry.KeyValue;
 
-final class Values {
-    private Values() {}
+final class StoreWrites {
+    private StoreWrites() {}
 
     static void set(StateMachine store, byte[] keyValue) {
         int keyEnd = KeyValue.valueStart(keyValue);

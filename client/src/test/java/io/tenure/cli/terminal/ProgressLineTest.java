@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** The progress line of {@code kv export} and {@code kv import}. */
-class ProgressTest {
+class ProgressLineTest {
     private static String printed(boolean isTerminal) {
         StringWriter err = new StringWriter();
         AtomicLong nanos = new AtomicLong();
@@ -28,7 +28,7 @@ class ProgressTest {
     }
 
     @Test
-    void aFileGetsNothing() {
+    void noProgressIsPrintedWithoutATerminal() {
         assertThat(printed(false)).isEmpty();
     }
 }

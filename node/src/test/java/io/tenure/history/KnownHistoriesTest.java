@@ -12,9 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Histories with a planted fault, each of which both judges must refuse, and close relatives that are in order. */
-class PlantedHistoriesTest {
-    private static final Linearizability JUDGE = new Linearizability(0, 0, 1_000_000);
+/** Histories with a known violation, which both checkers must reject, and similar ones that are linearizable. */
+class KnownHistoriesTest {
+    private static final Linearizability CHECKER = new Linearizability(0, 0, 1_000_000);
 
     static Stream<Arguments> bad() {
         return Stream.of(
@@ -117,8 +117,8 @@ class PlantedHistoriesTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("bad")
-    void refused(String name, String reason, History history) {
-        Verdict verdict = JUDGE.check(history);
+    void aKnownViolationIsRejected(String name, String reason, History history) {
+        Verdict verdict = CHECKER.check(history);
         assertThat(verdict.kind()).isEqualTo(Verdict.Kind.VIOLATION);
         assertThat(verdict.reason()).contains(reason);
         assertThat(Search.check(ofKey(history, "k"), 1_000_000).kind()).isEqualTo(Verdict.Kind.VIOLATION);
@@ -126,8 +126,8 @@ class PlantedHistoriesTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("good")
-    void accepted(String name, History history) {
-        assertThat(JUDGE.check(history)).isEqualTo(Verdict.GOOD);
+    void aLinearizableHistoryIsAccepted(String name, History history) {
+        assertThat(CHECKER.check(history)).isEqualTo(Verdict.GOOD);
         assertThat(Search.check(ofKey(history, "k"), 1_000_000)).isEqualTo(Verdict.GOOD);
     }
 
