@@ -49,9 +49,10 @@ final class RunGeoIT {
 
         Shell run = Shell.bash(
                 scratch,
-                Map.of("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"),
+                Map.of("JAVA_HOME", ClassArchive.javaHome(scratch.resolve("jdk"), ClassArchive.BENCH)),
                 "\"$repo\"/bench/run-geo.sh --local near.matrix --leader a --read-leases c"
-                        + " --faults transfer,holder --fault-seconds 4"
+                        + " --faults transfer,holder --fault-seconds 4" + " --jvm-options '-XX:TieredStopAtLevel=1 "
+                        + ClassArchive.NODE.option() + "'"
                         + SHORT);
         assertThat(run.exitCode()).as(run.output()).isZero();
         JsonNode results = results();

@@ -8,6 +8,7 @@ import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -15,8 +16,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.zip.CRC32;
 import org.agrona.IoUtil;
 
@@ -28,13 +31,20 @@ public enum ClassArchive {
     NODE("node/target/node.jar") {
         @Override
         void train(String listOption, Path directory) throws IOException, InterruptedException {
-            try (ProcessCluster cluster = startNode(directory, listOption);
-                    TenureClient client = TenureClient.connect(
-                            ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT))) {
-                client.set("key", "value");
-                client.get("key");
-                client.delete("key");
+            // Two secured nodes also load the classes for certificates, TLS and replication.
+            ClusterPlan plan = ClusterPlan.of(2, jar(), directory, "geo").withJvmOption(listOption);
+            ClusterCertificates certificates = new ClusterCertificates(plan);
+            try (ProcessCluster cluster = new ProcessCluster(plan, new AllPorts(2))) {
+                certificates.secure(cluster);
+                start(cluster);
+                ClientOptions options = ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT);
+                try (TenureClient client = TenureClient.connect(options, certificates.root())) {
+                    client.set("key", "value");
+                    client.get("key");
+                    client.delete("key");
+                }
                 cluster.terminate(0);
+                cluster.terminate(1);
             }
         }
     },
@@ -49,7 +59,8 @@ public enum ClassArchive {
     BENCH("bench/target/bench.jar") {
         @Override
         void train(String listOption, Path directory) throws IOException, InterruptedException {
-            try (ProcessCluster cluster = startNode(directory, NODE.option())) {
+            try (ProcessCluster cluster = new ProcessCluster(plan(1, directory, "lan"))) {
+                start(cluster);
                 java(
                         directory,
                         listOption,
@@ -82,7 +93,7 @@ public enum ClassArchive {
     }
 
     /** Returns the JVM option that uses the archive. It works only for the jar in its original place. */
-    public synchronized String option() throws IOException, InterruptedException {
+    public String option() throws IOException, InterruptedException {
         return "-XX:SharedArchiveFile=" + findOrCreate();
     }
 
@@ -128,7 +139,7 @@ public enum ClassArchive {
         return directory.toString();
     }
 
-    private Path findOrCreate() throws IOException, InterruptedException {
+    private synchronized Path findOrCreate() throws IOException, InterruptedException {
         Path directory = Files.createDirectories(BENCH.jar().resolveSibling("class-archives"));
         String name = name().toLowerCase(Locale.ROOT);
         // The JVM compares only the size and time of the jar, and the jars of all builds have the same time.
@@ -151,7 +162,15 @@ public enum ClassArchive {
     private void create(Path work, Path file) throws IOException, InterruptedException {
         Path list = work.resolve("classes.txt");
         Path partial = work.resolve("partial.jsa");
-        train("-XX:DumpLoadedClassList=" + list, work);
+        train("-XX:DumpLoadedClassList=" + work.resolve("%p.classes"), work);
+        Set<String> classes = loadedClasses(work);
+        if (this != NODE) {
+            // Only the nodes are trained with TLS. The JVM skips the classes that this jar does not have.
+            loadedClasses(NODE.findOrCreate().getParent()).stream()
+                    .filter(line -> !line.startsWith("@lambda-proxy io/"))
+                    .forEach(classes::add);
+        }
+        Files.write(list, classes);
         java(
                 work,
                 "-Xshare:dump",
@@ -162,13 +181,23 @@ public enum ClassArchive {
         Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private static ProcessCluster startNode(Path directory, String option) throws IOException, InterruptedException {
-        ProcessCluster cluster = new ProcessCluster(
-                ClusterPlan.of(1, NODE.jar(), directory, "lan").withJvmOption(option), new AllPorts(1));
+    /** Merges the class lists of several processes, without the IDs and constants that newer JDKs add to each. */
+    private static Set<String> loadedClasses(Path directory) throws IOException {
+        Set<String> classes = new LinkedHashSet<>();
+        for (File list : directory.toFile().listFiles((parent, name) -> name.endsWith(".classes"))) {
+            Files.readAllLines(list.toPath()).stream()
+                    .filter(line -> !line.startsWith("@cp ") && !line.contains(" source: "))
+                    .forEach(line -> classes.add(line.replaceFirst(" id: \\d+$", "")));
+        }
+        return classes;
+    }
+
+    private static void start(ProcessCluster cluster) throws IOException, InterruptedException {
         cluster.startAll();
-        Await.until(() -> cluster.leader().isPresent() || !cluster.isRunning(0), cluster::describe);
-        assertThat(cluster.isRunning(0)).as(cluster::describe).isTrue();
-        return cluster;
+        cluster.await("a leader", () -> {
+            assertThat(cluster.ids()).as(cluster::describe).allMatch(cluster::isRunning);
+            return cluster.leader().isPresent();
+        });
     }
 
     private static void java(Path directory, String... arguments) throws IOException, InterruptedException {

@@ -44,6 +44,7 @@ final class NextJdkIT {
                         "--sun-misc-unsafe-memory-access=deny",
                         "-XX:+UseSerialGC",
                         "-Xmx128m",
+                        "-XX:TieredStopAtLevel=1",
                         "-jar",
                         ClusterPlan.nodeJarOfThisBuild().toString(),
                         "--conf",

@@ -63,8 +63,8 @@ final class ReadmeIT {
                     .as("ports that the quick start needs, but another program uses")
                     .isEmpty();
             try (ServerSocket taken = new ServerSocket(TAKEN_PORT, 1, InetAddress.getLoopbackAddress())) {
-                Map<String, String> java =
-                        Map.of("JAVA_HOME", ClassArchive.javaHome(scratch.resolve("jdk"), ClassArchive.NODE));
+                String javaHome = ClassArchive.javaHome(scratch.resolve("jdk"), ClassArchive.NODE, ClassArchive.KV);
+                Map<String, String> java = Map.of("JAVA_HOME", javaHome, "PATH", javaHome + "/bin");
                 Shell shell = Shell.run(copy, scratch.resolve("out"), java, List.of("bash", "-e", "-c", script));
                 checkQuickStart(shell);
                 assertThat(shell.output())
@@ -99,7 +99,10 @@ final class ReadmeIT {
                 "import io.tenure.client.*; class Example { public static void main(String[] arguments) {\n%s}}"
                         .formatted(Readme.read().blockAfter("## Use it", "java")));
         String classPath = Readme.ROOT.resolve("client/target/kv.jar").toString();
-        Shell shell = Shell.run(scratch, scratch.resolve("out"), List.of("java", "-cp", classPath, program.toString()));
+        Shell shell = Shell.run(
+                scratch,
+                scratch.resolve("out"),
+                List.of("java", "-XX:TieredStopAtLevel=1", "-cp", classPath, program.toString()));
         assertThat(shell.exitCode()).as(shell.output()).isZero();
         assertThat(shell.output().lines()).contains("hello");
     }

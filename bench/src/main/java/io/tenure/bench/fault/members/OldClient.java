@@ -19,7 +19,15 @@ final class OldClient implements AutoCloseable {
     OldClient(Path kvJar, String addresses, Path output) throws IOException {
         this.output = output;
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        process = new ProcessBuilder(java, "-Xmx64m", "-jar", kvJar.toString(), "--cluster", addresses, "shell")
+        process = new ProcessBuilder(
+                        java,
+                        "-Xmx64m",
+                        "-XX:TieredStopAtLevel=1",
+                        "-jar",
+                        kvJar.toString(),
+                        "--cluster",
+                        addresses,
+                        "shell")
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
