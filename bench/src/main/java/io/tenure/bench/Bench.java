@@ -81,7 +81,7 @@ public final class Bench implements Runnable {
     private static final String COMMAND_LIST = """
 
             Load a running cluster:
-              load                Send load to a cluster, and measure throughput and latency.
+              load                Measure the throughput and latency of a cluster.
               check-history       Check that a recorded history is linearizable.
 
             Test a local cluster under faults:

@@ -57,7 +57,7 @@ public final class BitFlips {
      * @throws IllegalStateException if the cluster is unavailable, or a node does not recover within a minute
      */
     public Result run(int times, int node, double opsPerSecond, int keys) throws IOException, InterruptedException {
-        cluster.awaitLeader(ChaosContext.RECOVERY_TIME_MAX);
+        cluster.awaitLeader(ChaosEnvironment.RECOVERY_TIME_MAX);
         LoadPlan plan = new LoadPlan(Workload.MIXED, OUTSTANDING, opsPerSecond, keys, "k", 0, true);
         List<TenureTarget> targets = new ArrayList<>();
         try (LogArchive archive = new LogArchive(cluster)) {
@@ -67,19 +67,20 @@ public final class BitFlips {
             Load load = new Load(plan, targets, new Latencies(), recorder::add);
             load.start();
             for (int number = 1; number <= times; number++) {
-                recorder.awaitMore(OPERATIONS_BETWEEN_FAULTS, ChaosContext.RECOVERY_TIME_MAX, cluster::describe);
+                recorder.awaitMore(OPERATIONS_BETWEEN_FAULTS, ChaosEnvironment.RECOVERY_TIME_MAX, cluster::describe);
                 flip(number, node, archive);
             }
             stopAndVerify(node, "has not repaired the last flip");
             cluster.start(node);
-            cluster.awaitCaughtUp(node, ChaosContext.RECOVERY_TIME_MAX);
+            cluster.awaitCaughtUp(node, ChaosEnvironment.RECOVERY_TIME_MAX);
             corruptOnTwoNodes(node, (node + 1) % cluster.ids().size(), archive);
-            recorder.awaitMore(OPERATIONS_BETWEEN_FAULTS, ChaosContext.RECOVERY_TIME_MAX, cluster::describe);
-            if (!load.stop(ChaosContext.RECOVERY_TIME_MAX)) {
-                problems.add("operations without outcome after " + ChaosContext.RECOVERY_TIME_MAX.toSeconds() + " s");
+            recorder.awaitMore(OPERATIONS_BETWEEN_FAULTS, ChaosEnvironment.RECOVERY_TIME_MAX, cluster::describe);
+            if (!load.stop(ChaosEnvironment.RECOVERY_TIME_MAX)) {
+                problems.add(
+                        "operations without outcome after " + ChaosEnvironment.RECOVERY_TIME_MAX.toSeconds() + " s");
             }
             History history = recorder.history();
-            problems.addAll(ClusterCheck.problems(cluster, archive, history, ChaosContext.RECOVERY_TIME_MAX));
+            problems.addAll(ClusterCheck.problems(cluster, archive, history, ChaosEnvironment.RECOVERY_TIME_MAX));
             return new Result(history, longestSeconds, problems);
         } finally {
             targets.forEach(TenureTarget::close);
@@ -88,7 +89,7 @@ public final class BitFlips {
 
     private void flip(int number, int node, LogArchive archive) throws IOException, InterruptedException {
         stopAndVerify(node, "is corrupt before flip " + number);
-        cluster.awaitCommittedWithout(node, ChaosContext.RECOVERY_TIME_MAX);
+        cluster.awaitCommittedWithout(node, ChaosEnvironment.RECOVERY_TIME_MAX);
         FileCorrupter corrupter = corrupter(node, archive);
         FileCorrupter.Target target = TARGETS[number % TARGETS.length];
         if (corrupter.files(target).isEmpty()) {
@@ -131,7 +132,7 @@ public final class BitFlips {
     /** Corrupts the same entry on two of the three nodes. Only the third node still has an intact copy. */
     private void corruptOnTwoNodes(int one, int other, LogArchive archive) throws IOException, InterruptedException {
         cluster.terminate(one);
-        cluster.awaitCommittedWithout(one, ChaosContext.RECOVERY_TIME_MAX);
+        cluster.awaitCommittedWithout(one, ChaosEnvironment.RECOVERY_TIME_MAX);
         cluster.terminate(other);
         long first = Math.max(cluster.log(one).firstIndex(), cluster.log(other).firstIndex());
         long last = Math.min(cluster.log(one).lastIndex(), cluster.log(other).lastIndex());

@@ -32,7 +32,7 @@ public final class Chaos {
     private static final Duration MIXED_PAUSE = Duration.ofMillis(150);
 
     private final ChaosPlan plan;
-    private final ChaosContext context;
+    private final ChaosEnvironment context;
     private final FaultInjector faults;
     private final ReadLeaseHolders holders;
     private final ChaosLoads loads;
@@ -52,7 +52,7 @@ public final class Chaos {
     private Chaos(ChaosPlan plan, ChaosCluster cluster, LogArchive archive, Consumer<String> progress) {
         this.plan = plan;
         this.progress = progress;
-        this.context = new ChaosContext(
+        this.context = new ChaosEnvironment(
                 cluster.processes(),
                 archive,
                 cluster.net(),
@@ -78,13 +78,13 @@ public final class Chaos {
     public static Result run(ChaosPlan plan, ChaosCluster cluster, Consumer<String> progress)
             throws IOException, InterruptedException {
         try (LogArchive archive = new LogArchive(cluster.processes());
-                MixedLoad mixed = new MixedLoad(cluster.processes(), MIXED_PAUSE, ChaosContext.RECOVERY_TIME_MAX)) {
+                MixedLoad mixed = new MixedLoad(cluster.processes(), MIXED_PAUSE, ChaosEnvironment.RECOVERY_TIME_MAX)) {
             return new Chaos(plan, cluster, archive, progress).run(mixed);
         }
     }
 
     private Result run(MixedLoad mixed) throws IOException, InterruptedException {
-        context.cluster().awaitLeader(ChaosContext.RECOVERY_TIME_MAX);
+        context.cluster().awaitLeader(ChaosEnvironment.RECOVERY_TIME_MAX);
         try (loads;
                 holders) {
             prepare(mixed);
@@ -106,7 +106,7 @@ public final class Chaos {
     }
 
     private void prepare(MixedLoad mixed) throws IOException, InterruptedException {
-        context.cluster().awaitFormat(ChaosContext.RECOVERY_TIME_MAX);
+        context.cluster().awaitFormat(ChaosEnvironment.RECOVERY_TIME_MAX);
         if (setup.regions().isPresent() || setup.prefixLeases()) {
             // This must happen before a client can learn an address that bypasses the relays.
             context.awaitRecovered();

@@ -114,7 +114,7 @@ public final class ChaosCluster implements AutoCloseable {
 
     private int relayPort(int id, int peerPort) throws IOException {
         if (!relayPorts.containsKey(id)) {
-            relayPorts.put(id, net.openForPeers(ChaosContext::place, id, peerPort));
+            relayPorts.put(id, net.openForPeers(ChaosEnvironment::place, id, peerPort));
         }
         return relayPorts.get(id);
     }

@@ -19,7 +19,7 @@ final class ChaosLoads implements AutoCloseable {
     private static final int CONFIG_OPS_PER_SECOND = 4;
 
     private final ChaosPlan plan;
-    private final ChaosContext context;
+    private final ChaosEnvironment context;
     private final List<ChaosClient> clients = new ArrayList<>();
     private final List<Load> loads = new ArrayList<>();
 
@@ -31,7 +31,7 @@ final class ChaosLoads implements AutoCloseable {
     /** What the clients have counted. {@code writes} and {@code earlyWrites} leave out the old client. */
     record Counts(long errors, long unknown, long writes, long earlyWrites, long oldClientOperations) {}
 
-    ChaosLoads(ChaosPlan plan, ChaosContext context) {
+    ChaosLoads(ChaosPlan plan, ChaosEnvironment context) {
         this.plan = plan;
         this.context = context;
     }
@@ -113,8 +113,9 @@ final class ChaosLoads implements AutoCloseable {
     List<String> stop() throws InterruptedException {
         List<String> violations = new ArrayList<>();
         for (Load load : loads) {
-            if (!load.stop(ChaosContext.RECOVERY_TIME_MAX)) {
-                violations.add("operations without outcome after " + ChaosContext.RECOVERY_TIME_MAX.toSeconds() + " s");
+            if (!load.stop(ChaosEnvironment.RECOVERY_TIME_MAX)) {
+                violations.add(
+                        "operations without outcome after " + ChaosEnvironment.RECOVERY_TIME_MAX.toSeconds() + " s");
             }
             if (load.invalid() != null) {
                 violations.add("a node rejected an operation as invalid: "

@@ -7,9 +7,9 @@ import java.util.List;
 final class DiskFaults {
     private static final int BLOCKS_LEFT_MAX = 16;
 
-    private final ChaosContext context;
+    private final ChaosEnvironment context;
 
-    DiskFaults(ChaosContext context) {
+    DiskFaults(ChaosEnvironment context) {
         this.context = context;
     }
 

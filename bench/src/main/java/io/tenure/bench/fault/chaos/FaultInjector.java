@@ -10,7 +10,7 @@ final class FaultInjector {
     private final DiskFaults disks;
     private final MemberFaults members;
 
-    FaultInjector(ChaosContext context) {
+    FaultInjector(ChaosEnvironment context) {
         processes = new ProcessFaults(context);
         links = new LinkFaults(context);
         files = new FileFaults(context);

@@ -14,14 +14,14 @@ import java.nio.file.Path;
  * committed all entries, so the cluster must not lose any data.
  */
 final class FileFaults {
-    private final ChaosContext context;
+    private final ChaosEnvironment context;
     private final ProcessCluster cluster;
 
     private interface Corruption {
         String on(FileCorrupter corrupter) throws IOException;
     }
 
-    FileFaults(ChaosContext context) {
+    FileFaults(ChaosEnvironment context) {
         this.context = context;
         this.cluster = context.cluster();
     }
@@ -75,7 +75,7 @@ final class FileFaults {
         int id = awaitFile(target);
         String what = killAndCorrupt(id, corruption);
         cluster.start(id);
-        cluster.awaitCaughtUp(id, ChaosContext.RECOVERY_TIME_MAX);
+        cluster.awaitCaughtUp(id, ChaosEnvironment.RECOVERY_TIME_MAX);
         return what;
     }
 
@@ -113,24 +113,24 @@ final class FileFaults {
      */
     private void awaitRejoined(int id, NodeOutput output) throws InterruptedException {
         Await.await(
-                ChaosContext.RECOVERY_TIME_MAX,
+                ChaosEnvironment.RECOVERY_TIME_MAX,
                 () -> output.hasLine("node " + id + " has rejoined") ? Boolean.TRUE : null,
                 () -> "node " + id + " to have rejoined. " + cluster.describe());
     }
 
     private String killAndCorrupt(int id, Corruption corruption) throws IOException, InterruptedException {
         cluster.kill(id);
-        cluster.awaitCommittedWithout(id, ChaosContext.RECOVERY_TIME_MAX);
+        cluster.awaitCommittedWithout(id, ChaosEnvironment.RECOVERY_TIME_MAX);
         return "node " + id + ", " + corruption.on(corrupter(id));
     }
 
     /** Waits until the node has caught up (true), or has been refused because it lost entries (false). */
     private boolean awaitCaughtUpOrRefused(int id, NodeOutput output) throws InterruptedException {
-        Await.await(ChaosContext.RECOVERY_TIME_MAX, () -> committed(id), cluster::describe);
-        int leader = cluster.awaitLeader(ChaosContext.RECOVERY_TIME_MAX).id();
-        long target = Await.await(ChaosContext.RECOVERY_TIME_MAX, () -> committed(leader), cluster::describe);
+        Await.await(ChaosEnvironment.RECOVERY_TIME_MAX, () -> committed(id), cluster::describe);
+        int leader = cluster.awaitLeader(ChaosEnvironment.RECOVERY_TIME_MAX).id();
+        long target = Await.await(ChaosEnvironment.RECOVERY_TIME_MAX, () -> committed(leader), cluster::describe);
         return Await.await(
-                ChaosContext.RECOVERY_TIME_MAX,
+                ChaosEnvironment.RECOVERY_TIME_MAX,
                 () -> output.hasLine("node " + id + " has lost entries that it had acknowledged")
                         ? Boolean.FALSE
                         : hasCommitted(id, target) ? Boolean.TRUE : null,
@@ -152,7 +152,7 @@ final class FileFaults {
         int id = awaitFile(FileCorrupter.Target.ROLLED);
         FileCorrupter.Flip flip = corrupter(id).flip(FileCorrupter.Target.ROLLED);
         Await.await(
-                ChaosContext.RECOVERY_TIME_MAX,
+                ChaosEnvironment.RECOVERY_TIME_MAX,
                 () -> isRepaired(flip) ? Boolean.TRUE : null,
                 () -> "node " + id + " to repair " + flip);
         return "node " + id + ", " + flip;
@@ -161,7 +161,7 @@ final class FileFaults {
     /** Waits until a node has a file of this kind, and returns that node. */
     private int awaitFile(FileCorrupter.Target target) throws InterruptedException {
         return Await.await(
-                ChaosContext.RECOVERY_TIME_MAX,
+                ChaosEnvironment.RECOVERY_TIME_MAX,
                 () -> context.others(-1).stream()
                         .filter(id -> has(id, target))
                         .findFirst()

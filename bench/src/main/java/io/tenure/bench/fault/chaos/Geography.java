@@ -33,14 +33,14 @@ final class Geography {
     }
 
     synchronized void place(int id, String region) {
-        regionsByNode.forEach((other, itsRegion) -> link(id, region, ChaosContext.place(other), itsRegion));
+        regionsByNode.forEach((other, itsRegion) -> link(id, region, ChaosEnvironment.place(other), itsRegion));
         matrix.regions().forEach(ofClients -> link(id, region, clients(ofClients), ofClients));
         regionsByNode.put(id, region);
     }
 
     private void link(int id, String region, String otherPlace, String otherRegion) {
-        net.setUsual(ChaosContext.place(id), otherPlace, matrix.way(region, otherRegion));
-        net.setUsual(otherPlace, ChaosContext.place(id), matrix.way(otherRegion, region));
+        net.setUsual(ChaosEnvironment.place(id), otherPlace, matrix.way(region, otherRegion));
+        net.setUsual(otherPlace, ChaosEnvironment.place(id), matrix.way(otherRegion, region));
     }
 
     /** The address at which the clients of a region reach a node. */
@@ -48,7 +48,7 @@ final class Geography {
         return "127.0.0.1:"
                 + clientRelayPorts.computeIfAbsent(new Route(region, id), route -> {
                     try {
-                        return net.open(clients(region), ChaosContext.place(id), clientPort);
+                        return net.open(clients(region), ChaosEnvironment.place(id), clientPort);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }

@@ -14,9 +14,9 @@ final class LinkFaults {
     private static final int BYTES_PER_SECOND_MIN = 300_000;
     private static final int BYTES_PER_SECOND_MORE_MAX = 3_000_000;
 
-    private final ChaosContext context;
+    private final ChaosEnvironment context;
 
-    LinkFaults(ChaosContext context) {
+    LinkFaults(ChaosEnvironment context) {
         this.context = context;
     }
 
@@ -53,7 +53,7 @@ final class LinkFaults {
         Leader leader = context.leader();
         try (PinnedReader reader = context.pinReaderTo(leader.id())) {
             Cut cut = isolate(leader.id());
-            context.cluster().awaitLeader(ChaosContext.RECOVERY_TIME_MAX, leader.term());
+            context.cluster().awaitLeader(ChaosEnvironment.RECOVERY_TIME_MAX, leader.term());
             context.waitFaultDuration();
             context.net().heal();
             reader.finish();
@@ -93,7 +93,7 @@ final class LinkFaults {
     void slowDown() {
         for (int from : context.cluster().ids()) {
             for (int to : context.others(from)) {
-                context.net().set(ChaosContext.place(from), ChaosContext.place(to), slow());
+                context.net().set(ChaosEnvironment.place(from), ChaosEnvironment.place(to), slow());
             }
         }
     }
@@ -111,6 +111,6 @@ final class LinkFaults {
     }
 
     private void cut(int from, int to, Cut cut) {
-        context.net().set(ChaosContext.place(from), ChaosContext.place(to), LinkConditions.FREE.with(cut));
+        context.net().set(ChaosEnvironment.place(from), ChaosEnvironment.place(to), LinkConditions.FREE.with(cut));
     }
 }

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 final class MemberFaults {
     private static final String CONNECTED = "connected to node ";
 
-    private final ChaosContext context;
+    private final ChaosEnvironment context;
     private final ProcessCluster cluster;
     private final ProcessFaults processes;
     private final LinkFaults links;
@@ -31,7 +31,7 @@ final class MemberFaults {
      */
     private final Map<Integer, NodeOutput> outputsBehindRelay = new TreeMap<>();
 
-    MemberFaults(ChaosContext context, ProcessFaults processes, LinkFaults links) {
+    MemberFaults(ChaosEnvironment context, ProcessFaults processes, LinkFaults links) {
         this.context = context;
         this.cluster = context.cluster();
         this.processes = processes;
@@ -66,8 +66,8 @@ final class MemberFaults {
     void addLearner() throws IOException, InterruptedException {
         int added = context.machines().addLearner();
         cluster.start(added);
-        cluster.awaitMembers(cluster.ids(), context.machines().learners(), ChaosContext.RECOVERY_TIME_MAX);
-        cluster.awaitCaughtUp(added, ChaosContext.RECOVERY_TIME_MAX);
+        cluster.awaitMembers(cluster.ids(), context.machines().learners(), ChaosEnvironment.RECOVERY_TIME_MAX);
+        cluster.awaitCaughtUp(added, ChaosEnvironment.RECOVERY_TIME_MAX);
         moveBehindRelay(added);
     }
 
@@ -122,7 +122,7 @@ final class MemberFaults {
         links.slowDown();
         cluster.start(added);
         Await.await(
-                ChaosContext.RECOVERY_TIME_MAX,
+                ChaosEnvironment.RECOVERY_TIME_MAX,
                 () -> cluster.report(added)
                         .filter(status -> status.getMembersCount() > 0)
                         .orElse(null),
@@ -134,7 +134,7 @@ final class MemberFaults {
         cluster.awaitMembers(
                 cluster.ids().stream().filter(id -> id != old).toList(),
                 context.machines().learners(),
-                ChaosContext.RECOVERY_TIME_MAX);
+                ChaosEnvironment.RECOVERY_TIME_MAX);
         cluster.retire(old);
         moveBehindRelay(added);
         return "node " + old + " by node " + added + "; " + broken;
@@ -163,7 +163,7 @@ final class MemberFaults {
      */
     void useRelays() throws IOException {
         try (TenureClient client = TenureClient.connect(
-                ClientOptions.of(cluster.addresses()).withTimeout(ChaosContext.RECOVERY_TIME_MAX))) {
+                ClientOptions.of(cluster.addresses()).withTimeout(ChaosEnvironment.RECOVERY_TIME_MAX))) {
             for (Member member : client.members()) {
                 client.changeMembers(MemberChange.update(member.id())
                         .withPeerAddress(context.machines().relayAddress(member.id()))

@@ -9,10 +9,10 @@ import java.util.List;
 /** Kills, pauses and restarts node processes. */
 final class ProcessFaults {
 
-    private final ChaosContext context;
+    private final ChaosEnvironment context;
     private final ProcessCluster cluster;
 
-    ProcessFaults(ChaosContext context) {
+    ProcessFaults(ChaosEnvironment context) {
         this.context = context;
         this.cluster = context.cluster();
     }
@@ -20,7 +20,7 @@ final class ProcessFaults {
     String killLeader() throws IOException, InterruptedException {
         Leader leader = context.leader();
         cluster.kill(leader.id());
-        cluster.awaitLeader(ChaosContext.RECOVERY_TIME_MAX, leader.term());
+        cluster.awaitLeader(ChaosEnvironment.RECOVERY_TIME_MAX, leader.term());
         context.waitFaultDuration();
         cluster.start(leader.id());
         return "node " + leader.id() + ", leader of term " + leader.term();
@@ -95,7 +95,7 @@ final class ProcessFaults {
     String restartRolling() throws IOException, InterruptedException {
         for (int id : cluster.ids()) {
             restarted(id);
-            cluster.awaitCaughtUp(id, ChaosContext.RECOVERY_TIME_MAX);
+            cluster.awaitCaughtUp(id, ChaosEnvironment.RECOVERY_TIME_MAX);
         }
         return "nodes " + cluster.ids();
     }

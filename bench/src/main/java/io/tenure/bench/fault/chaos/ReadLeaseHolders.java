@@ -45,7 +45,7 @@ final class ReadLeaseHolders implements AutoCloseable {
     private static final String METRIC = "tenure_read_lease_reads_total";
     private static final Pattern SERVED = Pattern.compile("^" + METRIC + " (\\S+)$", Pattern.MULTILINE);
 
-    private final ChaosContext context;
+    private final ChaosEnvironment context;
     private final ProcessCluster cluster;
     private final Map<Reading, Thread> readers = new HashMap<>();
     private final Set<Integer> switchedOn = new HashSet<>();
@@ -54,7 +54,7 @@ final class ReadLeaseHolders implements AutoCloseable {
 
     private record Reading(int node, String keyPrefix, int keys) {}
 
-    ReadLeaseHolders(ChaosContext context) {
+    ReadLeaseHolders(ChaosEnvironment context) {
         this.context = context;
         this.cluster = context.cluster();
     }
@@ -69,7 +69,7 @@ final class ReadLeaseHolders implements AutoCloseable {
         ReadLeases.awaitGranted(cluster);
     }
 
-    static void switchOn(ChaosContext context, int id) {
+    static void switchOn(ChaosEnvironment context, int id) {
         if (context.machines().setup().prefixLeases()) {
             ReadLeases.setPrefixes(context.cluster(), List.of(id), QUIET_PREFIXES.get(id % QUIET_PREFIXES.size()));
         } else {
@@ -124,7 +124,7 @@ final class ReadLeaseHolders implements AutoCloseable {
     void count() throws InterruptedException {
         for (int id : cluster.ids()) {
             long served = Await.await(
-                    ChaosContext.RECOVERY_TIME_MAX,
+                    ChaosEnvironment.RECOVERY_TIME_MAX,
                     () -> servedBy(id),
                     () -> METRIC + " of node " + id + ". " + cluster.describe());
             servedByPid.put(cluster.pid(id), served);
@@ -137,7 +137,7 @@ final class ReadLeaseHolders implements AutoCloseable {
                             "http://127.0.0.1:" + context.machines().httpPort(id) + "/metrics")
                     .toURL()
                     .openConnection();
-            connection.setReadTimeout((int) ChaosContext.RECOVERY_TIME_MAX.toMillis());
+            connection.setReadTimeout((int) ChaosEnvironment.RECOVERY_TIME_MAX.toMillis());
             try (InputStream body = connection.getInputStream()) {
                 Matcher served = SERVED.matcher(new String(body.readAllBytes(), StandardCharsets.UTF_8));
                 return served.find() ? (long) Double.parseDouble(served.group(1)) : null;

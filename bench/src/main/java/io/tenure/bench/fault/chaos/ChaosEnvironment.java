@@ -21,7 +21,7 @@ import java.util.Random;
  * @param machines the disks and relays of the nodes
  * @param lease the duration of a leader lease
  */
-record ChaosContext(
+record ChaosEnvironment(
         ProcessCluster cluster,
         LogArchive archive,
         RelayNet net,
