@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * A request to a replicated map as bytes: what is asked for, the length of the key in two bytes, the key, the value.
- * For systems that replicate bytes and leave it to us what they mean.
+ * A request to a replicated map, for systems that replicate opaque bytes. The encoding is the operation, the key's
+ * length in two bytes, the key and the value.
  *
  * @param value empty in a GET
  */
@@ -16,12 +16,10 @@ public record KeyValue(boolean isSet, String key, String value) {
     private static final byte ABSENT = 0;
     private static final byte PRESENT = 1;
 
-    /** A write. */
     public static byte[] set(String key, String value) {
         return encode(SET, key, value);
     }
 
-    /** A read. */
     public static byte[] get(String key) {
         return encode(GET, key, "");
     }
@@ -47,7 +45,7 @@ public record KeyValue(boolean isSet, String key, String value) {
         return new KeyValue(isSet, new String(key, StandardCharsets.UTF_8), new String(value, StandardCharsets.UTF_8));
     }
 
-    /** Does what was asked for, and makes the answer: of a write empty, of a read see {@link #value(byte[])}. */
+    /** Executes the request and returns a response for {@link #value(byte[])}. */
     public byte[] applyTo(Map<String, String> map) {
         if (isSet) {
             map.put(key, value);
@@ -61,7 +59,7 @@ public record KeyValue(boolean isSet, String key, String value) {
         return ByteBuffer.allocate(1 + bytes.length).put(PRESENT).put(bytes).array();
     }
 
-    /** The value in an answer; null if there was none. */
+    /** Returns the value in a response, or null if it has none. */
     public static String value(byte[] answer) {
         return answer.length == 0 || answer[0] == ABSENT
                 ? null

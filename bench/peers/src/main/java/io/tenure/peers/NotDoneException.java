@@ -6,7 +6,6 @@ import java.io.IOException;
 public final class NotDoneException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** Says why. */
     public NotDoneException(String message) {
         super(message);
     }

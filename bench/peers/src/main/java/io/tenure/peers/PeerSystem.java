@@ -10,44 +10,44 @@ public interface PeerSystem {
     /** Enough for most systems to restart a node and have it catch up. */
     int RESTART_SECONDS = 6;
 
-    /** As people write it. */
+    /** Returns the display name. */
     String title();
 
-    /** Its version, and that of its client if that has another. */
+    /** Returns the server's version, and the client's if it differs. */
     String version();
 
-    /** What was chosen for it, a phrase each. */
+    /** Returns one phrase for each chosen setting. */
     List<String> settings();
 
-    /** What to keep in mind when reading its figures, a sentence each. */
+    /** Returns one sentence for each limitation of the results. */
     List<String> caveats();
 
-    /** Why it can't be run on this machine, if it can't. */
+    /** Returns why the system cannot run on this machine, or empty if it can. */
     default Optional<String> unavailable() {
         return Optional.empty();
     }
 
-    /** JVM options of its nodes and its client in addition to those that all have. */
+    /** Returns additional JVM options for the system's nodes and client. */
     default List<String> jvmOptions() {
         return List.of();
     }
 
-    /** How long a node that was killed and is started again takes to take part, in seconds. */
+    /** Returns how long a restarted node needs to catch up. */
     default int restartSeconds() {
         return RESTART_SECONDS;
     }
 
-    /** Folders besides that of the layout which its nodes and its client make. */
+    /** Returns the directories that the nodes and the client create outside the layout's directory. */
     default List<Path> foldersElsewhere(Layout layout) {
         return List.of();
     }
 
-    /** The command of a node that is no program of ours; empty if {@link #runNode} is to be called. */
+    /** Returns the command that starts a node as an external program, or empty if {@link #runNode} runs it. */
     default Optional<List<String>> foreignCommand(Layout layout, int id) {
         return Optional.empty();
     }
 
-    /** Runs a node in this JVM, until it is ended from outside. */
+    /** Runs a node in this JVM until the process is killed. */
     void runNode(Layout layout, int id) throws Exception;
 
     /** Makes a client. */

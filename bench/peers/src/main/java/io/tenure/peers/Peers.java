@@ -24,9 +24,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The program that {@code bench.jar compare} starts for systems that are not Tenure. {@code plan NAME FOLDER PORTS
- * JVM-OPTION...} tells in one line of JSON how its nodes and its client are started; {@code node NAME FOLDER PORTS ID} is
- * a node, {@code drive NAME FOLDER PORTS} a client that takes orders on standard input. PORTS are separated by commas.
+ * Runs the systems other than Tenure for {@code bench.jar compare}. {@code plan NAME FOLDER PORTS JVM-OPTION...} prints
+ * the commands of the nodes and the client as JSON. {@code node NAME FOLDER PORTS ID} runs a node. {@code drive NAME
+ * FOLDER PORTS} runs a client that reads commands from standard input. PORTS is a comma-separated list.
  */
 public final class Peers {
     private static final Map<String, Supplier<PeerSystem>> ALL = new LinkedHashMap<>();
@@ -43,11 +43,7 @@ public final class Peers {
 
     private Peers() {}
 
-    /**
-     * Does what the arguments say. Exit code 1 if that can't be done.
-     *
-     * @param args see the class
-     */
+    /** Runs one command, and exits with code 1 if it fails. */
     public static void main(String[] args) {
         try {
             run(args);
@@ -56,7 +52,7 @@ public final class Peers {
             System.err.println(e.getMessage());
             System.exit(1);
         } catch (Exception e) {
-            e.printStackTrace(); // A node's or a client's last words; whoever started it reads them.
+            e.printStackTrace(); // The parent process includes this output in its report.
             System.exit(1);
         }
     }
@@ -80,7 +76,6 @@ public final class Peers {
         }
     }
 
-    /** The system of that name. */
     static PeerSystem find(String name) {
         Supplier<PeerSystem> peer = ALL.get(name);
         if (peer == null) {
@@ -91,7 +86,7 @@ public final class Peers {
 
     private static void drive(PeerSystem peer, Layout layout) throws Exception {
         PrintStream answers = System.out;
-        System.setOut(System.err); // Libraries that print must not be taken for answers.
+        System.setOut(System.err); // Output from libraries must not mix with the driver's responses.
         try (Contender contender = peer.connect(layout);
                 BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             new Driver(contender, orders, answers).serve();

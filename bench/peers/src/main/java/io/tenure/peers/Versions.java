@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/** Which versions of the libraries this was built with: the build writes them into a file beside this class. */
+/** The versions of the compared libraries, which the build writes to a resource file. */
 public final class Versions {
     private static final Properties ALL = new Properties();
 
@@ -19,7 +19,7 @@ public final class Versions {
 
     private Versions() {}
 
-    /** The version of a library, named as in the build. */
+    /** Returns the version of a library, named as in the build. */
     public static String of(String name) {
         return ALL.getProperty(name);
     }

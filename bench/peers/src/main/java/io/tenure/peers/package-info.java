@@ -1,2 +1,2 @@
-/** Other systems, as they are run and asked when Tenure is measured beside them. Nothing of the product knows this package. */
+/** Runs the systems that Tenure is compared with. The product does not depend on this package. */
 package io.tenure.peers;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three processes of each system that is written in Java, and a client: what is written is read. */
+/** Starts three nodes and a client of each Java system, and checks that writes and reads succeed. */
 final class PeersIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 

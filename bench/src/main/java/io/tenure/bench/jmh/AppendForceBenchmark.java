@@ -17,18 +17,17 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * A stage of a commit: the journal appends one entry to {@code logs.txt} and {@code logs.idx}, and forces {@code logs.txt}. The
- * thread of the log stage and its inbox are not in it. Each iteration has a log of its own.
+ * Measures how long the journal takes to append one entry and fsync it, without the log thread and its queue. Each
+ * iteration uses a new log.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.SampleTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class AppendForceBenchmark extends Forked {
-    /** Where the log is. */
+    /** The directory in which the log is created. */
     @Param(ScratchFolder.DEFAULT)
     public String folder;
 
-    /** Bytes of a value. */
     @Param("100")
     public int valueBytes;
 
@@ -36,18 +35,15 @@ public class AppendForceBenchmark extends Forked {
     private LogOnDisk log;
     private List<Entry> entry;
 
-    /** How often the disk was asked to force, beside the appends that asked for it. */
+    /** Reports the number of fsyncs next to the number of appends. */
     @State(Scope.Thread)
     @AuxCounters(AuxCounters.Type.EVENTS)
     public static class Counts {
-        /** Entries appended. */
         public long appends;
 
-        /** Files forced. */
         public long forces;
     }
 
-    /** Begins a log. */
     @Setup(Level.Iteration)
     public void setUp() throws IOException {
         scratch = new ScratchFolder(folder);
@@ -55,14 +51,13 @@ public class AppendForceBenchmark extends Forked {
         entry = Writes.batch(1, valueBytes, 1);
     }
 
-    /** Removes the log. */
     @TearDown(Level.Iteration)
     public void tearDown() throws IOException {
         log.close();
         scratch.close();
     }
 
-    /** One entry, durable. */
+    /** Appends one entry and syncs it. */
     @Benchmark
     public void oneEntry(Counts counts) {
         long before = log.forces();

@@ -21,25 +21,27 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * A stage of a commit: the applier takes a batch of committed entries out of its inbox, parses their lines, sets the keys in a map
- * that holds all of them already, and answers each ticket. The score is for the whole batch. {@code dump.txt} is not in it.
+ * Measures how long the applier takes to parse a batch of committed entries, overwrite their keys and respond. The
+ * score is for the whole batch, and excludes {@code dump.txt}.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class ApplyBenchmark extends Forked {
-    /** Keys come in another order than the one in which they were first set, or what lies side by side would be met so. */
+    /**
+     * Keys are overwritten in a different order than they were inserted, to avoid unrealistically sequential memory
+     * access.
+     */
     private static final long STRIDE = 7_368_787;
 
-    /** Entries that the core commits in a turn. */
+    /** The number of entries that are committed together. */
     @Param({"1", "64"})
     public int batch;
 
-    /** Keys that there are; the more, the fewer of them lie in the caches. */
+    /** The number of keys in the store. More keys cause more CPU cache misses. */
     @Param({"10000", "100000", "1000000"})
     public int keys;
 
-    /** Bytes of a value. */
     @Param("100")
     public int valueBytes;
 
@@ -53,7 +55,7 @@ public class ApplyBenchmark extends Forked {
     private int turn;
     private long nextIndex = 1;
 
-    /** Makes the batches of all keys. */
+    /** Prepares batches that cover all keys, and fills the store. */
     @Setup
     public void setUp() {
         for (int first = 0; first < keys; first += batch) {
@@ -70,7 +72,7 @@ public class ApplyBenchmark extends Forked {
         }
     }
 
-    /** One batch; returns how many answers there were. */
+    /** Applies one batch and returns the number of responses. */
     @Benchmark
     public int batchToAnswers() {
         List<Entry> entries = turns.get(turn);

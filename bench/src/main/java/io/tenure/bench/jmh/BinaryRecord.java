@@ -33,12 +33,11 @@ final class BinaryRecord {
     private ByteBuffer source;
     private int start;
 
-    /** Bytes of a record. */
     static int length(int keyLength, int valueLength) {
         return HEADER + keyLength + valueLength;
     }
 
-    /** Appends a write whose key and value stand in {@code request}; returns the checksum. */
+    /** Appends a write whose key and value are in {@code request}, and returns the checksum. */
     int append(
             ByteBuffer target,
             int previousChecksum,
@@ -63,7 +62,7 @@ final class BinaryRecord {
         return checksum;
     }
 
-    /** Reads the next record and verifies it; returns its checksum. Answers are about it until the next one is read. */
+    /** Reads and verifies the next record, and returns its checksum. The getters then refer to this record. */
     int read(ByteBuffer records, int previousChecksum) {
         source = records;
         start = records.position();
@@ -84,12 +83,10 @@ final class BinaryRecord {
         return source.getLong(start + KEY_HASH);
     }
 
-    /** The key. */
     String key() {
         return text(start + HEADER, source.getInt(start + KEY_LENGTH));
     }
 
-    /** The value. */
     String value() {
         int keyLength = source.getInt(start + KEY_LENGTH);
         int length = source.getInt(start + Integer.BYTES);

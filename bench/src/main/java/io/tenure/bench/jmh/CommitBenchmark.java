@@ -21,8 +21,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * A commit as a client sees it: three whole nodes and the SDK in this JVM, over the loopback address, each node's log forced to the
- * same real disk.
+ * Measures a commit from the client's side. Three nodes and the SDK run in this JVM, connect over loopback, and sync to
+ * the same disk.
  */
 @State(Scope.Benchmark)
 public class CommitBenchmark extends Forked {
@@ -33,11 +33,10 @@ public class CommitBenchmark extends Forked {
     @Param(ScratchFolder.DEFAULT)
     public String folder;
 
-    /** As in the settings of a node. */
+    /** The nodes' {@code threading} setting. */
     @Param("shared")
     public String threading;
 
-    /** Bytes of a value. */
     @Param("100")
     public int valueBytes;
 
@@ -49,7 +48,7 @@ public class CommitBenchmark extends Forked {
     private NodesInProcess nodes;
     private TenureClient client;
 
-    /** Starts the nodes; done when one leads and has committed. */
+    /** Starts the nodes and waits for the first committed write. */
     @Setup
     public void setUp() throws IOException {
         value = Writes.value(valueBytes);
@@ -60,7 +59,7 @@ public class CommitBenchmark extends Forked {
         client.set(keys.get(0), value);
     }
 
-    /** Lets what is under way end, before the time of another iteration begins. */
+    /** Waits for the writes in flight, so that they do not affect the next iteration. */
     @TearDown(Level.Iteration)
     public void finish() throws InterruptedException {
         places.acquire(OUTSTANDING);

@@ -5,7 +5,7 @@ import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.disk.ForwardingDisk;
 import java.io.IOException;
 
-/** The machine's disk; counts how often a file was forced. Confined to one thread. */
+/** A real disk that counts fsyncs. Not thread-safe. */
 final class CountingDisk extends ForwardingDisk {
     private long forces;
 
@@ -13,7 +13,6 @@ final class CountingDisk extends ForwardingDisk {
         super(new FileDisk());
     }
 
-    /** Forces of files so far. */
     long forces() {
         return forces;
     }
@@ -23,7 +22,6 @@ final class CountingDisk extends ForwardingDisk {
         return new CountingFile(super.open(path));
     }
 
-    /** A file whose forces count. */
     private final class CountingFile extends ForwardingFile {
         CountingFile(DiskFile file) {
             super(file);

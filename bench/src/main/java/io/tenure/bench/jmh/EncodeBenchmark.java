@@ -17,18 +17,17 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * A stage of a commit: requests, as they lie in the client ring's memory outside the heap, become the entries of one turn. The
- * score is for the whole batch. The session table and the core are not in it.
+ * Measures how long it takes to encode off-heap requests as log entries. The score is for the whole batch, and excludes
+ * the session table and the Raft core.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class EncodeBenchmark extends Forked {
-    /** Requests of a turn. */
+    /** The number of requests that are encoded together. */
     @Param({"1", "64"})
     public int batch;
 
-    /** Bytes of a value. */
     @Param("100")
     public int valueBytes;
 
@@ -36,7 +35,7 @@ public class EncodeBenchmark extends Forked {
     private UnsafeBuffer key;
     private UnsafeBuffer value;
 
-    /** Puts a request into memory like the ring's. */
+    /** Stores a request off-heap, as the client ring buffer does. */
     @Setup
     public void setUp() {
         key = outsideTheHeap(Writes.key(1));
@@ -49,7 +48,7 @@ public class EncodeBenchmark extends Forked {
         return buffer;
     }
 
-    /** One batch. */
+    /** Encodes one batch. */
     @Benchmark
     public List<Entry> requestsToEntries() {
         encoder.begin();

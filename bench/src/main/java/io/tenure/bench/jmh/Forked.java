@@ -5,9 +5,8 @@ import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What all benchmarks share: how long they run, unless told otherwise on the command line, and in what kind of JVM: that of a node
- * (serial collector), with room for several of them. What Agrona and Chronicle reach into stands in the jar's manifest, too,
- * but the JVMs that JMH forks are not started from it.
+ * The default iterations and JVM options of all benchmarks. The module options for Agrona and Chronicle repeat the
+ * jar's manifest, which does not apply to the JVMs that JMH forks.
  */
 @Fork(
         value = 1,

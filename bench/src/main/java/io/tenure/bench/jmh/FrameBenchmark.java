@@ -24,7 +24,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** Messages to frames, in buffers outside the heap as a socket takes them, and back, with all checks; no socket. */
+/** Measures the encoding of messages into off-heap frames, and their decoding and validation, without a socket. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -33,7 +33,6 @@ public class FrameBenchmark extends Forked {
     private static final int BATCH = 64;
     private static final int CLIENT_BYTES_MAX = Limits.clientFrameBytesMax(Limits.VALUE_BYTES_MAX_DEFAULT);
 
-    /** Bytes of a value. */
     @Param("100")
     public int valueBytes;
 
@@ -45,7 +44,7 @@ public class FrameBenchmark extends Forked {
     private ByteBuf setFrame;
     private ByteBuf appendFrame;
 
-    /** Makes one frame of each. */
+    /** Encodes the frames that the decoding benchmarks read. */
     @Setup
     public void setUp() {
         key = ByteString.copyFromUtf8(Writes.key(1));
@@ -56,32 +55,31 @@ public class FrameBenchmark extends Forked {
         appendFrame = encodedAppend();
     }
 
-    /** Releases the frames. */
     @TearDown
     public void tearDown() {
         setFrame.release();
         appendFrame.release();
     }
 
-    /** A SET, as the SDK sends it, from its key and value. */
+    /** Encodes a SET as the SDK does. */
     @Benchmark
     public boolean encodeSet() {
         return encodedSet().release();
     }
 
-    /** A SET, as a node reads it. */
+    /** Decodes a SET as a node does. */
     @Benchmark
     public ClientRequest decodeSet() {
         return Frames.decode(setFrame.readerIndex(0), ClientRequest.parser(), CLIENT_BYTES_MAX);
     }
 
-    /** An AppendEntry of 64 entries, from the core's message. */
+    /** Encodes an AppendEntry with 64 entries. */
     @Benchmark
     public boolean encodeAppendEntry() {
         return encodedAppend().release();
     }
 
-    /** An AppendEntry of 64 entries, to a message that the core may have. */
+    /** Decodes and validates an AppendEntry with 64 entries. */
     @Benchmark
     public PeerMessage decodeAppendEntry() throws MalformedFrameException {
         return codec.decode(

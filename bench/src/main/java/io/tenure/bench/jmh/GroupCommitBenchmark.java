@@ -17,22 +17,21 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Group commit: the journal appends a group of entries and forces once. The score is in groups; {@code entries} and {@code forces}
- * tell the same in those. Each iteration has a log of its own.
+ * Measures group commit, in which the journal appends several entries and syncs once. The score counts groups. Each
+ * iteration uses a new log.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
 public class GroupCommitBenchmark extends Forked {
-    /** Where the log is. */
+    /** The directory in which the log is created. */
     @Param(ScratchFolder.DEFAULT)
     public String folder;
 
-    /** Entries of a group. */
+    /** The number of entries per fsync. */
     @Param({"1", "8", "64", "512"})
     public int batch;
 
-    /** Bytes of a value. */
     @Param("100")
     public int valueBytes;
 
@@ -40,18 +39,15 @@ public class GroupCommitBenchmark extends Forked {
     private LogOnDisk log;
     private List<Entry> entries;
 
-    /** The same throughput in other units. */
+    /** Reports the throughput in entries and in fsyncs. */
     @State(Scope.Thread)
     @AuxCounters(AuxCounters.Type.OPERATIONS)
     public static class Counts {
-        /** Entries appended. */
         public long entries;
 
-        /** Files forced. */
         public long forces;
     }
 
-    /** Begins a log. */
     @Setup(Level.Iteration)
     public void setUp() throws IOException {
         scratch = new ScratchFolder(folder);
@@ -59,14 +55,13 @@ public class GroupCommitBenchmark extends Forked {
         entries = Writes.batch(batch, valueBytes, 1);
     }
 
-    /** Removes the log. */
     @TearDown(Level.Iteration)
     public void tearDown() throws IOException {
         log.close();
         scratch.close();
     }
 
-    /** One group, durable. */
+    /** Appends one group and syncs it. */
     @Benchmark
     public void group(Counts counts) {
         long before = log.forces();

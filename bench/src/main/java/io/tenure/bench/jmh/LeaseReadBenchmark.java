@@ -46,10 +46,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/**
- * A GET under the lease on the network thread, without socket, frame and {@code dump.txt}: the read itself, and from decoded
- * request to reply.
- */
+/** Measures a lease read on the network thread, without the socket, framing and {@code dump.txt}. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -57,11 +54,10 @@ public class LeaseReadBenchmark extends Forked {
     private static final int REQUESTS_MAX = 1_024;
     private static final int WINDOW = 4_096;
 
-    /** Other keys that are in limbo. */
+    /** The number of unrelated keys that have writes which a new leader does not yet know to be committed. */
     @Param({"0", "1000"})
     public int limbo;
 
-    /** Bytes of a value. */
     @Param("100")
     public int valueBytes;
 
@@ -127,7 +123,7 @@ public class LeaseReadBenchmark extends Forked {
                 .toArray(ClientRequest[]::new);
     }
 
-    /** The steps of the read. */
+    /** Measures only the lease check and the lookup. */
     @Benchmark
     public byte[] read() {
         if (!leaseRead.read(keyBytes[next()])) {
@@ -136,7 +132,7 @@ public class LeaseReadBenchmark extends Forked {
         return leaseRead.keyValue();
     }
 
-    /** From the request to the reply, as the gateway does it. */
+    /** Measures the gateway's whole path from the decoded request to the reply. */
     @Benchmark
     public ClientReply requestToReply() {
         gateway.onRequest(client, requests[next()]);
@@ -152,7 +148,7 @@ public class LeaseReadBenchmark extends Forked {
         return next;
     }
 
-    /** Keeps what was answered last. */
+    /** A connection that keeps the last reply. */
     private static final class Answer implements ClientConnection {
         private ClientReply last;
 

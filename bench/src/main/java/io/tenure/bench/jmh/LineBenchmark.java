@@ -22,10 +22,9 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * What readable logs cost, per entry. {@code encode} and {@code parse} are the line of {@code logs.txt} alone. {@code encodeSealed}
- * and {@code parseSealed} go with its record of {@code logs.idx}, which holds the checksum: all that is written of an entry and
- * verified at a recovery. {@code encodeBinary} and {@code parseBinary} are the baseline for those: the same fields with the same checksum
- * in a binary record, nothing to escape.
+ * Measures the cost per entry of a human-readable log. {@code encode} and {@code parse} cover only the line in {@code
+ * logs.txt}. The {@code Sealed} variants add the checksummed record in {@code logs.idx}. The {@code Binary} variants
+ * are their baseline, with the same fields and checksum in a binary record.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -36,7 +35,6 @@ public class LineBenchmark extends Forked {
     private static final long SESSION = 1;
     private static final String KEY = "user:000001";
 
-    /** Bytes of a value. */
     @Param({"10", "100", "1000"})
     public int valueBytes;
 
@@ -55,7 +53,7 @@ public class LineBenchmark extends Forked {
     private final BinaryRecord binary = new BinaryRecord();
     private ByteBuffer binaryRecords;
 
-    /** Makes one request, and the batch that it becomes. */
+    /** Prepares one request and its encoded batches. */
     @Setup
     public void setUp() {
         String text = escaped ? "two words ".repeat(valueBytes / 10) : "x".repeat(valueBytes);
@@ -68,7 +66,7 @@ public class LineBenchmark extends Forked {
         encodeBinary();
     }
 
-    /** A batch of equal writes into lines. */
+    /** Encodes a batch of identical writes as log lines. */
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public List<Entry> encode() {
@@ -79,7 +77,7 @@ public class LineBenchmark extends Forked {
         return encoder.finish();
     }
 
-    /** The lines of a batch into operations. */
+    /** Parses a batch of log lines. */
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public long parse() {
@@ -128,7 +126,7 @@ public class LineBenchmark extends Forked {
         return hashes;
     }
 
-    /** A batch of equal writes into binary records. */
+    /** Encodes a batch of identical writes as binary records. */
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public ByteBuffer encodeBinary() {
@@ -140,7 +138,7 @@ public class LineBenchmark extends Forked {
         return binaryRecords;
     }
 
-    /** Binary records into operations. */
+    /** Parses a batch of binary records. */
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public long parseBinary() {

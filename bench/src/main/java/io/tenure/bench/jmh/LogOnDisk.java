@@ -10,17 +10,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** A node's journal, written to as the log stage does: one group, one write, one force. Confined to one thread. */
+/** Writes to a journal as a node does, with one write and one fsync per group of entries. Not thread-safe. */
 final class LogOnDisk implements AutoCloseable {
     private final CountingDisk disk = new CountingDisk();
     private final Journal journal;
     private long seq;
 
-    /**
-     * Makes one in a folder of its own.
-     *
-     * @param node whose it is
-     */
+    /** Creates the journal of this node in an empty directory. */
     LogOnDisk(Path folder, DirectoryIdentity node) {
         journal = Journal.open(
                 disk,
@@ -44,12 +40,11 @@ final class LogOnDisk implements AutoCloseable {
         }
     }
 
-    /** Notes that all entries are committed, as at the stop of a node. */
+    /** Records that all entries are committed, as a node does when it shuts down. */
     void noteAllCommitted() {
         journal.recordCommit(journal.lastIndex());
     }
 
-    /** Forces so far. */
     long forces() {
         return disk.forces();
     }

@@ -20,10 +20,10 @@ final class NodesInProcess implements AutoCloseable {
     private final List<Integer> ports;
 
     /**
-     * Chooses ports, and starts nothing yet.
+     * Chooses ports without starting the nodes.
      *
-     * @param folder holds the folders of the nodes
-     * @param threading as in the settings of a node
+     * @param directory the parent of the nodes' data directories
+     * @param threading the nodes' {@code threading} setting
      */
     NodesInProcess(int count, Path folder, String threading) throws IOException {
         ports = FreePorts.find(2 * count);
@@ -38,22 +38,21 @@ final class NodesInProcess implements AutoCloseable {
         }
     }
 
-    /** Who a node is, for its journal. */
+    /** Returns the identity that a node's journal records. */
     static DirectoryIdentity identity(int id) {
         return new DirectoryIdentity(CLUSTER, id);
     }
 
-    /** The folder of a node in {@code folder}. */
+    /** Returns a node's data directory. */
     static Path nodeFolder(Path folder, int id) {
         return folder.resolve("logs_node_" + id);
     }
 
-    /** Starts all; returns when the last one has recovered its folder and listens. */
+    /** Starts all nodes, and returns once they have recovered their data and are listening. */
     void start() {
         settings.forEach(each -> running.add(TenureNode.start(each)));
     }
 
-    /** Where clients connect. */
     String clientAddresses() {
         return IntStream.range(0, settings.size()).mapToObj(this::clientAddress).collect(Collectors.joining(","));
     }
@@ -62,7 +61,7 @@ final class NodesInProcess implements AutoCloseable {
         return "127.0.0.1:" + ports.get(ports.size() / 2 + id);
     }
 
-    /** Stops all that run; they may be started again. */
+    /** Stops the running nodes. They can be started again. */
     @Override
     public void close() {
         running.forEach(TenureNode::close);

@@ -23,8 +23,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Recovery of a log of {@code mebibytes} (MiB of {@code logs.txt}) without a snapshot, as after a stop, with the files in the
- * system's page cache: MiB a second are {@code mebibytes} by the score.
+ * Measures the recovery of a log without a snapshot, after a clean shutdown and with the files in the page cache.
+ * Divide {@code mebibytes} by the score to get MiB per second.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
@@ -34,7 +34,7 @@ import org.openjdk.jmh.annotations.Warmup;
 public class RecoveryBenchmark extends Forked {
     private static final int BATCH = 4_096;
 
-    /** Where the log is. */
+    /** The directory in which the log is created. */
     @Param(ScratchFolder.DEFAULT)
     public String folder;
 
@@ -42,7 +42,6 @@ public class RecoveryBenchmark extends Forked {
     @Param("64")
     public int mebibytes;
 
-    /** Bytes of a value. */
     @Param("100")
     public int valueBytes;
 
@@ -51,7 +50,6 @@ public class RecoveryBenchmark extends Forked {
     private NodesInProcess node;
     private Journal journal;
 
-    /** Writes the log. */
     @Setup
     public void setUp() throws IOException {
         scratch = new ScratchFolder(folder);
@@ -68,7 +66,7 @@ public class RecoveryBenchmark extends Forked {
         }
     }
 
-    /** Ends what was started. */
+    /** Closes the node or journal that the invocation opened. */
     @TearDown(Level.Invocation)
     public void stop() {
         node.close();
@@ -78,13 +76,12 @@ public class RecoveryBenchmark extends Forked {
         }
     }
 
-    /** Removes the log. */
     @TearDown
     public void tearDown() throws IOException {
         scratch.close();
     }
 
-    /** The journal alone: reads and verifies every entry, and gives it to somebody who does nothing with it. */
+    /** Measures only the journal, which reads and verifies every entry. */
     @Benchmark
     public long journal() {
         journal = Journal.open(
@@ -97,7 +94,7 @@ public class RecoveryBenchmark extends Forked {
         return journal.lastIndex();
     }
 
-    /** The start of a node, until it listens: the same, with session table and map rebuilt. */
+    /** Measures a whole node start, which also rebuilds the session table and the store. */
     @Benchmark
     public void nodeStart() {
         node.start();

@@ -37,9 +37,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * A stage of a commit: an AppendEntry to a peer and its reply, one at a time, over the links of a node and the loopback address: encoded,
- * framed, sent, read by the other event loop, decoded and checked, put into an inbox, answered from a turn of that loop; then the
- * same for the reply. All turns are on the two event loops, as with {@code threading: shared}. Neither core nor disk is in it.
+ * Measures the round trip of an AppendEntry and its reply over real peer links on loopback, including encoding,
+ * validation and queues. All work runs on two event loops, as with {@code threading: shared}. The Raft core and the
+ * disk are excluded.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -51,11 +51,10 @@ public class ReplicateBenchmark extends Forked {
     private static final EntryId PREV = new EntryId(1_000, Writes.TERM);
     private static final Duration CONNECT_PATIENCE = Duration.ofSeconds(10);
 
-    /** Entries of a message. */
+    /** The number of entries per message. */
     @Param({"1", "64"})
     public int batch;
 
-    /** Bytes of a value. */
     @Param("100")
     public int valueBytes;
 
@@ -66,7 +65,7 @@ public class ReplicateBenchmark extends Forked {
     private Side leader;
     private Side follower;
 
-    /** Connects two nodes, as far as they are links. */
+    /** Connects the network layers of two nodes. */
     @Setup
     public void setUp() throws BindException, InterruptedException {
         request = new Message.AppendEntry(
@@ -87,7 +86,6 @@ public class ReplicateBenchmark extends Forked {
                 () -> "connected");
     }
 
-    /** Closes all. */
     @TearDown
     public void tearDown() {
         leader.close();
@@ -112,7 +110,7 @@ public class ReplicateBenchmark extends Forked {
         }
     }
 
-    /** What one node has of network: its loop, its server, its links, and a stage in the place of its raft agent. */
+    /** The network layer of one node, with a callback in place of the Raft agent. */
     private final class Side implements Stage {
         private final Network network =
                 Network.open(task -> new Thread(task, "benchmark-network"), System::nanoTime, Runnable::run);

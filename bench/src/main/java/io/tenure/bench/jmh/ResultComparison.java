@@ -16,8 +16,8 @@ public final class ResultComparison {
     private ResultComparison() {}
 
     /**
-     * The table: a line for each benchmark of either file, three for one that samples (mean, p50, p99). A ratio in bold is a change
-     * beyond the errors of both scores.
+     * Returns a table with a row for each benchmark, or three (mean, p50, p99) in sample mode. A bold ratio marks a
+     * change that exceeds the error margins of both scores.
      *
      * @throws IOException if a file can't be read or holds no results, or if they have nothing in common; the message says which
      */
@@ -100,7 +100,7 @@ public final class ResultComparison {
                 : plain(figure.allocatedBytes().getAsDouble());
     }
 
-    /** Three digits that count, or all before the point. */
+    /** Formats a value with about three significant digits, keeping all digits before the decimal point. */
     private static String plain(double value) {
         double size = Math.abs(value);
         String format = size >= 100 ? "%,.0f" : size >= 10 ? "%.1f" : size >= 0.001 || size == 0 ? "%.3f" : "%.1e";

@@ -23,22 +23,21 @@ record ResultFile(Map<Subject, Figure> figures) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String PACKAGE = "io.tenure.bench.jmh.";
 
-    /** Percentiles of a benchmark that samples, as JMH calls them. */
+    /** Maps JMH's names of percentiles to the labels in the table. */
     private static final Map<String, String> PERCENTILES = Map.of("50.0", "p50", "99.0", "p99");
 
     /**
-     * What was measured.
+     * Identifies a measurement.
      *
-     * @param benchmark class and method, without our package
-     * @param figure which of its figures: "" for the score, else p50 or p99
-     * @param mode as JMH abbreviates it
-     * @param threads that measured
-     * @param params by name, as {@code batch=64 valueBytes=100}
+     * @param benchmark the class and method, without the package
+     * @param figure p50, p99, or empty for the main score
+     * @param mode JMH's abbreviation of the benchmark mode
+     * @param params the parameters, such as {@code batch=64 valueBytes=100}
      */
     record Subject(String benchmark, String figure, String mode, int threads, String params) {}
 
     /**
-     * What came of it.
+     * The result of a measurement.
      *
      * @param error half the width of the confidence interval, if there were enough iterations to tell
      * @param allocatedBytes per operation, if the GC profiler was on
@@ -46,9 +45,9 @@ record ResultFile(Map<Subject, Figure> figures) {
     record Figure(double score, OptionalDouble error, String unit, OptionalDouble allocatedBytes) {}
 
     /**
-     * Reads one.
+     * Reads a result file.
      *
-     * @throws IOException if it can't be read or is no such file; the message is for people
+     * @throws IOException with a message for the user, if the file is unreadable or holds no JMH results
      */
     static ResultFile read(Path file) throws IOException {
         if (!Files.exists(file) || Files.isDirectory(file)) {
@@ -106,7 +105,7 @@ record ResultFile(Map<Subject, Figure> figures) {
         }
     }
 
-    /** Bytes an operation; older versions of JMH put a dot before the name. */
+    /** Returns the bytes allocated per operation. Older versions of JMH put a dot before the metric's name. */
     private static OptionalDouble allocated(JsonNode metrics) {
         OptionalDouble now = number(metrics.path("gc.alloc.rate.norm").path("score"));
         return now.isPresent()
@@ -128,7 +127,7 @@ record ResultFile(Map<Subject, Figure> figures) {
         return node.path(name).asText();
     }
 
-    /** JMH writes what it can't tell as "NaN". */
+    /** JMH writes an unknown value as the string "NaN". */
     private static OptionalDouble number(JsonNode node) {
         return node.isNumber() ? OptionalDouble.of(node.asDouble()) : OptionalDouble.empty();
     }

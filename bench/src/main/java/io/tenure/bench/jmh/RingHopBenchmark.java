@@ -30,25 +30,24 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * A stage of a commit: from one thread to another and back. There: a SET through the client ring (Agrona, in bytes) and its bell. Back:
- * a reply through an inbox (Agrona, objects) and its bell. Whoever has nothing to do sleeps, as in a node.
+ * Measures a round trip between two threads. A SET goes through the client ring buffer, and the reply returns through
+ * an inbox. As in a node, an idle thread sleeps and must be woken.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class RingHopBenchmark extends Forked {
     private static final int BATCH = 64;
-    /** A small ring, that comes to its end often. */
+    /** The ring is small so that it wraps around often. */
     private static final int RING_BYTES = 1 << 16;
 
-    /** What a request takes in a ring besides its value, at most. */
+    /** The most bytes that a request needs in the ring in addition to its value. */
     private static final int REQUEST_REST_BYTES = 128;
 
-    /** What gives the consumer its turns: a Netty event loop, or a thread of its own. */
+    /** Whether the consumer runs on a Netty event loop or on its own thread. */
     @Param({"SHARED", "DEDICATED"})
     public Settings.Threading threading;
 
-    /** Bytes of a value. */
     @Param("100")
     public int valueBytes;
 
@@ -61,7 +60,6 @@ public class RingHopBenchmark extends Forked {
     private Runnable stop;
     private int answered;
 
-    /** Starts the consumer. */
     @Setup
     public void setUp() {
         write.key().wrap(Writes.key(1).getBytes(StandardCharsets.UTF_8));
@@ -85,13 +83,12 @@ public class RingHopBenchmark extends Forked {
         }
     }
 
-    /** Ends the consumer. */
     @TearDown
     public void tearDown() {
         stop.run();
     }
 
-    /** One request, and its answer. */
+    /** Sends one request and waits for its reply. */
     @Benchmark
     public int thereAndBack() throws InterruptedException {
         return exchange(1);
@@ -120,12 +117,12 @@ public class RingHopBenchmark extends Forked {
         return answered;
     }
 
-    /** Answers each request in the turn in which it finds it. */
+    /** Replies to each request immediately. */
     private final class Answering implements Stage, ClientRing.Handler {
         @Override
         public int doWork() {
             ring.drain(this, BATCH);
-            // At the end of the ring's memory it may have found nothing although something waits at the beginning.
+            // When the ring wraps around, a drain can return nothing although requests are waiting.
             return ring.isEmpty() ? 0 : 1;
         }
 

@@ -5,18 +5,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A folder on a real disk for the files of one trial; gone when it is closed. */
+/** A temporary directory on a real disk, which is removed on close. */
 final class ScratchFolder implements AutoCloseable {
-    /** Instead of a folder's name: the one that this system property of Java names. */
+    /** This parameter value selects the JVM's temporary directory. */
     static final String DEFAULT = "java.io.tmpdir";
 
     private final Path path;
 
     /**
-     * Makes one.
+     * Creates a directory in {@code below}, which is a path or {@link #DEFAULT}.
      *
-     * @param below a folder, or {@link #DEFAULT}
-     * @throws UnusableFolderException if that is not on a disk
+     * @throws UnusableFolderException if the path is not on a disk
      */
     ScratchFolder(String below) throws IOException {
         Path parent = Path.of(below.equals(DEFAULT) ? System.getProperty(DEFAULT) : below);
@@ -27,7 +26,6 @@ final class ScratchFolder implements AutoCloseable {
         path = Files.createTempDirectory(parent.toAbsolutePath(), "tenure-benchmark-");
     }
 
-    /** Where it is. */
     Path path() {
         return path;
     }
@@ -37,7 +35,7 @@ final class ScratchFolder implements AutoCloseable {
         Directories.remove(path);
     }
 
-    /** Nothing can be measured in the folder that was named. The message is for people, and all there is to say. */
+    /** Thrown if a directory is unsuitable for measuring. It has a message for the user, and no stack trace. */
     static final class UnusableFolderException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -32,7 +32,6 @@ public class ValueBenchmark extends Forked {
     @Param
     public ValueKind kind;
 
-    /** Bytes of a value. */
     @Param({"4096", "102400"})
     public int valueBytes;
 

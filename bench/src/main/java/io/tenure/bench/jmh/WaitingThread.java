@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
-/** The measuring thread as the consumer of a ring: it sleeps until the bell rings, as a stage's own thread does. */
+/** Lets the benchmark thread sleep until a producer wakes it, as a node's dedicated threads do. */
 final class WaitingThread implements Wakeable {
     private static final long PATIENCE_SECONDS = 10;
 
@@ -18,16 +18,16 @@ final class WaitingThread implements Wakeable {
         bell.release();
     }
 
-    /** What it waits for will not come. Any thread. */
+    /** Makes the waiting thread fail. Any thread may call this. */
     void fail(Throwable cause) {
         failure.compareAndSet(null, cause);
         bell.release();
     }
 
     /**
-     * Waits until it is so; looks at first and after each ring.
+     * Waits for the condition, which is checked at the start and after each wakeup.
      *
-     * @throws IllegalStateException if it is not so within {@value #PATIENCE_SECONDS} s after the last ring, or never will be
+     * @throws IllegalStateException if the producer fails, or no wakeup arrives in time
      */
     void awaitUntil(BooleanSupplier done) throws InterruptedException {
         while (!done.getAsBoolean()) {

@@ -10,9 +10,8 @@ import java.util.Locale;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Writes as clients ask for them: 11-byte keys, values of one size, nothing that needs an escape. */
+/** Generates writes with 11-byte keys and fixed-size values that need no escaping. */
 final class Writes {
-    /** Keys that there are. */
     static final int KEYS = 10_000;
 
     /** Term and session of all entries. */
@@ -22,7 +21,7 @@ final class Writes {
 
     private Writes() {}
 
-    /** The key of this number; they go round. */
+    /** Returns the key for this number, modulo {@link #KEYS}. */
     static String key(int number) {
         return key(number, KEYS);
     }
@@ -31,12 +30,10 @@ final class Writes {
         return String.format(Locale.ROOT, "user:%06d", number % keys);
     }
 
-    /** A value of so many bytes. */
     static String value(int bytes) {
         return "x".repeat(bytes);
     }
 
-    /** All keys in order. */
     static List<String> keys() {
         List<String> keys = new ArrayList<>(KEYS);
         for (int i = 0; i < KEYS; i++) {
@@ -50,15 +47,15 @@ final class Writes {
     }
 
     /**
-     * A batch of entries over one array, as the leader's encoder makes it.
+     * Returns a batch of entries that share one array, as the leader's encoder produces them.
      *
-     * @param first number of the first request, which says its key as well
+     * @param first the number of the first request, which also selects its key
      */
     static List<Entry> batch(int count, int valueBytes, int first) {
         return batch(count, valueBytes, first, KEYS, 1);
     }
 
-    /** The same with another number of keys, of which each has a number so much larger than the one before. */
+    /** Returns a batch whose key numbers are {@code stride} apart, modulo {@code keys}. */
     static List<Entry> batch(int count, int valueBytes, int first, int keys, long stride) {
         LineEncoder encoder = new LineEncoder();
         encoder.begin();

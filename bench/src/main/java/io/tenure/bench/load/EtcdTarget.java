@@ -27,15 +27,15 @@ import org.apache.hc.core5.reactor.IOReactorConfig;
 import org.apache.hc.core5.util.Timeout;
 
 /**
- * A client of etcd by its JSON gateway. It asks the first endpoint, and goes on to the next one when that fails; an operation
- * that was certainly not sent is sent there, as well.
+ * A client of etcd's JSON gateway. It uses the first endpoint and moves to the next after a failure. A request is
+ * retried only if it was certainly not sent.
  */
 public final class EtcdTarget implements Target {
-    /** As etcdctl has them: without them requests to a host that is silent pile up. */
+    /** These timeouts are etcdctl's defaults. Without them, requests to an unresponsive host pile up. */
     private static final Timeout CONNECT_TIMEOUT = Timeout.ofSeconds(2);
 
     private static final Timeout TIMEOUT = Timeout.ofSeconds(5);
-    /** More than requests can be under way: each takes one. */
+    /** Each request in flight needs its own connection, so this exceeds the concurrency of every load. */
     private static final int CONNECTIONS_MAX = 10_000;
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -87,7 +87,7 @@ public final class EtcdTarget implements Target {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Asks whichever endpoint is the current one. */
+    /** Sends a request to the current endpoint. The first {@code attempt} is 1. */
     public CompletableFuture<JsonNode> call(String path, ObjectNode question, int attempt) {
         int asked = current.get();
         return post(endpoints.get(asked % endpoints.size()), path, question).exceptionallyCompose(error -> {

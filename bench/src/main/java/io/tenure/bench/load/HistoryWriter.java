@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** A history on its way to a file. Any thread adds; one thread drains and closes. */
+/** Writes a history of operations to a file. Any thread may add operations, but only one may drain and close. */
 final class HistoryWriter implements AutoCloseable {
     private final ConcurrentLinkedQueue<Operation> waiting = new ConcurrentLinkedQueue<>();
     private final BufferedWriter out;

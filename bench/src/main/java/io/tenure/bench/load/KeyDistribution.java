@@ -1,9 +1,8 @@
 package io.tenure.bench.load;
 
-/** How often each key is asked for. */
+/** The probability distribution from which a load picks its keys. */
 public enum KeyDistribution {
-    /** All alike. */
     UNIFORM,
-    /** Key number n in proportion to 1 / (n + 1)^0.99: a few are hot, most are cold. */
+    /** Key n is picked in proportion to 1 / (n + 1)^0.99, so a few keys are hot and most are cold. */
     ZIPF
 }

@@ -2,9 +2,9 @@ package io.tenure.bench.load;
 
 import java.util.concurrent.ThreadLocalRandom;
 
-/** The keys of a plan: their names, and which is next. Thread-safe. */
+/** Names the keys of a load, and picks one for each operation. Thread-safe. */
 public final class Keys {
-    /** Names of more keys than this are made anew each time. */
+    /** Key names are cached only if there are at most this many keys. */
     private static final int NAMES_MAX = 1 << 20;
 
     private final LoadPlan plan;
@@ -20,12 +20,11 @@ public final class Keys {
         }
     }
 
-    /** The name of a key. */
     public String name(int number) {
         return number < names.length ? names[number] : make(number);
     }
 
-    /** The number of the next key to ask for. */
+    /** Returns the number of the next key to ask for. */
     public int pick() {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         return zipf == null ? random.nextInt(plan.keys()) : zipf.pick(random.nextDouble());

@@ -28,25 +28,28 @@ public final class Latencies {
     private volatile boolean opened;
     private volatile boolean closed;
 
-    /** What was measured in a part of the window. */
+    /** The throughput and latency between two calls of {@link #collect}. */
     public record Interval(double untilSeconds, double opsPerSecond, double p50Micros, double p99Micros) {}
 
-    /** From now on operations count. */
+    /** Starts the measured window. */
     public void open() {
         openedAtNanos = System.nanoTime();
         collectedAtNanos = openedAtNanos;
         opened = true;
     }
 
-    /** From now on no operation starts to count; in an open loop those intended before still do when they end. */
+    /**
+     * Ends the measured window. Open-loop operations that were due inside the window are still recorded when they
+     * complete.
+     */
     public void close() {
         closedAtNanos = System.nanoTime();
         closed = true;
     }
 
     /**
-     * Records an operation if it counts: in a closed loop if it returned inside the window, in an open one if it was
-     * meant to start inside.
+     * Records an operation that belongs to the window. A closed loop goes by the completion time, and an open loop by
+     * the scheduled time.
      */
     void record(long intended, long returned, boolean openLoop) {
         if (isInside(returned)) {
@@ -57,7 +60,7 @@ public final class Latencies {
         }
     }
 
-    /** Records an operation of an open loop that was never issued: it would have taken longer than it has waited. */
+    /** Records an open-loop operation that was never issued. Its waiting time is a lower bound for its latency. */
     void recordGivenUp(long intended, long now) {
         if (isInside(intended)) {
             recorder.recordValue(Math.min(LATENCY_NANOS_MAX, now - intended));
@@ -84,12 +87,11 @@ public final class Latencies {
         total.add(recycled);
     }
 
-    /** All that was collected. */
     public Histogram total() {
         return total;
     }
 
-    /** What was collected, call by call. */
+    /** Returns one interval for each call of {@link #collect}. */
     public List<Interval> intervals() {
         return Collections.unmodifiableList(intervals);
     }
@@ -102,7 +104,7 @@ public final class Latencies {
         return ((closed ? closedAtNanos : System.nanoTime()) - openedAtNanos) / 1e9;
     }
 
-    /** Operations that ended inside the window, per second of it. */
+    /** Returns the rate of the operations that completed inside the window. */
     public double opsPerSecond() {
         double seconds = windowSeconds();
         return seconds == 0 ? 0 : endedInside.sum() / seconds;

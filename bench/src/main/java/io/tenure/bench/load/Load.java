@@ -19,19 +19,21 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Issues operations as planned and records what becomes of them. A closed loop issues on the threads that complete the
- * operations before; an open loop has a thread of its own that keeps the pace. Latencies of an open loop count from the
- * intended time, whatever held an operation up, so that a stall is seen by each operation that it would have hit, those that
- * still wait when it is to stop included.
+ * Issues the operations of a plan and records their outcomes. A closed loop issues each operation on the thread that
+ * completed the previous one. An open loop has a pacing thread, and measures latency from the scheduled time. A stall
+ * therefore shows in every operation that it delays, which avoids coordinated omission.
  */
 public final class Load {
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(10);
-    /** How long an open loop goes on issuing what was due before it was to stop: a pace that is too much for the store piles up. */
+    /**
+     * How long a stopping open loop keeps issuing overdue operations. They pile up if the rate is too high for the
+     * store.
+     */
     private static final Duration CATCHING_UP_MAX = Duration.ofSeconds(10);
 
     private final LoadPlan plan;
     private final Keys keys;
-    /** Of compare-and-set: what was last heard of each key. */
+    /** The last known revision of each key, for compare-and-set. */
     private final AtomicLongArray revisions;
 
     private final List<Client> clients = new ArrayList<>();
@@ -52,7 +54,7 @@ public final class Load {
     private final Semaphore permits;
     private final CountDownLatch slotsAtWork;
     private Thread pacer;
-    /** Read only once stopping is seen. */
+    /** The volatile write to {@code stopping} publishes this field. */
     private long stoppedAtNanos;
 
     private volatile boolean stopping;
@@ -72,9 +74,7 @@ public final class Load {
     }
 
     /**
-     * The same with other names, for several loads of one history.
-     *
-     * @param clientPrefix what stands before the number of a client
+     * Prepares a load whose client names start with {@code clientPrefix}, so that several loads can share a history.
      */
     public Load(
             LoadPlan plan,
@@ -96,8 +96,8 @@ public final class Load {
     }
 
     /**
-     * Before a load of compare-and-set, tries each key once; else does nothing. Without it a slow store would spend its whole window on
-     * first conflicts.
+     * Tries a compare-and-set on every key to learn its revision, because a slow store would otherwise spend its whole
+     * window on conflicts. Does nothing for other workloads.
      *
      * @throws CompletionException with the first failure
      */
@@ -111,7 +111,6 @@ public final class Load {
                 invokeNanos -> {});
     }
 
-    /** Begins. */
     public void start() {
         if (plan.isOpenLoop()) {
             pacer = new Thread(this::keepPace, "pacer");
@@ -125,8 +124,8 @@ public final class Load {
     }
 
     /**
-     * Issues nothing more, but what was due in an open loop, and waits for what is under way. What can't be issued in 10 s is given
-     * up, and its latency counts as what it has waited.
+     * Stops the load and waits for the operations in flight. An open loop first issues its overdue operations for up to
+     * 10 s, and records the waiting time of the rest as their latency.
      *
      * @return whether everything that was issued has its outcome
      */
@@ -143,32 +142,32 @@ public final class Load {
         return !pacer.isAlive() && permits.tryAcquire(plan.outstanding(), patience.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Operations that succeeded, since the start. */
+    /** Returns the number of successful operations. */
     public long done() {
         return done.sum();
     }
 
-    /** Writes that did not hold, since the start: neither done nor errors. */
+    /** Returns the number of writes whose condition failed. They count neither as done nor as errors. */
     public long conflicts() {
         return conflicts.sum();
     }
 
-    /** Operations that are certainly not done, since the start. */
+    /** Returns the number of operations that failed without any effect. */
     public long errors() {
         return errors.sum();
     }
 
-    /** Operations that may or may not be done, since the start. */
+    /** Returns the number of operations whose outcome is unknown. */
     public long unknown() {
         return unknown.sum();
     }
 
-    /** Operations of an open loop that had to wait, as no more may be under way. */
+    /** Returns the number of open-loop operations that were delayed by the limit on operations in flight. */
     public long heldUp() {
         return heldUp.sum();
     }
 
-    /** Operations that were due before the stop, and could not be issued in time after it; no client saw an error of them. */
+    /** Returns the number of overdue operations that {@link #stop} dropped. They do not count as errors. */
     public long notIssued() {
         return notIssued.sum();
     }
@@ -178,7 +177,7 @@ public final class Load {
         return firstError.get();
     }
 
-    /** Why the store refuses such operations for good, or null. */
+    /** Returns the first error that rejected a request as invalid, or null. */
     public Throwable invalid() {
         return invalid.get();
     }
@@ -218,7 +217,7 @@ public final class Load {
         }
     }
 
-    /** One operation after the other. */
+    /** Keeps one operation of a closed loop in flight. */
     private final class Slot {
         private final Client client;
         private final AtomicInteger due = new AtomicInteger();
@@ -227,7 +226,10 @@ public final class Load {
             this.client = client;
         }
 
-        /** Issues the next operation; a loop rather than a recursion if it ends at once. */
+        /**
+         * Issues the next operation. Operations that complete immediately are handled in a loop, so the stack does not
+         * grow.
+         */
         void next() {
             if (due.getAndIncrement() > 0) {
                 return;
@@ -259,7 +261,7 @@ public final class Load {
         var unused = future.whenComplete((answer, error) -> {
             if (answer instanceof Target.Judged evaluated && !evaluated.held()) {
                 conflicts.increment();
-                ended.accept(true); // No reason to pause.
+                ended.accept(true); // A conflict needs no pause before the next operation.
                 return;
             }
             long returned = System.nanoTime();
@@ -279,7 +281,7 @@ public final class Load {
         });
     }
 
-    /** Writes or reads. A client that throws instead must not end the slot that it is asked by. */
+    /** Sends a write or read. An exception becomes a failed future, so that the calling slot keeps running. */
     private CompletableFuture<?> ask(Client client, int number, String key, boolean write, String written) {
         Target target = client.target;
         try {

@@ -14,7 +14,7 @@ import org.knowm.xchart.style.markers.SeriesMarkers;
 final class LoadChart {
     private static final int WIDTH = 900;
     private static final int HEIGHT = 420;
-    /** Enough for 99.999%. */
+    /** The latency axis ends at the 99.999th percentile. */
     private static final double NINES_MAX = 5;
 
     private static final double NINES_STEP = 0.05;

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
 public final class LoadCommand implements Callable<Integer> {
     private static final int VALUE_BYTES_DEFAULT = 100;
     private static final int OUTSTANDING_DEFAULT = 64;
-    /** An open loop is to keep its pace across regions, too: 10,000 operations a second that take 300 ms each. */
+    /** This sustains an open loop across regions, with 10,000 operations a second that take 300 ms each. */
     private static final int OUTSTANDING_DEFAULT_OPEN = 4_096;
 
     @Option(names = "--cluster", paramLabel = "H:P,...", description = "client addresses (${DEFAULT-VALUE})")
@@ -152,7 +152,7 @@ public final class LoadCommand implements Callable<Integer> {
         }
     }
 
-    /** Before the run: its results would be lost after it. */
+    /** Checks an output directory in advance, so that the results are not lost after the run. */
     private void checkFolder(String option, Path file) {
         Path folder = file == null ? null : file.toAbsolutePath().getParent();
         if (folder != null && !Files.isDirectory(folder)) {
@@ -171,8 +171,8 @@ public final class LoadCommand implements Callable<Integer> {
         }
         boolean isRecorded = history != null;
         int bytes = valueBytes != null ? valueBytes : isRecorded ? 0 : VALUE_BYTES_DEFAULT;
-        // Keys of a history are its own: what an earlier run left there would look like a read of the never written.
-        // So are counters: other loads leave values that are no numbers.
+        // A history needs fresh keys, because a value from an earlier run would look like a value that nobody wrote.
+        // Counters need their own keys because other loads write values that are not numbers.
         String prefix = isRecorded
                 ? "h" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-k"
                 : workload == Workload.ADD ? "n" : "k";

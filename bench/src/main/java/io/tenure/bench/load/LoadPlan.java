@@ -1,18 +1,15 @@
 package io.tenure.bench.load;
 
 /**
- * Which operations a load issues, and at what pace.
+ * The operations that a load issues, and their rate.
  *
- * @param outstanding operations under way at most, of all clients together
- * @param opsPerSecond pace of an open loop: each operation has an intended time from which its latency counts; 0 is a
- *     closed loop, in which an operation starts when another ends
- * @param keys how many keys there are; each operation picks one at random
- * @param keyDistribution how it picks
- * @param keyPrefix what stands before the number of a key
- * @param keyBytes length of the keys, zeros before the number making up for it; a key that is longer stays as it is
- * @param valueBytes length of the values; a unique value that is longer stays as it is
- * @param uniqueValues whether no value is ever written twice, which a history needs
- * @param valueKind what the values contain
+ * @param outstanding the most operations in flight, over all clients
+ * @param opsPerSecond the rate of an open loop, or 0 for a closed loop, in which an operation starts when another ends
+ * @param keys the number of keys, from which each operation picks one at random
+ * @param keyPrefix the text before a key's number
+ * @param keyBytes the length to which keys are padded with zeros
+ * @param valueBytes the length of the values; a unique value may be longer
+ * @param uniqueValues whether no value is written twice, which a history requires
  */
 public record LoadPlan(
         Workload workload,
@@ -26,7 +23,6 @@ public record LoadPlan(
         boolean uniqueValues,
         ValueKind valueKind) {
 
-    /** Refuses what can't be carried out. */
     public LoadPlan {
         if (outstanding < 1 || keys < 1) {
             throw new IllegalArgumentException("outstanding and keys must be at least 1");
@@ -67,7 +63,7 @@ public record LoadPlan(
                 ValueKind.LETTERS);
     }
 
-    /** All keys asked for alike, and as short as they can be. */
+    /** A plan with unpadded keys that are picked uniformly. */
     public LoadPlan(
             Workload workload,
             int outstanding,
@@ -88,7 +84,7 @@ public record LoadPlan(
                 uniqueValues);
     }
 
-    /** Whether operations have intended times. */
+    /** Returns whether operations start on a fixed schedule. */
     public boolean isOpenLoop() {
         return opsPerSecond > 0;
     }

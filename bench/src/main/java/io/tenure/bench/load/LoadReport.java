@@ -8,14 +8,13 @@ import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a load run measured.
+ * The results of a load run.
  *
- * @param seconds length of the measured window
- * @param latencies of the operations that count, in nanoseconds
- * @param opsPerSecond operations that ended inside the window, per second of it
- * @param intervalsOpsPerSecond the same of each second, one after the other
- * @param errors operations that are certainly not done, warm-up included
- * @param unknown operations that may or may not be done, warm-up included
+ * @param seconds the length of the measured window
+ * @param latencies in nanoseconds
+ * @param intervalsOpsPerSecond the throughput in each second of the window
+ * @param errors operations that failed without effect, including the warm-up
+ * @param unknown operations with an unknown outcome, including the warm-up
  */
 public record LoadReport(
         LoadPlan plan,
@@ -27,12 +26,11 @@ public record LoadReport(
         long unknown) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Keeps a copy. */
     public LoadReport {
         intervalsOpsPerSecond = List.copyOf(intervalsOpsPerSecond);
     }
 
-    /** The line of JSON that a run ends with. */
+    /** Returns the report as one line of JSON. */
     String toJson() {
         ObjectNode line = JSON.createObjectNode()
                 .put("workload", plan.workload().name().toLowerCase(Locale.ROOT))
@@ -52,7 +50,7 @@ public record LoadReport(
         return line.toString();
     }
 
-    /** The same for a person. */
+    /** Returns the report as one human-readable line. */
     public String toText() {
         return String.format(
                 Locale.ROOT,

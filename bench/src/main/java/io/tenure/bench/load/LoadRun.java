@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** One load from its warm-up to its report. */
+/** Runs a load through its warm-up and its measured window, and reports the results. */
 public final class LoadRun {
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -24,7 +24,7 @@ public final class LoadRun {
     private final Latencies latencies = new Latencies();
     private Load load;
 
-    /** Prepares a run of which nothing is told before its end. */
+    /** Prepares a run that records no history and prints no progress. */
     public LoadRun(LoadPlan plan, List<? extends Target> targets) {
         this(plan, targets, null, line -> {});
     }
@@ -43,7 +43,7 @@ public final class LoadRun {
     }
 
     /**
-     * Runs it. On a refusal of the requests themselves it ends early.
+     * Runs the load. The run ends early if the store rejects a request as invalid.
      *
      * @throws HungException if an operation never got an outcome
      */
@@ -74,17 +74,16 @@ public final class LoadRun {
                 load.unknown());
     }
 
-    /** Throughput and latency over time; after the run. */
     List<Latencies.Interval> intervals() {
         return latencies.intervals();
     }
 
-    /** The first failure of an operation, or null; after the run. */
+    /** Returns the first failure of the finished run, or null. */
     public Throwable firstError() {
         return load.firstError();
     }
 
-    /** What kept an open loop from its pace, and writes from counting, a line each; after the run. */
+    /** Returns warnings about conflicts, and about operations that started late or never. */
     List<String> reproaches() {
         List<String> reproaches = new ArrayList<>();
         if (load.conflicts() > 0) {
@@ -110,12 +109,12 @@ public final class LoadRun {
         return reproaches;
     }
 
-    /** Why the store refuses such requests for good, or null; after the run. */
+    /** Returns the first error that rejected a request as invalid, or null. */
     Throwable invalid() {
         return load.invalid();
     }
 
-    /** Waits; what comes back is operations per second, second by second. */
+    /** Lets the load run for this long, and returns the throughput of each second. */
     private List<Double> pass(String phase, double seconds) throws IOException, InterruptedException {
         List<Double> intervals = new ArrayList<>();
         long start = System.nanoTime();
@@ -152,7 +151,7 @@ public final class LoadRun {
         return intervals;
     }
 
-    /** An operation got no outcome although each has a deadline. */
+    /** Thrown if an operation never completes, although every client has a timeout. */
     public static final class HungException extends RuntimeException {
         private static final long serialVersionUID = 1;
 

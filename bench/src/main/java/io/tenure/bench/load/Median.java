@@ -3,11 +3,10 @@ package io.tenure.bench.load;
 import java.util.Arrays;
 import java.util.OptionalDouble;
 
-/** What a figure is when it was measured several times. */
 public final class Median {
     private Median() {}
 
-    /** The middle one, or the mean of the two in the middle; empty if there is none. */
+    /** Returns the median, or empty if there are no values. */
     public static OptionalDouble of(double... values) {
         if (values.length == 0) {
             return OptionalDouble.empty();

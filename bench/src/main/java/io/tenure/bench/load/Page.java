@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A page of plain text, tables and pictures, for people: as Markdown and as HTML. */
+/** A report of text, tables and pictures that can be rendered as Markdown or HTML. */
 public final class Page {
     private static final String STYLE =
             "body{font:15px/1.5 sans-serif;max-width:75em;margin:2em auto;padding:0 1em;color:#222}"

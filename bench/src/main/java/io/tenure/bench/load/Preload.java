@@ -26,7 +26,7 @@ public final class Preload {
         run(plan, targets, invokeNanos -> {});
     }
 
-    /** The same; at the end of each write {@code ended} is told when it began, on any thread. */
+    /** Writes every key once, and passes the start time of each completed write to {@code ended}, on any thread. */
     public static void run(LoadPlan plan, List<? extends Target> targets, LongConsumer ended)
             throws InterruptedException {
         Keys keys = new Keys(plan);
@@ -44,7 +44,7 @@ public final class Preload {
                 ended);
     }
 
-    /** The same for any writes, one for each number below {@code count}. */
+    /** Calls {@code write} for each number below {@code count}, with a limited number of writes in flight. */
     public static void each(int count, IntFunction<CompletableFuture<?>> write, LongConsumer ended)
             throws InterruptedException {
         each(count, OUTSTANDING, write, ended);

@@ -6,11 +6,11 @@ import java.util.concurrent.CompletableFuture;
 public interface Target extends AutoCloseable {
     /** What a failed operation means for its effect. */
     enum Failure {
-        /** It took no effect and never will. */
+        /** The operation had no effect and never will. */
         NOT_DONE,
-        /** It may have taken effect, or may still. */
+        /** The operation may have taken effect, or may do so later. */
         UNKNOWN,
-        /** The store can't take such a request at all: going on is pointless. */
+        /** The store rejects all such requests, so the load should stop. */
         INVALID
     }
 
@@ -20,34 +20,34 @@ public interface Target extends AutoCloseable {
     /** Reads; completes with null if the key is absent. */
     CompletableFuture<String> get(String key);
 
-    /** Writes a value that need not be text, and does not change the array. Not every client can. */
+    /** Writes a binary value without modifying the array. This operation is optional. */
     default CompletableFuture<?> setBytes(String key, byte[] value) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("this client writes only text"));
     }
 
-    /** Reads a value that need not be text; completes with null if the key is absent. Not every client can. */
+    /** Reads a binary value, or null if the key is absent. This operation is optional. */
     default CompletableFuture<byte[]> getBytes(String key) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("this client reads only text"));
     }
 
     /**
-     * What came of a write that need not hold.
+     * The result of a conditional write.
      *
-     * @param revision of the key now, as far as the answer tells; 0 if it is absent
+     * @param revision the key's current revision according to the response, or 0 if the key is absent
      */
     record Judged(boolean held, long revision) {}
 
-    /** Writes if the key has this revision, which is 0 if it is absent. Not every store can. */
+    /** Writes if the key has this revision, where 0 means absent. This operation is optional. */
     default CompletableFuture<Judged> compareAndSet(String key, long revision, String value) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("this store has no compare-and-set"));
     }
 
-    /** Adds 1 to a counter; does not hold if the value is no number. Not every store can. */
+    /** Adds 1 to a counter, unless its value is not a number. This operation is optional. */
     default CompletableFuture<Judged> increment(String key) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("this store has no counters"));
     }
 
-    /** What an exception out of a future of this target means. */
+    /** Classifies an exception with which one of this client's futures failed. */
     Failure failure(Throwable error);
 
     @Override

@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A cluster of ours, through the SDK as everybody uses it. */
+/** Sends a load to Tenure through the public SDK. */
 public final class TenureTarget implements Target {
     private final TenureClient client;
     private final ReadOptions reads;
@@ -28,22 +28,22 @@ public final class TenureTarget implements Target {
         return connect(addresses, ReadOptions.of(ReadMode.LEASE));
     }
 
-    /** The same with these credentials, instead of those in the environment. */
+    /** Connects with these credentials instead of those in the environment. */
     public static TenureTarget connect(String addresses, Credentials credentials) {
         return of(TenureClient.connect(addresses, credentials), ReadOptions.of(ReadMode.LEASE));
     }
 
-    /** The same, reading in this way. */
+    /** Connects a client that reads with these options. */
     static TenureTarget connect(String addresses, ReadOptions reads) {
         return of(TenureClient.connect(ClientOptions.of(addresses)), reads);
     }
 
-    /** Makes one of a client, which it closes, and which reads in this way. */
+    /** Wraps an SDK client, which is closed together with the target. */
     public static TenureTarget of(TenureClient client, ReadOptions reads) {
         return new TenureTarget(client, reads);
     }
 
-    /** One more, on the same thread. */
+    /** Connects another client that shares this client's I/O thread. */
     public TenureTarget connectAnother(String addresses) {
         return of(client.connectAnother(ClientOptions.of(addresses)), reads);
     }
@@ -88,7 +88,7 @@ public final class TenureTarget implements Target {
                 result.conflict().isPresent() ? result.conflict().get().found().revision() : result.revision());
     }
 
-    /** Deletes; completes with whether there was something. */
+    /** Deletes a key. The result says whether the key existed. */
     public CompletableFuture<Boolean> delete(String key) {
         return client.deleteAsync(key).thenApply(WriteResult::changed);
     }

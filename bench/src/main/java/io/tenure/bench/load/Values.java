@@ -34,7 +34,7 @@ public final class Values {
         }
     }
 
-    /** The next value of a plan whose values are text. */
+    /** Returns the next value of a plan whose values are text. */
     public String next() {
         long number = written.incrementAndGet();
         if (padding == null) {
@@ -44,7 +44,7 @@ public final class Values {
         return name.length() >= padding.length() ? name : name + padding.substring(name.length());
     }
 
-    /** The next value of a plan whose values are binary. The caller must not change it. */
+    /** Returns the next value of a plan whose values are binary. The caller must not change it. */
     public byte[] nextBytes() {
         return binaries[(int) (written.incrementAndGet() % binaries.length)];
     }

@@ -3,7 +3,7 @@ package io.tenure.bench.load;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** A client that cuts each value to a length drawn evenly from {@code lengthMin} to its own. */
+/** A client that truncates each value to a random length of at least {@code lengthMin}. */
 public record VaryingSizes(Target target, int lengthMin) implements Target {
     @Override
     public CompletableFuture<?> set(String key, String value) {

@@ -1,16 +1,14 @@
 package io.tenure.bench.load;
 
-/** What a load consists of. */
+/** The mix of operations in a load. */
 public enum Workload {
-    /** Writes alone. */
     SET(1.0),
-    /** Reads alone. */
     GET(0.0),
     /** As many reads as writes, in random order. */
     MIXED(0.5),
-    /** 95 reads to 5 writes, as workload B of YCSB has it. */
+    /** 95% reads and 5% writes, like YCSB's workload B. */
     MOSTLY_GET(0.05),
-    /** Compare-and-set by the revision last heard of; only those that held count. */
+    /** Compare-and-set against the last known revision. Only successful writes count. */
     CAS(1.0),
     /** Additions of 1 to counters. */
     ADD(1.0);
@@ -21,11 +19,7 @@ public enum Workload {
         this.writes = writes;
     }
 
-    /**
-     * Whether an operation is a write.
-     *
-     * @param dice uniform in [0, 1)
-     */
+    /** Decides whether an operation is a write, given a uniform random number in [0, 1). */
     boolean isWrite(double dice) {
         return dice < writes;
     }

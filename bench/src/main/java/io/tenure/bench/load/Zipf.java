@@ -2,14 +2,15 @@ package io.tenure.bench.load;
 
 import java.util.Arrays;
 
-/** Numbers from 0 up, the n-th in proportion to 1 / (n + 1)^exponent. Immutable; 8 bytes a number. */
+/**
+ * A Zipf distribution, in which n has a weight of 1 / (n + 1)^exponent. It is immutable, and uses 8 bytes per number.
+ */
 final class Zipf {
-    /** The one that YCSB uses. */
+    /** YCSB uses the same exponent. */
     static final double EXPONENT = 0.99;
 
     private final double[] cumulated;
 
-    /** Prepares numbers below {@code count}. */
     Zipf(int count, double exponent) {
         cumulated = new double[count];
         double sum = 0;
@@ -22,14 +23,10 @@ final class Zipf {
         }
     }
 
-    /**
-     * The number that falls to a throw.
-     *
-     * @param dice uniform in [0, 1)
-     */
+    /** Maps a uniform random number in [0, 1) to a number of this distribution. */
     int pick(double dice) {
         int at = Arrays.binarySearch(cumulated, dice);
-        // A throw on the very bound belongs to the number above it.
+        // A value exactly on a boundary belongs to the higher number.
         return Math.min(cumulated.length - 1, at >= 0 ? at + 1 : -at - 1);
     }
 }

@@ -40,7 +40,7 @@ public final class DeadFollowerCommand implements Callable<Integer> {
     private static final int PARTS = 5;
     private static final int DATA_TIMES_MAX = 3;
     private static final long MIB = 1 << 20;
-    /** All of the heap is resident from the start, so that what grows is something else. */
+    /** The whole heap is resident from the start, so any growth is native memory. */
     private static final List<String> JVM_OPTIONS =
             List.of("-XX:+UseSerialGC", "-Xms512m", "-Xmx512m", "-XX:+AlwaysPreTouch");
 
@@ -72,7 +72,6 @@ public final class DeadFollowerCommand implements Callable<Integer> {
                     + " (${DEFAULT-VALUE})")
     private long marginMib = 256;
 
-    /** At one time. */
     private record Sample(double atSeconds, long residentBytes, long logBytes, long snapshotBytes, long writes) {}
 
     @Override

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
                 "Starts a cluster of processes of its own and measures what it takes when nobody asks it anything.")
 public final class IdleCommand implements Callable<Integer> {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    /** From then on nothing is measured but what goes on for good, and the compiler at its work. */
+    /** Startup work has finished after this time, except for JIT compilation. */
     private static final int WARMING_SECONDS = 10;
 
     @Mixin
@@ -93,7 +93,7 @@ public final class IdleCommand implements Callable<Integer> {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return socket.isConnected() ? Boolean.TRUE : null;
         } catch (IOException e) {
-            return null; // not yet
+            return null; // The node is not listening yet.
         }
     }
 }

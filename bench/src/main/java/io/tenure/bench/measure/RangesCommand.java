@@ -57,9 +57,9 @@ public final class RangesCommand implements Callable<Integer> {
     private static final int HEAP_BYTES_A_KEY = 440;
     private static final int PAGE_KEYS = 100;
     private static final int CALM_RATE = 2000;
-    /** Of each watcher: two digits. */
+    /** Each watcher's prefix omits the last two digits of a key, so it covers this many keys. */
     private static final int WATCHED_KEYS = 100;
-    /** Keys that are surely written in a millisecond, so that all are there before they expire. */
+    /** A conservative write rate, used to choose a TTL that outlasts the writing of all keys. */
     private static final int KEYS_A_MILLI = 100;
 
     private enum Part {
@@ -95,7 +95,9 @@ public final class RangesCommand implements Callable<Integer> {
 
     private final Map<String, List<Double>> figures = new LinkedHashMap<>();
     private final Recorder setNanos = new Recorder(2);
-    /** Made once: while they are new, collections of this process take a tenth of a second, which writes would be blamed for. */
+    /**
+     * The names are created once, because new ones cause GC pauses of 100 ms here, which would look like write latency.
+     */
     private Keys names;
 
     private TenureClient writer;
@@ -185,7 +187,7 @@ public final class RangesCommand implements Callable<Integer> {
         note("scan of 100 keys at the client, p50 ms", nanos.getValueAtPercentile(50) / 1e6);
     }
 
-    /** Writes at a steady pace until {@code end}; each value begins with the time of its writing. */
+    /** Writes at a fixed rate until {@code end} completes. Each value starts with the time at which it was due. */
     private void write(String name, int among, int opsPerSecond, CompletableFuture<?> end) throws InterruptedException {
         String rest = " ".repeat(VALUE_BYTES - Long.toString(System.nanoTime()).length());
         long begin = System.nanoTime();
@@ -217,7 +219,7 @@ public final class RangesCommand implements Callable<Integer> {
 
     private void measureFullScans(long leaderPid) throws IOException, InterruptedException {
         write("no scan", keys, CALM_RATE, timeUp());
-        // What any busy client on this machine does to writes, without asking a node anything.
+        // As a control, measure how a busy thread that sends no requests affects the writes.
         CompletableFuture<Void> spun = timeUp();
         write("a thread that spins", keys, CALM_RATE, CompletableFuture.runAsync(() -> {
             while (!spun.isDone()) {

@@ -20,12 +20,12 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
-/** That every benchmark runs to its end: in this JVM, for a moment, with small parameters. What comes of it means nothing. */
+/** Runs every benchmark briefly in this JVM to check that it works. The scores are ignored. */
 final class BenchmarksTest {
     private static final Path DISK = Path.of("target");
 
     static {
-        // Else two builds on one machine could not run this at the same time.
+        // JMH's lock would keep two builds on one machine from running this test at the same time.
         System.setProperty("jmh.ignoreLock", "true");
     }
 

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** A map that answers after a while, on a thread of its own, and can be told to stall or to fail. */
+/** An in-memory map that responds after a delay on its own thread. Tests can make it stall or fail. */
 final class FakeTarget implements Target {
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final Map<String, String> map = new ConcurrentHashMap<>();
@@ -19,17 +19,16 @@ final class FakeTarget implements Target {
     final AtomicInteger binaryWrites = new AtomicInteger();
     final AtomicInteger underWay = new AtomicInteger();
     final AtomicInteger underWayMost = new AtomicInteger();
-    /** So many are answered before the call returns. */
+    /** The number of upcoming requests that complete synchronously. */
     final AtomicInteger atOnce = new AtomicInteger();
 
     volatile Supplier<RuntimeException> failing = () -> null;
 
-    /** Answers after so long. */
     FakeTarget(long delayMicros) {
         this.delayMicros = delayMicros;
     }
 
-    /** Answers nothing for so long. */
+    /** Delays all responses for this long. */
     void stall(long millis) {
         thread.execute(() -> {
             long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);

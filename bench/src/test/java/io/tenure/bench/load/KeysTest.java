@@ -31,7 +31,7 @@ final class KeysTest {
     @Test
     void zipfPrefersTheFirstAsItsLawSays() {
         Zipf zipf = new Zipf(4, 1);
-        // 1 : 1/2 : 1/3 : 1/4, together 25/12.
+        // The weights are 1, 1/2, 1/3 and 1/4, which add up to 25/12.
         double first = 12 / 25.0;
         double second = 6 / 25.0;
         assertThat(zipf.pick(0)).isZero();

@@ -77,7 +77,7 @@ final class LoadTest {
         assertThat(load.stop(Duration.ofSeconds(10))).isTrue();
         latencies.collect();
 
-        // 200 of some 400 fell into the stall, spread evenly over it, though only 4 could be under way.
+        // About 200 of the 400 operations were due during the stall, although only 4 could be in flight.
         assertThat(target.underWayMost.get()).isEqualTo(4);
         long late = latencies.total().getCountBetweenValues(100_000_000, Long.MAX_VALUE);
         assertThat(late).isGreaterThanOrEqualTo(130L);

@@ -12,7 +12,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
-/** A media driver, and one thread for all sessions: each must be polled, and threads that poll would take the cores from the nodes. */
+/**
+ * A client of Aeron Cluster. One thread polls all its sessions, because more polling threads would take CPU time from
+ * the nodes.
+ */
 final class AeronContender implements Contender {
     private static final long END_MILLIS_MAX = 10_000;
 

@@ -18,7 +18,7 @@ import org.agrona.concurrent.NoOpLock;
 
 /** One node: media driver, archive, consensus module and the map, in one JVM. */
 final class AeronNode {
-    /** Forces data, not times of access and the like. */
+    /** This sync level covers a file's data, but not its metadata. */
     private static final int FORCE_DATA = 1;
 
     private static final String MTU = "8k";
@@ -27,7 +27,7 @@ final class AeronNode {
 
     private AeronNode() {}
 
-    /** Runs it, until it is ended from outside. */
+    /** Runs the node until the process is killed. */
     static void run(Layout layout, int id) throws InterruptedException {
         String driver = AeronPeer.driverFolder(layout, "node" + id).toString();
         File folder = layout.nodeFolder(id).toFile();
@@ -85,13 +85,13 @@ final class AeronNode {
                 .clusteredService(new MapService())
                 .errorHandler(errors);
 
-        // Nothing closes them: the process is killed.
+        // These services are never closed, because the process ends by being killed.
         ClusteredMediaDriver.launch(media, archive, consensus);
         ClusteredServiceContainer.launch(service);
         new CountDownLatch(1).await();
     }
 
-    /** Ingress, consensus, log, catch-up and archive addresses of all. */
+    /** Returns the ingress, consensus, log, catch-up and archive addresses of all members. */
     private static String members(Layout layout) {
         StringBuilder members = new StringBuilder();
         for (int id = 0; id < Layout.NODES; id++) {
@@ -104,7 +104,7 @@ final class AeronNode {
         return members.toString();
     }
 
-    /** Where clients find all nodes. */
+    /** Returns the client addresses of all nodes. */
     static String ingressEndpoints(Layout layout) {
         StringBuilder endpoints = new StringBuilder();
         for (int id = 0; id < Layout.NODES; id++) {

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Aeron Cluster. */
 public final class AeronPeer implements PeerSystem {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
@@ -46,7 +45,7 @@ public final class AeronPeer implements PeerSystem {
                         + " at most) made no difference.");
     }
 
-    /** Where a media driver keeps its buffers: shared memory, where there is some. */
+    /** Returns the directory for a media driver's buffers, in shared memory if the machine has it. */
     static Path driverFolder(Layout layout, String who) {
         Path base = Files.isDirectory(SHARED_MEMORY) ? SHARED_MEMORY : layout.folder();
         return base.resolve("tenure-compare-aeron-" + layout.port(0, 0) + "-" + who);

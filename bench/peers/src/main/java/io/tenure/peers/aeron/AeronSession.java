@@ -18,7 +18,10 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** One session of Aeron's own client, which is for one thread: that of its {@link AeronContender}. Any may ask. */
+/**
+ * One session of Aeron's client. Any thread may submit requests, but only the thread of {@link AeronContender} calls
+ * Aeron.
+ */
 final class AeronSession implements Target, EgressListener {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -31,7 +34,7 @@ final class AeronSession implements Target, EgressListener {
     private volatile boolean closing;
     private volatile int leader = -1;
 
-    /** The contender's thread only. */
+    /** Only the polling thread uses this field and those below. */
     private final Map<Long, Request> sent = new HashMap<>();
 
     private AeronCluster cluster;
@@ -40,7 +43,7 @@ final class AeronSession implements Target, EgressListener {
     private long lastId;
     private long keepAliveAtNanos;
 
-    /** What was asked for: a number's room, then the request. */
+    /** A pending request. The first eight bytes are reserved for its ID. */
     private record Request(UnsafeBuffer bytes, CompletableFuture<byte[]> answer, long deadlineNanos) {}
 
     AeronSession(Layout layout, Aeron aeron) {
@@ -66,9 +69,8 @@ final class AeronSession implements Target, EgressListener {
         return answer;
     }
 
-    // ------------------------------------------------------------------ the thread
 
-    /** How much it has done. */
+    /** Polls the session, and returns the amount of work done. */
     int work() {
         if (closing) {
             disconnect(new IOException("closed"));
@@ -109,7 +111,7 @@ final class AeronSession implements Target, EgressListener {
             cluster.close();
             cluster = null;
         }
-        expireWaiting(); // Who waits for a session that never comes is told so.
+        expireWaiting(); // Queued requests must time out even if no session is ever established.
     }
 
     private int turn() {
@@ -184,14 +186,13 @@ final class AeronSession implements Target, EgressListener {
         }
     }
 
-    /** Nobody will answer what the old one was asked. */
+    /** Fails the requests in flight, because the new leader will not respond to them. */
     @Override
     public void onNewLeader(long sessionId, long termId, int leaderId, String ingressEndpoints) {
         leader = leaderId;
         failSent(new IOException("the leader has changed"));
     }
 
-    // ------------------------------------------------------------------ others
 
     int leader() {
         return leader;

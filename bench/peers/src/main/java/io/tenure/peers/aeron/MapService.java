@@ -16,7 +16,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.IdleStrategy;
 
-/** The map. A request is eight bytes of number and a {@link KeyValue}; an answer the same number and the result. */
+/**
+ * The replicated map. A request is an eight-byte ID and a {@link KeyValue}. A response is the same ID and the result.
+ */
 final class MapService implements ClusteredService {
     private final Map<String, String> map = new HashMap<>();
     private final ExpandableArrayBuffer answer = new ExpandableArrayBuffer();
@@ -41,7 +43,7 @@ final class MapService implements ClusteredService {
         send(session, Long.BYTES + result.length);
     }
 
-    /** Waits while the client is slower than we are; not for one that is gone. */
+    /** Sends the response. It retries under backpressure, but gives up if the client has disconnected. */
     private void send(ClientSession session, int length) {
         idle.reset();
         while (true) {

@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.SystemEpochClock;
 
-/** By its mark files a node that was killed is taken for running for a while, and another start is refused. */
+/** Waits for the mark files of a killed Aeron node to expire. Until then, Aeron refuses to restart the node. */
 final class MarkFiles {
-    /** So long after its last sign of life a process is taken for running; Aeron's own default. */
+    /** By default, Aeron considers a process alive for this long after its last heartbeat. */
     static final int ACTIVE_SECONDS = 10;
 
     private static final long ACTIVE_MILLIS = TimeUnit.SECONDS.toMillis(ACTIVE_SECONDS);
@@ -19,9 +19,9 @@ final class MarkFiles {
     private MarkFiles() {}
 
     /**
-     * Waits until the driver, the archive, the consensus module and the service that ran in these folders count as ended.
+     * Waits until Aeron considers the previous driver, archive, consensus module and service dead.
      *
-     * @throws IllegalStateException if one of them still gives signs of life after twice that time: it runs
+     * @throws IllegalStateException if one of them is still running
      */
     static void awaitInactive(String driver, File archive, File cluster) throws InterruptedException {
         CommonContext context = new CommonContext().aeronDirectoryName(driver);

@@ -1,2 +1,2 @@
-/** Aeron Cluster, forced to disk: a replicated map as its clustered service, asked through its own client. */
+/** Runs a replicated map on Aeron Cluster, with fsync enabled. */
 package io.tenure.peers.aeron;

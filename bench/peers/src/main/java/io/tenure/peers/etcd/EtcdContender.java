@@ -23,7 +23,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/** etcd's client for Java; operations are spread over a few of them. */
+/** Spreads operations over several instances of jetcd, etcd's Java client. */
 final class EtcdContender implements Contender {
     static final int CLIENTS = 4;
 
@@ -80,7 +80,7 @@ final class EtcdContender implements Contender {
         }
     }
 
-    /** A request to a follower takes one more hop. But a client of the leader alone would not survive that node. */
+    /** Uses the leader directly to save a hop, except during a failover, when the client needs all nodes. */
     private KV store() {
         return expectsFailover ? atAnyNode : atLeader.get(Math.floorMod(turn.getAndIncrement(), atLeader.size()));
     }
@@ -145,7 +145,7 @@ final class EtcdContender implements Contender {
                     .get(STATUS_SECONDS, TimeUnit.SECONDS);
             return status.getLeader() == status.getHeader().getMemberId();
         } catch (ExecutionException | TimeoutException e) {
-            return false; // It is down.
+            return false; // The node is down.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** etcd. */
 public final class EtcdPeer implements PeerSystem {
     private static final String PROGRAM = "etcd";
 
@@ -44,7 +43,7 @@ public final class EtcdPeer implements PeerSystem {
                     .map(line -> line.substring("etcd Version: ".length()).strip())
                     .findFirst();
         } catch (IOException e) {
-            return Optional.empty(); // There is none.
+            return Optional.empty(); // etcd is not installed.
         }
     }
 

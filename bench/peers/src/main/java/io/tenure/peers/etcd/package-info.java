@@ -1,2 +1,2 @@
-/** etcd: the program of this machine's distribution, asked through its client for Java. */
+/** Runs the etcd binary, and accesses it through jetcd. */
 package io.tenure.peers.etcd;

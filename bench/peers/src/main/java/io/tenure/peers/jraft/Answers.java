@@ -3,12 +3,12 @@ package io.tenure.peers.jraft;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** What a node answers: a byte that says how it went, then what there is to say. */
+/** Encodes a node's responses as a status byte and a payload. */
 final class Answers {
     static final byte DONE = 0;
-    /** Followed by the leader's port, four bytes, 0 if it is not known. */
+    /** The payload is the leader's port in four bytes, or 0 if the leader is unknown. */
     static final byte NOT_LEADER = 1;
-    /** Followed by a sentence. The request may or may not be done. */
+    /** The payload is an error message. The request's outcome is unknown. */
     static final byte FAILED = 2;
 
     private Answers() {}

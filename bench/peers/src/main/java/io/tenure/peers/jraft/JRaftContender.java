@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Asks the leader, as far as it is known; who is told that there is another one fails, and asks that one next time. */
+/** Sends requests to the last known leader. A redirected request fails, and the next one goes to the new leader. */
 final class JRaftContender implements Contender {
     private static final int TIMEOUT_MILLIS = 5000;
 

@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
-/** One node: a map behind SOFAJRaft. */
+/** A node that replicates a map with SOFAJRaft. */
 final class JRaftNode {
     private static final int ELECTION_TIMEOUT_MILLIS = 1000;
     private static final byte[] NO_CONTEXT = new byte[0];
@@ -35,7 +35,6 @@ final class JRaftNode {
     private final Map<String, String> map = new ConcurrentHashMap<>();
     private final Node node;
 
-    /** Starts it. */
     JRaftNode(Layout layout, int id, ReadOnlyOption reads) throws IOException {
         KvSerializer.register();
         Configuration members = new Configuration();
@@ -69,7 +68,7 @@ final class JRaftNode {
         return leader == null ? 0 : leader.getPort();
     }
 
-    /** Takes requests of clients; never waits. */
+    /** Handles client requests without blocking. */
     private final class Requests implements RpcProcessor<KvMessage> {
         @Override
         public void handleRequest(RpcContext context, KvMessage request) {
@@ -90,7 +89,9 @@ final class JRaftNode {
             return KvMessage.class.getName();
         }
 
-        /** On the transport's own thread: there is nothing to wait for, and few cores to change between. */
+        /**
+         * Requests run on the transport's thread, because they never block and a thread switch is costly on few cores.
+         */
         @Override
         public Executor executor() {
             return Runnable::run;
@@ -104,7 +105,7 @@ final class JRaftNode {
                         : Answers.failed(status.toString()));
     }
 
-    /** What becomes of a write. */
+    /** Responds to a write once it has committed or failed. */
     private final class Write implements Closure {
         private final KeyValue asked;
         private final RpcContext context;
@@ -124,7 +125,7 @@ final class JRaftNode {
         }
     }
 
-    /** What becomes of a read. */
+    /** Responds to a read once its read index is confirmed. */
     private final class Read extends ReadIndexClosure {
         private final KeyValue asked;
         private final RpcContext context;
@@ -144,7 +145,6 @@ final class JRaftNode {
         }
     }
 
-    /** Applies what is committed. */
     private final class StateMachine extends StateMachineAdapter {
         @Override
         public void onApply(Iterator entries) {

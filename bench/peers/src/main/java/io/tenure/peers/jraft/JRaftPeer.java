@@ -14,11 +14,7 @@ public final class JRaftPeer implements PeerSystem {
 
     private final boolean byLease;
 
-    /**
-     * Describes it.
-     *
-     * @param byLease whether ReadIndex relies on the leader's lease, or asks a majority each time
-     */
+    /** With {@code byLease}, ReadIndex relies on the leader's lease instead of asking a majority. */
     public JRaftPeer(boolean byLease) {
         this.byLease = byLease;
     }
@@ -53,7 +49,7 @@ public final class JRaftPeer implements PeerSystem {
                         : "ReadOnlySafe asks a majority for every batch of reads.");
     }
 
-    /** Its transport would set up a logging of its own, which this version of the logging library does not know. */
+    /** Disables the transport's own logging setup, which is incompatible with this version of Logback. */
     @Override
     public List<String> jvmOptions() {
         return List.of("-Dsofa.middleware.log.disable=true");

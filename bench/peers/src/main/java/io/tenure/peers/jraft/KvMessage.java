@@ -2,7 +2,7 @@ package io.tenure.peers.jraft;
 
 import java.io.Serializable;
 
-/** A request or an answer: bytes. */
+/** An encoded request or response. */
 final class KvMessage implements Serializable {
     private static final long serialVersionUID = 1;
 

@@ -8,11 +8,11 @@ import com.alipay.remoting.rpc.ResponseCommand;
 import com.alipay.remoting.rpc.protocol.RpcRequestCommand;
 import com.alipay.remoting.rpc.protocol.RpcResponseCommand;
 
-/** Carries {@link KvMessage}s as the bytes that they are, instead of by the transport's general serialization. */
+/** Sends each {@link KvMessage} as raw bytes, bypassing the transport's generic serialization. */
 final class KvSerializer extends DefaultCustomSerializer {
     private KvSerializer() {}
 
-    /** Has the transport of this JVM use it. */
+    /** Registers this serializer once per JVM. */
     static synchronized void register() {
         String name = KvMessage.class.getName();
         if (CustomSerializerManager.getCustomSerializer(name) == null) {

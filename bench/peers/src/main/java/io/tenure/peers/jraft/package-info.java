@@ -1,2 +1,2 @@
-/** SOFAJRaft: a replicated map on its library, asked through the transport that it brings along. */
+/** Runs a replicated map on SOFAJRaft, with the library's own transport. */
 package io.tenure.peers.jraft;

@@ -22,7 +22,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.TimeDuration;
 
-/** Ratis' own client; it finds the leader, and tries again, by itself. */
+/** Wraps the Ratis client, which finds the leader and retries by itself. */
 final class RatisContender implements Contender {
     private static final int OUTSTANDING_MAX = 2048;
     private static final int ATTEMPTS_MAX = 300;
@@ -83,7 +83,7 @@ final class RatisContender implements Contender {
                     .info(group.getGroupId());
             return info.getRoleInfoProto().getRole() == RaftPeerRole.LEADER;
         } catch (IOException e) {
-            return false; // It is down.
+            return false; // The node is down.
         }
     }
 

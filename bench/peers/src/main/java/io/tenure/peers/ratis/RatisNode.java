@@ -21,13 +21,13 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.TimeDuration;
 
-/** One node: a map behind Ratis. */
+/** A node that replicates a map with Ratis. */
 final class RatisNode {
     private static final int PENDING_MAX = 16_384;
 
     private RatisNode() {}
 
-    /** Runs it, until it is ended from outside. */
+    /** Runs the node until the process is killed. */
     static void run(Layout layout, int id, boolean isEager) throws IOException, InterruptedException {
         RaftProperties properties = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(
@@ -51,7 +51,6 @@ final class RatisNode {
         new CountDownLatch(1).await();
     }
 
-    /** The map. */
     private static final class MapStateMachine extends BaseStateMachine {
         private static final Message DONE = Message.valueOf(ByteString.copyFrom(new byte[1]));
 

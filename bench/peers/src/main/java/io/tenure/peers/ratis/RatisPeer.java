@@ -12,11 +12,13 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 
-/** Apache Ratis. */
 public final class RatisPeer implements PeerSystem {
     private final boolean isEager;
 
-    /** With its default of 1 ms between two appends, or eager, with none: the first is better in bulk, the second for lone writes. */
+    /**
+     * Ratis waits 1 ms between appends by default, which favours bulk writes. {@code isEager} removes the wait, which
+     * favours single writes.
+     */
     public RatisPeer(boolean isEager) {
         this.isEager = isEager;
     }

@@ -1,2 +1,2 @@
-/** Apache Ratis: a replicated map on its library, asked through its own client. */
+/** Runs a replicated map on Apache Ratis. */
 package io.tenure.peers.ratis;

@@ -76,7 +76,9 @@ final class ZooKeeperContender implements Contender {
                 null);
     }
 
-    /** The first write of a key; another client may be faster, and the root may not be there yet. */
+    /**
+     * Creates a key on its first write. Another client may create it first, and the root znode may still be missing.
+     */
     private static void create(ZooKeeper session, String path, byte[] value, CompletableFuture<Void> done) {
         session.create(
                 path,
@@ -103,7 +105,9 @@ final class ZooKeeperContender implements Contender {
                 null);
     }
 
-    /** A revision is the version plus 1, as 0 stands for an absent key. The root is there since the first write. */
+    /**
+     * A revision is the znode's version plus 1, because 0 means absent. An earlier write has created the root znode.
+     */
     @Override
     public CompletableFuture<Judged> compareAndSet(String key, long revision, String value) {
         CompletableFuture<Judged> done = new CompletableFuture<>();
@@ -129,7 +133,7 @@ final class ZooKeeperContender implements Contender {
         return done;
     }
 
-    /** A conflict does not tell the version, so it costs a read. */
+    /** Completes a compare-and-set. A conflict does not report the current version, so it costs an extra read. */
     private static void judge(ZooKeeper session, int code, String path, long expected, CompletableFuture<Judged> done) {
         if (code == Code.BADVERSION.intValue() || code == Code.NODEEXISTS.intValue()) {
             session.exists(
@@ -143,7 +147,7 @@ final class ZooKeeperContender implements Contender {
         }
     }
 
-    /** Both on one session, which keeps their order. */
+    /** Sends the sync and the read on the same session, which keeps them in order. */
     @Override
     public CompletableFuture<String> get(String key) {
         CompletableFuture<Void> synced = new CompletableFuture<>();
@@ -190,7 +194,7 @@ final class ZooKeeperContender implements Contender {
             socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
-            return ""; // It is down, and so leads nobody.
+            return ""; // The node is down.
         }
     }
 

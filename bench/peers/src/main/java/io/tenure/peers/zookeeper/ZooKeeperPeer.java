@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
-/** Apache ZooKeeper. */
 public final class ZooKeeperPeer implements PeerSystem {
     @Override
     public String title() {

@@ -1,2 +1,2 @@
-/** Apache ZooKeeper: its own server; keys are nodes of its tree. */
+/** Runs the Apache ZooKeeper server, with one znode for each key. */
 package io.tenure.peers.zookeeper;

@@ -57,7 +57,7 @@ import picocli.CommandLine.Option;
         })
 public final class BigDataCommand implements Callable<Integer> {
     private static final Duration PATIENCE = Duration.ofMinutes(30);
-    /** A node that cleans lets go of a slab far more often. */
+    /** A node that is compacting its memory frees slabs at much shorter intervals than this. */
     private static final Duration CLEANING_STEP = Duration.ofMillis(500);
 
     private static final int CLIENTS = 4;
@@ -65,20 +65,23 @@ public final class BigDataCommand implements Callable<Integer> {
     private static final int OUTSTANDING_OF_FILLING = 256;
     private static final int OUTSTANDING_OF_SET = 1024;
     private static final int OUTSTANDING_OF_GET = 64;
-    /** Fewer say nothing of a 99th percentile. */
+    /** A p99 needs at least this many samples to be meaningful. */
     private static final int COMPARED_MIN = 10_000;
 
     private static final double RAISE_MILLIS_MAX = 50;
     private static final long MIB = 1 << 20;
     private static final String KEY_PREFIX = "key-";
     private static final int KEY_BYTES = 16;
-    /** What a node keeps of a key beside it and its value, and the share of a heap that is for data: what is overwritten during a snapshot needs room, too. */
+    /**
+     * A node's memory overhead per key. Data may fill only part of the heap, because a snapshot retains overwritten
+     * values.
+     */
     private static final int BESIDE_BYTES = 62;
 
     private static final double SLACK = 1.2;
     private static final double DATA_SHARE = 0.5;
     private static final int HEAP_MIB_MIN = 512;
-    /** What a node sets aside for its log and its sessions, whatever it holds. */
+    /** The memory that a node reserves for its log and sessions, regardless of the amount of data. */
     private static final int WINDOW_MIB = 128;
 
     private static final List<String> SETTINGS =
@@ -143,7 +146,7 @@ public final class BigDataCommand implements Callable<Integer> {
             processes.awaitLeader(PATIENCE);
             for (int i = 0; i < CLIENTS; i++) {
                 targets.add(TenureTarget.connect(processes.addresses()));
-                // To connect and to get a session is no part of a write that is timed.
+                // Connect and open the session before any write is timed.
                 targets.get(i).set(KEY_PREFIX, "").join();
             }
             isGood = fill(processes, targets, pauses, clusterPlan.folder());
@@ -170,7 +173,7 @@ public final class BigDataCommand implements Callable<Integer> {
         return isGood ? 0 : 1;
     }
 
-    /** As on a machine of the node's own, with a heap that fits the data. */
+    /** Returns the options for a node on a dedicated machine, with a heap that fits the data. */
     private List<String> jvmOptions() {
         double dataMib = SLACK * keys * (KEY_BYTES + valueBytes + BESIDE_BYTES) / MIB;
         long heapMib = Math.max(HEAP_MIB_MIN, Math.round(dataMib / DATA_SHARE) + WINDOW_MIB);
@@ -222,7 +225,7 @@ public final class BigDataCommand implements Callable<Integer> {
         return elections == 0;
     }
 
-    /** After a warm-up of half the time: nothing was read so far. */
+    /** Measures throughput after a warm-up, which the read path has not had yet. */
     private boolean measureSpeed(Workload workload, int outstanding, List<TenureTarget> targets)
             throws IOException, InterruptedException {
         LoadReport report =
@@ -231,7 +234,7 @@ public final class BigDataCommand implements Callable<Integer> {
         return report.errors() + report.unknown() == 0;
     }
 
-    /** Writes at a steady pace, while snapshots come and go. */
+    /** Overwrites keys at a fixed rate while the nodes take snapshots. */
     private boolean overwrite(ProcessCluster processes, List<TenureTarget> targets, GcPauses pauses, Path folder)
             throws IOException, InterruptedException {
         List<Path> folders = processes.ids().stream().map(processes::dataFolder).toList();
@@ -305,7 +308,7 @@ public final class BigDataCommand implements Callable<Integer> {
         return latencies.getValueAtPercentile(99) / 1e6;
     }
 
-    /** As a node counts its table, once its snapshot is written and what that kept is cleaned. */
+    /** Returns the node's heldBytes metric, once its snapshot has finished and the retained memory is freed. */
     private static long heldBytes(ProcessCluster processes, int node) throws InterruptedException {
         processes.awaitCaughtUp(node, PATIENCE);
         Path written = processes.dataFolder(node).resolve("snapshot.tmp");
@@ -322,7 +325,7 @@ public final class BigDataCommand implements Callable<Integer> {
         return held;
     }
 
-    /** Of a follower, which a full collection may stop. */
+    /** Measures a follower, because the full GC that this needs would stall a leader. */
     private void measureMemory(ProcessCluster processes) throws IOException, InterruptedException {
         int follower = follower(processes);
         long held = heldBytes(processes, follower);
@@ -341,7 +344,7 @@ public final class BigDataCommand implements Callable<Integer> {
         return (processes.awaitLeader(PATIENCE).id() + 1) % processes.ids().size();
     }
 
-    /** Has a node's log grow to the size that is asked for. */
+    /** Writes until a node's log reaches the size given by {@code --log}. */
     private void growLog(ProcessCluster processes, List<TenureTarget> targets, int node)
             throws IOException, InterruptedException {
         processes.changeSettings(SETTINGS_WITHOUT_COMPACTION);
@@ -411,7 +414,10 @@ public final class BigDataCommand implements Callable<Integer> {
         load.stop(PATIENCE);
     }
 
-    /** Every second key, so that no slab becomes empty by itself: the memory comes back only if the node cleans. */
+    /**
+     * Replaces every second key. No memory slab becomes empty that way, so the node must compact them to reclaim
+     * memory.
+     */
     private boolean replaceHalf(ProcessCluster processes, List<TenureTarget> targets, Path folder)
             throws IOException, InterruptedException {
         ProcessCluster.Leader leader = processes.awaitLeader(PATIENCE);

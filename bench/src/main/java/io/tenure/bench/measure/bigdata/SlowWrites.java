@@ -23,10 +23,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAccumulator;
 
 /**
- * Notes the slowest writes of a load, and how much of each was the disk's own, in two ways. A thread appends to a file on the nodes' disk
- * and forces it, fifty times a second; that misses much where a journal makes many requests in a row, each a little late. So another one
- * looks a hundred times a second which of the nodes' journals wait for the disk. If that thread is late itself, it was kept from running
- * like everybody else. Any thread tells of writes.
+ * Records the slowest writes of a load, and estimates how much of each was due to the disk. One probe thread syncs a
+ * file on the same disk 50 times a second. That misses series of slightly slow requests, so a second thread samples 100
+ * times a second whether the nodes' journal threads are waiting for the disk. A late sample means that the whole
+ * machine stalled. Thread-safe.
  */
 final class SlowWrites implements AutoCloseable {
     private static final Duration SLOW_WRITE = Duration.ofMillis(250);
@@ -56,7 +56,7 @@ final class SlowWrites implements AutoCloseable {
     private final boolean seesJournal;
     private volatile boolean stopping;
 
-    /** Begins to force a file in {@code folder}, and to look at the journals of those processes, the leader's first, if the system shows them. */
+    /** Starts the probes. {@code pids} lists the nodes' processes, with the leader first. */
     SlowWrites(Path folder, List<Long> pids) throws IOException {
         List<ThreadState> journals = new ArrayList<>();
         for (long pid : pids) {
@@ -90,7 +90,7 @@ final class SlowWrites implements AutoCloseable {
         return null;
     }
 
-    /** Notes the time since the look before, and whose journals waited at its end. */
+    /** Records the interval since the previous sample, and which journals were waiting at its end. */
     void looked(long fromNanos, long toNanos, boolean leaderWaited, boolean followerWaited) {
         Span span = new Span(fromNanos, toNanos);
         if (span.nanos() > LATE_LOOK.toNanos()) {
@@ -119,14 +119,12 @@ final class SlowWrites implements AutoCloseable {
         return null;
     }
 
-    /** Notes a force that has just ended. */
     void forced(long fromNanos, long toNanos) {
         if (toNanos - fromNanos > STEP.toNanos()) {
             slowForces.add(new Span(fromNanos, toNanos));
         }
     }
 
-    /** Notes a write that has just ended. */
     void ended(long invokeNanos, long returnNanos) {
         longestNanos.accumulate(returnNanos - invokeNanos);
         if (returnNanos - invokeNanos > SLOW_WRITE.toNanos()) {
@@ -135,7 +133,7 @@ final class SlowWrites implements AutoCloseable {
         }
     }
 
-    /** Ends the watch; a line for the longest write, and one for each second with slow ones. */
+    /** Stops the probes. Returns a line for the longest write, and one for each second that had slow writes. */
     List<String> report() throws IOException, InterruptedException {
         close();
         try {

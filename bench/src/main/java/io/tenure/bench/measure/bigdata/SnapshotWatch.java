@@ -10,8 +10,8 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * Tells latencies of operations during which a node wrote a snapshot from those of all others. A thread of its own looks for
- * {@code snapshot.tmp} every few milliseconds.
+ * Records latencies separately for operations that overlap a snapshot and for all others. A thread polls for {@code
+ * snapshot.tmp} every few milliseconds.
  */
 final class SnapshotWatch implements AutoCloseable {
     private static final Duration STEP = Duration.ofMillis(5);
@@ -27,7 +27,6 @@ final class SnapshotWatch implements AutoCloseable {
     private volatile long lastSeenNanos;
     private final AtomicInteger snapshots = new AtomicInteger();
 
-    /** Watches these folders. */
     SnapshotWatch(List<Path> folders) {
         this.folders = folders;
         thread.setDaemon(true);
@@ -52,23 +51,22 @@ final class SnapshotWatch implements AutoCloseable {
         }
     }
 
-    /** Notes an operation that has just ended. */
     void ended(long invokeNanos, long returnNanos) {
         boolean overlaps = lastSeenNanos != 0 && lastSeenNanos - invokeNanos >= -STEP.toNanos();
         (overlaps ? during : otherwise).recordValue(Math.min(LATENCY_NANOS_MAX, returnNanos - invokeNanos));
     }
 
-    /** How often snapshots were being written, in one or several nodes at once, and then no more. */
+    /** Returns the number of finished snapshots. Overlapping snapshots on several nodes count as one. */
     int snapshots() {
         return snapshots.get();
     }
 
-    /** Nanoseconds of the operations during which a snapshot was being written. */
+    /** Returns the latencies, in nanoseconds, of operations that overlapped a snapshot. */
     Histogram during() {
         return during;
     }
 
-    /** Nanoseconds of all other operations. */
+    /** Returns the latencies, in nanoseconds, of operations that overlapped no snapshot. */
     Histogram otherwise() {
         return otherwise;
     }

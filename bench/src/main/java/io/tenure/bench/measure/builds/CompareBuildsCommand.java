@@ -174,7 +174,7 @@ public final class CompareBuildsCommand implements Callable<Integer> {
         }
     }
 
-    /** Bulk writes are always a part of it, because they get the write path compiled soonest. */
+    /** The warm-up always includes bulk writes, because they get the write path compiled soonest. */
     private void warmUp(MeasuredCluster baseline, MeasuredCluster current) throws IOException, InterruptedException {
         Set<Figure> wanted = EnumSet.copyOf(figures);
         wanted.add(Figure.WRITES);

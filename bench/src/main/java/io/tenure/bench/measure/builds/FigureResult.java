@@ -37,7 +37,7 @@ record FigureResult(String label, boolean isHigherBetter, List<Round> rounds) {
         WORSE
     }
 
-    /** Judges the median ratio as it is printed, in whole percent. */
+    /** Classifies the median ratio, rounded to whole percent as it is printed. */
     Verdict verdict() {
         long changePercent = Math.round(100 * median(sorted(Round::ratio))) - 100;
         if (Math.abs(changePercent) <= TOLERANCE_PERCENT) {

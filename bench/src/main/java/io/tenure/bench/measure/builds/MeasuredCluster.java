@@ -63,7 +63,7 @@ final class MeasuredCluster implements AutoCloseable {
         Preload.run(BULK_WRITES, List.of(client));
     }
 
-    /** The same with TLS on all connections, and with a client that has a user's token. */
+    /** Starts the nodes with TLS, and writes every key once with a user's token. */
     void start(ClusterCertificates certificates) throws IOException, InterruptedException {
         certificates.secure(cluster);
         cluster.startAll();

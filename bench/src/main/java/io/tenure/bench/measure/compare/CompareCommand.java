@@ -213,12 +213,12 @@ public final class CompareCommand implements Callable<Integer> {
         ComparisonChart.write(folder.resolve("compare.png"), results);
     }
 
-    /** Tells of progress, with the time of day. */
+    /** Prints a progress message with the time of day. */
     public static void tell(String line) {
         System.err.println(LocalTime.now(ZoneId.systemDefault()).format(CLOCK) + " " + line);
     }
 
-    /** For a shutdown hook: removes the folder of the nodes, or says that it could not. */
+    /** Removes the nodes' directory from a shutdown hook, and prints a warning if that fails. */
     public static void tidyUpQuietly(Path folder) {
         try {
             Directories.remove(folder);

@@ -16,14 +16,14 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
- * Measures system after system, round after round. Whatever goes wrong with one is written down by its name, and the
- * others go on. One thread.
+ * Measures each system in each round. If a system fails, the failure is recorded and the others still run. Not
+ * thread-safe.
  */
 final class Comparison {
-    /** A figure of {@link Line#M64}: its rate by that of {@link Line#W64} in the same round. */
+    /** The key of the ratio between the throughputs of {@link Line#M64} and {@link Line#W64} in one round. */
     static final String BY_ONE_CLIENT = "by_one_client";
 
-    /** An echo has little to compile. */
+    /** An echo server needs only a short JIT warm-up. */
     static final int FLOOR_SETTLE_SECONDS_MAX = 20;
 
     private static final int READY_SECONDS = 60;
@@ -39,24 +39,17 @@ final class Comparison {
     private final Consumer<String> progress;
     private final Results results = new Results();
 
-    /**
-     * Prepares.
-     *
-     * @param progress takes a line about everything that begins or ends
-     */
     Comparison(ComparisonPlan plan, Systems systems, Consumer<String> progress) {
         this.plan = plan;
         this.systems = systems;
         this.progress = progress;
     }
 
-    /** Told of what is measured so far. */
+    /** Receives the results so far after each round. */
     interface RoundListener {
-        /** So many rounds are complete. */
         void onRoundsDone(int rounds, Results results) throws IOException;
     }
 
-    /** Does all of it. */
     Results run(RoundListener listener) throws IOException, InterruptedException {
         for (int round = 1; round <= plan.rounds(); round++) {
             for (int writers : new int[] {1, 3}) {
@@ -86,7 +79,7 @@ final class Comparison {
         return results;
     }
 
-    /** Measures these lines on new nodes. */
+    /** Starts a new cluster and measures these loads on it. */
     private void run(String name, int round, List<Line> lines) throws IOException, InterruptedException {
         Path folder = plan.folder().resolve(name + "-" + round);
         progress.accept("round " + round + ": " + name);
@@ -157,7 +150,10 @@ final class Comparison {
         return Systems.isFloor(name) ? Math.min(FLOOR_SETTLE_SECONDS_MAX, plan.settleSeconds()) : plan.settleSeconds();
     }
 
-    /** Above it, latencies would tell only how long the window was. */
+    /**
+     * Returns the system's peak throughput. At a higher fixed rate, latency would only reflect the length of the
+     * window.
+     */
     private double fullRate(String name) {
         return results.median(name, Line.W1024, "ops_s").orElse(Double.POSITIVE_INFINITY);
     }
@@ -196,7 +192,7 @@ final class Comparison {
                 + line.opsPerSecond() + " " + line.clients() + " " + line.payload();
     }
 
-    /** Kills the leader under load, and starts it again unless nothing follows. */
+    /** Kills the leader under load, and restarts it unless this is the last kill. */
     private Map<String, Double> kill(
             String name, int round, Contestant contestant, DriverProcess driver, boolean isLast)
             throws IOException, InterruptedException {
@@ -290,7 +286,7 @@ final class Comparison {
                 + (trouble.line() == null ? "" : " " + trouble.line()) + ": " + trouble.reason());
     }
 
-    /** Without the folder of this run, which is gone when people read it. */
+    /** Returns the error's message without the path of the run's temporary directory. */
     private String reasonOf(Exception error) {
         String message = error.getMessage() == null ? error.toString() : error.getMessage();
         return message.replace(plan.folder().toString(), "DIR");

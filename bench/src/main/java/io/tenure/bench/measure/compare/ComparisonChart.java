@@ -12,7 +12,7 @@ import org.knowm.xchart.BitmapEncoder;
 import org.knowm.xchart.CategoryChart;
 import org.knowm.xchart.CategoryChartBuilder;
 
-/** The picture of a comparison: a row of the table a bar chart. */
+/** Draws a bar chart for each of the main rows of a comparison. */
 final class ComparisonChart {
     private static final int WIDTH = 880;
     private static final int HEIGHT = 320;
@@ -51,7 +51,7 @@ final class ComparisonChart {
             if (charts.isEmpty()) {
                 return false;
             }
-            // The grid must come out even.
+            // The chart library requires a full grid.
             int columns = charts.size() % COLUMNS == 0 ? COLUMNS : 1;
             try (OutputStream out = Files.newOutputStream(file)) {
                 int lines = charts.size() / columns;

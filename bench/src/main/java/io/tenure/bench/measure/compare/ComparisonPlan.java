@@ -8,19 +8,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a comparison consists of.
+ * The parameters of a comparison.
  *
- * @param rounds how often everything is measured; each time on fresh nodes and empty folders
- * @param settleSeconds of full load before anything is measured, in which compilers do most of their work
- * @param warmupSeconds of each load, before its window
- * @param seconds length of each load's window
- * @param steadySeconds length of the window of a load at a steady rate
- * @param preload keys that are written before anything is measured
- * @param kills leaders killed in each round
- * @param systems names, in the order of the first round
- * @param lines what is measured
- * @param measuresFloors whether the echo servers run too
- * @param folder for the nodes' files, on the disk in question
+ * @param rounds how often everything is measured, each time on a new cluster
+ * @param settleSeconds the JIT warm-up of each new cluster
+ * @param warmupSeconds the warm-up before each measured window
+ * @param seconds the length of a measured window
+ * @param steadySeconds the length of a window at a fixed rate
+ * @param preload the number of keys that are written first
+ * @param kills the number of leaders that are killed in each round
+ * @param systems the names of the systems, in the order of the first round
+ * @param measuresBaselines whether the echo servers run too
+ * @param directory where the nodes store their data
  */
 record ComparisonPlan(
         int rounds,
@@ -41,7 +40,7 @@ record ComparisonPlan(
 
     ComparisonPlan {
         systems = List.copyOf(systems);
-        // Some go by the figures of earlier ones.
+        // The loads are sorted because some use the results of earlier ones.
         lines = lines.stream()
                 .flatMap(line -> Stream.of(line, line.ofOtherSystems()))
                 .distinct()
@@ -49,7 +48,10 @@ record ComparisonPlan(
                 .toList();
     }
 
-    /** The floors, then the systems: backwards in every second round, so that a machine's drift favours none. */
+    /**
+     * Returns the baselines, followed by the systems. Every second round reverses the systems, so that a drift in the
+     * machine's speed favours none.
+     */
     List<String> order(int round) {
         List<String> names = new ArrayList<>(systems);
         if (round % 2 == 0) {
@@ -81,7 +83,6 @@ record ComparisonPlan(
         };
     }
 
-    /** The same with another number of rounds. */
     ComparisonPlan withRounds(int count) {
         return new ComparisonPlan(
                 count,

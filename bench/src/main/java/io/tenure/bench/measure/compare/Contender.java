@@ -5,9 +5,9 @@ import java.io.IOException;
 
 /** A client of a system that is compared. */
 public interface Contender extends Target {
-    /** Id of the node that leads, or -1 if that is not known now. May take a while. */
+    /** Returns the leader's ID, or -1 if it is unknown. This call may block. */
     int leader();
 
-    /** One client more, as small as the system has them: with a session and connections of its own. The caller closes it. */
+    /** Opens the lightest client that has its own session and connections. The caller closes it. */
     Target connectAnother() throws IOException;
 }

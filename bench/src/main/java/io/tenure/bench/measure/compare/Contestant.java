@@ -7,46 +7,44 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * The nodes of one system, freshly made: processes on empty folders. One thread controls it. However it ends, its
- * processes end with it: by {@link #close}, or with this JVM.
+ * A new cluster of one of the compared systems. Its processes end on {@link #close}, or when this JVM exits. Not
+ * thread-safe.
  */
 interface Contestant extends AutoCloseable {
-    /** Starts every node; whether they come to work shows only later. */
+    /** Starts every node, without waiting until it is ready. */
     void startAll() throws IOException;
 
     /** Waits until the settings that the report names are in effect. */
     default void awaitSettings() throws InterruptedException {}
 
-    /** Ids of all nodes, from 0. */
     List<Integer> ids();
 
-    /** The process of a node. */
     NodeProcess node(int id);
 
-    /** Starts a node again that was killed, on what it left on the disk. */
+    /** Restarts a killed node with its existing data. */
     default void restart(int id) throws IOException {
         node(id).start();
     }
 
-    /** How long a node that was started again takes to take part. */
+    /** Returns how long a restarted node needs to catch up. */
     default Duration restartTime() {
         return Duration.ofSeconds(6);
     }
 
-    /** Who leads, if that is known without asking through a client. */
+    /** Returns the leader's ID, or empty if only the system's client can find it. */
     default OptionalInt leader() {
         return OptionalInt.empty();
     }
 
-    /** How the process of its client is started; see {@link Driver}. */
+    /** Returns the command that starts the client process, which runs a {@link Driver}. */
     List<String> driverCommand();
 
-    /** Processor time of all nodes together. */
+    /** Returns the total CPU time of all nodes. */
     default Duration cpuTime() {
         return ids().stream().map(id -> node(id).cpuTime()).reduce(Duration.ZERO, Duration::plus);
     }
 
-    /** The end of what its nodes printed, for an error message. */
+    /** Returns the last output of each node, for an error message. */
     default String lastWords() {
         StringBuilder text = new StringBuilder();
         for (int id : ids()) {
@@ -57,7 +55,7 @@ interface Contestant extends AutoCloseable {
         return text.toString();
     }
 
-    /** Kills what still runs. Files stay. */
+    /** Kills all nodes and keeps their files. */
     @Override
     void close();
 }

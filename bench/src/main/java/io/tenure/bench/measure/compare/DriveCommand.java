@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bench.jar drive}: a client that {@code bench.jar compare} gives orders to. */
+/** {@code bench.jar drive}, the client process that {@code bench.jar compare} controls. */
 @Command(
         name = "drive",
         mixinStandardHelpOptions = true,
@@ -30,7 +30,7 @@ public final class DriveCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Who leads is asked by other means. */
+    /** This client never reports a leader, because the comparison asks Tenure's nodes directly. */
     private record TenureContender(TenureTarget target, String addresses) implements Contender {
         @Override
         public int leader() {

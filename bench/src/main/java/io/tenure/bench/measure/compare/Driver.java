@@ -24,18 +24,15 @@ import java.util.concurrent.TimeoutException;
 import org.HdrHistogram.Histogram;
 
 /**
- * The client's side of a comparison, in a process of its own: reads orders, a line each, and answers each with a line of
- * JSON, {@code {"error":...}} if it could not be carried out. Orders: {@code ready SECONDS}, {@code preload KEYS}, {@code settle SECONDS [CLIENTS]},
- * {@code load SET|GET|CAS OUTSTANDING WARMUP SECONDS [PER-SECOND CLIENTS [PAYLOAD]]}, {@code outage-begin OUTSTANDING}, {@code outage-reset},
- * {@code outage-end}, {@code leader}. A load also says {@code {"event":"open"}} and {@code {"event":"close"}} when its
- * measured window does. The end of input ends it. One thread.
+ * The client process of a comparison. It reads one command per line until its input ends, and replies to each with a
+ * line of JSON, which is {@code {"error":...}} after a failure. The commands are {@code ready SECONDS}, {@code preload
+ * KEYS}, {@code settle SECONDS [CLIENTS]}, {@code load SET|GET|CAS OUTSTANDING WARMUP SECONDS [PER-SECOND CLIENTS
+ * [PAYLOAD]]}, {@code outage-begin OUTSTANDING}, {@code outage-reset}, {@code outage-end} and {@code leader}. A load
+ * also prints {@code {"event":"open"}} and {@code {"event":"close"}} around its measured window. Not thread-safe.
  */
 public final class Driver {
-    /** Keys that are written and read. */
     public static final int KEYS = 100_000;
-    /** Length of keys. */
     public static final int KEY_BYTES = 16;
-    /** Length of values. */
     public static final int VALUE_BYTES = 100;
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -56,14 +53,14 @@ public final class Driver {
     private Load outageLoad;
     private final Outage outage = new Outage();
 
-    /** Prepares; the contender stays the caller's. */
+    /** The caller remains responsible for closing the client. */
     public Driver(Contender contender, BufferedReader orders, PrintStream answers) {
         this.contender = contender;
         this.orders = orders;
         this.answers = answers;
     }
 
-    /** Carries out orders until there are no more. */
+    /** Executes commands until the input ends. */
     public void serve() throws IOException, InterruptedException {
         for (String order = orders.readLine(); order != null; order = orders.readLine()) {
             ObjectNode answer;
@@ -113,7 +110,7 @@ public final class Driver {
         return JSON.createObjectNode().put("millis", (System.nanoTime() - start) / 1_000_000);
     }
 
-    /** Ready is who has acknowledged a write and read it back. */
+    /** Waits until the client can write a key and read it back. */
     private static void awaitReady(Target client, Duration patience)
             throws InterruptedException, ExecutionException, TimeoutException {
         long deadline = System.nanoTime() + patience.toNanos();
@@ -151,7 +148,10 @@ public final class Driver {
         return JSON.createObjectNode().put("millis", (System.nanoTime() - start) / 1_000_000);
     }
 
-    /** Measures nothing: compilers of four JVMs on few cores take a while, and lone writes or many clients take other paths than a full load. */
+    /**
+     * Warms up the JIT compilers with several loads, because single writes, bulk writes and many clients use different
+     * code paths.
+     */
     private ObjectNode settle(double seconds, int clients)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         double manySeconds = clients > 1 ? seconds * SETTLE_SHARE_OF_MANY : 0;
@@ -182,7 +182,7 @@ public final class Driver {
         return load.done();
     }
 
-    /** Adds so many clients, unless one is wanted: that is the contender itself. */
+    /** Opens this many additional clients. A load with one client uses the main client instead. */
     private void connect(int clients, List<Target> others)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         while (clients > 1 && others.size() < clients) {
@@ -289,7 +289,7 @@ public final class Driver {
         return JSON.createObjectNode().put("writes", outage.successes());
     }
 
-    /** The longest gap since the reset; as long as it lasts, if it has not ended. */
+    /** Waits until writes succeed again, and reports the longest gap since the reset. */
     private ObjectNode endOutage() throws InterruptedException {
         long before = outage.successes();
         Await.await(

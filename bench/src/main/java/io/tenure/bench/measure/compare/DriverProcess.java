@@ -16,7 +16,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A {@link Driver} in its process, as the one who gives the orders sees it. One thread; ends with this JVM. */
+/** Controls a {@link Driver} in a child process, which ends with this JVM. Not thread-safe. */
 final class DriverProcess implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long END_SECONDS_MAX = 10;
@@ -33,7 +33,7 @@ final class DriverProcess implements AutoCloseable {
         return thread;
     });
 
-    /** The order could not be carried out; the message says why. */
+    /** Thrown if the driver could not execute a command. */
     static final class RefusedException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -42,11 +42,6 @@ final class DriverProcess implements AutoCloseable {
         }
     }
 
-    /**
-     * Starts it.
-     *
-     * @param errors file that takes its standard error
-     */
     DriverProcess(List<String> command, Path errors) throws IOException {
         this.errors = errors;
         process = new ProcessBuilder(command)
@@ -58,17 +53,16 @@ final class DriverProcess implements AutoCloseable {
         answers = process.inputReader(StandardCharsets.UTF_8);
     }
 
-    /** Gives an order and waits for the answer. */
     JsonNode order(String order, Duration patience) throws IOException {
         return order(order, patience, event -> {});
     }
 
     /**
-     * Gives an order and waits for the answer.
+     * Sends a command and waits for the response.
      *
-     * @param patience after which the process is killed
-     * @param onEvent takes the names of events on the way
-     * @throws RefusedException if it could not be carried out, or the process has ended
+     * @param timeout the time after which the process is killed
+     * @param onEvent receives the events that precede the response
+     * @throws RefusedException if the command failed or the process has exited
      */
     JsonNode order(String order, Duration patience, Consumer<String> onEvent) throws IOException {
         Future<?> limit = watch.schedule(process::destroyForcibly, patience.toMillis(), TimeUnit.MILLISECONDS);
@@ -79,7 +73,6 @@ final class DriverProcess implements AutoCloseable {
         }
     }
 
-    /** Whether it can take orders. */
     boolean isRunning() {
         return process.isAlive();
     }
@@ -93,7 +86,7 @@ final class DriverProcess implements AutoCloseable {
         }
         for (String line = answers.readLine(); line != null; line = answers.readLine()) {
             if (!line.startsWith("{")) {
-                continue; // What a library prints of its own accord.
+                continue; // Some libraries print to standard output.
             }
             JsonNode answer = JSON.readTree(line);
             if (answer.has("event")) {
@@ -126,7 +119,7 @@ final class DriverProcess implements AutoCloseable {
             process.destroyForcibly();
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            process.destroyForcibly(); // It had ended already; what matters was said before.
+            process.destroyForcibly(); // The process has already exited, and its failure was reported.
         }
     }
 }

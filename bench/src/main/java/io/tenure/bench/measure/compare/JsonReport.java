@@ -8,13 +8,12 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.OptionalDouble;
 
-/** What programs read of a comparison: everything, sample by sample. */
+/** Renders every sample of a comparison as JSON. */
 final class JsonReport {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private JsonReport() {}
 
-    /** The whole file. */
     static String of(Results results, ComparisonPlan plan, Map<String, String> machine) throws IOException {
         ObjectNode root = JSON.createObjectNode();
         root.set("machine", JSON.valueToTree(machine));

@@ -4,25 +4,25 @@ import io.tenure.bench.load.Workload;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** One thing that is measured of every system. */
+/** The loads that a comparison runs against each system. */
 public enum Line {
-    /** Writes, one at a time, from the first answer of new nodes on. */
+    /** One write at a time, starting as soon as a new cluster responds. */
     COLD(Workload.SET, 1),
     /** Writes with 1,024 in flight, 20 s after that load has begun on new nodes. It gets nodes of its own. */
     COLD1024(Workload.SET, 1024),
     /** Writes, one at a time. */
     W1(Workload.SET, 1),
-    /** Writes, 64 under way. */
+    /** Writes with 64 in flight. */
     W64(Workload.SET, 64),
-    /** Writes, 1,024 under way; memory is looked at after it. */
+    /** Writes with 1,024 in flight. Memory use is reported after this load. */
     W1024(Workload.SET, 1024),
-    /** Writes of 64 clients, one at a time each. */
+    /** Writes from 64 clients, each with one in flight. */
     M64(Workload.SET, 64, 0, 64),
     /** Writes at a steady 2,000 a second, whose latencies count from when they were due. */
     O2000(Workload.SET, 1024, 2_000, 1),
-    /** The same at 12,000. */
+    /** Writes at a fixed 12,000 a second. */
     O12000(Workload.SET, 1024, 12_000, 1),
-    /** The same at 50,000. */
+    /** Writes at a fixed 50,000 a second. */
     O50000(Workload.SET, 1024, 50_000, 1),
     /** Linearizable reads, one at a time. */
     R1(Workload.GET, 1),
@@ -74,22 +74,19 @@ public enum Line {
         this.outstanding = outstanding;
     }
 
-    /** What is asked for. */
     public Workload workload() {
         return workload;
     }
 
-    /** The pace of an open loop; 0 for a closed one. */
+    /** Returns the rate of an open loop, or 0 for a closed loop. */
     public int opsPerSecond() {
         return opsPerSecond;
     }
 
-    /** How many ask. */
     public int clients() {
         return clients;
     }
 
-    /** Operations under way, at most. */
     public int outstanding() {
         return outstanding;
     }
@@ -107,7 +104,7 @@ public enum Line {
         return payload != Payload.SMALL;
     }
 
-    /** The line that the other systems run in place of this one. */
+    /** Returns the load that the other systems run in place of this one. */
     Line ofOtherSystems() {
         return !hasLargeValues()
                 ? this
@@ -121,7 +118,7 @@ public enum Line {
         return workload == Workload.CAS ? "Compare-and-set" : workload.name();
     }
 
-    /** Its values and its concurrency, in words. */
+    /** Describes the load's values and concurrency for a report. */
     String conditions() {
         String pace = outstanding == 1 ? "one at a time" : String.format(Locale.ROOT, "%,d in flight", outstanding);
         return payload.title + ", " + (clients > 1 ? clients + " clients with one in flight each" : pace);

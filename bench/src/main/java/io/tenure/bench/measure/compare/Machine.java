@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** What measurements were run on. */
+/** Describes the machine on which a benchmark runs. */
 public final class Machine {
     private static final Path CPU = Path.of("/proc/cpuinfo");
 
@@ -22,10 +22,10 @@ public final class Machine {
     private Machine() {}
 
     /**
-     * All that a reader must know, by name.
+     * Returns labelled facts about the machine.
      *
-     * @param folder on the disk in question
-     * @param source of which the commit is told; below it lies this build
+     * @param directory a directory on the measured disk
+     * @param source the checkout whose commit is reported
      */
     public static Map<String, String> describe(Path folder, Path source) throws IOException, InterruptedException {
         OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
@@ -75,7 +75,7 @@ public final class Machine {
             String answer = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return git.waitFor() == 0 ? answer.strip() : "";
         } catch (IOException e) {
-            return ""; // No git here: a source archive, say.
+            return ""; // Git is not installed.
         }
     }
 }

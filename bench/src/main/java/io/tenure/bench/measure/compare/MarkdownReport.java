@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** What people read of a comparison. */
+/** Renders the results of a comparison as Markdown. */
 final class MarkdownReport {
     private final Results results;
     private final Page page = new Page();
@@ -20,7 +20,6 @@ final class MarkdownReport {
         this.results = results;
     }
 
-    /** The whole page. */
     static String of(Results results, ComparisonPlan plan, Map<String, String> machine, String chart) {
         MarkdownReport report = new MarkdownReport(results);
         report.header(plan, machine, chart);

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** What the nodes of one system take of the machine while a window is measured. One thread. */
+/** Measures the CPU time and memory that a cluster uses during one window. Not thread-safe. */
 final class NodeMeter implements AutoCloseable {
     /** The CPU time of the network thread of Tenure's leader for one operation. */
     static final String NETWORK_MICROS = "network_thread_us";
@@ -29,10 +29,10 @@ final class NodeMeter implements AutoCloseable {
     private long[] allocatedBefore;
     private Duration cpu;
     private long[] allocated;
-    /** What went wrong while it was looked at; told in the end, as the client is still at work. */
+    /** A failure to read a counter. It is thrown only after the window, when the client has finished. */
     private IOException trouble;
 
-    /** Gets ready, which costs the nodes something: to be called well before the window opens. */
+    /** Attaches to the nodes' JVMs. That costs them CPU time, so create the meter well before the window opens. */
     NodeMeter(Contestant contestant) throws IOException {
         this.contestant = contestant;
         leader = contestant.leader();
@@ -49,14 +49,12 @@ final class NodeMeter implements AutoCloseable {
         }
     }
 
-    /** The window opens. */
     void begin() {
         networkNanos = networkNanosSoFar();
         cpuBefore = contestant.cpuTime();
         allocatedBefore = allocatedSoFar();
     }
 
-    /** The window closes. */
     void end() {
         networkNanos = networkNanosSoFar() - networkNanos;
         cpu = contestant.cpuTime().minus(cpuBefore);
@@ -85,7 +83,7 @@ final class NodeMeter implements AutoCloseable {
         return bytes;
     }
 
-    /** Adds the figures of the window that has been closed to those of its operations. */
+    /** Adds the resource use during the finished window to the client's figures. */
     void report(Map<String, Double> figures) throws IOException, InterruptedException {
         double operations = figures.get("ops");
         figures.put("cpu_s_per_100k", cpu.toMillis() / 1e3 * OPERATIONS / operations);

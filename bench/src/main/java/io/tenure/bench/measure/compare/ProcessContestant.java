@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Nodes of any program, each told by its command line all that it needs. */
+/** A cluster of arbitrary processes, each configured entirely by its command line. */
 final class ProcessContestant implements Contestant {
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final List<String> driverCommand;
@@ -19,10 +19,10 @@ final class ProcessContestant implements Contestant {
     private final Thread hook = new Thread(this::close, "kill-contestant");
 
     /**
-     * Starts nothing yet.
+     * Prepares the processes without starting them.
      *
-     * @param folder takes what the nodes print; made if it is missing
-     * @param foldersElsewhere that nodes or client make; removed at the end
+     * @param directory receives the nodes' output, and is created if necessary
+     * @param extraDirectories other directories that the processes create, which are removed on close
      */
     ProcessContestant(
             Path folder,

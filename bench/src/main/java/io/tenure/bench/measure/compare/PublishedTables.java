@@ -26,7 +26,7 @@ final class PublishedTables {
                     false,
                     Row.Floor.NONE));
 
-    /** The loads that go as fast as warm nodes allow. */
+    /** The loads that measure the peak throughput of warm nodes. */
     private static final List<Line> FULL_LOADS = Stream.of(Line.values())
             .filter(line -> line.isLoad() && line.opsPerSecond() == 0 && line != Line.COLD && line != Line.COLD1024)
             .toList();

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 
-/** All that a comparison has measured so far. One thread. */
+/** The results that a comparison has collected so far. Not thread-safe. */
 final class Results {
     private final Map<String, SystemInfo> systems = new LinkedHashMap<>();
     private final List<Sample> samples = new ArrayList<>();
     private final List<Trouble> troubles = new ArrayList<>();
     private final List<Forces> forces = new ArrayList<>();
 
-    /** What was measured of a system once; figures by name, units standing last. */
+    /** One measurement of one system. The name of each figure ends with its unit. */
     record Sample(String system, int round, Line line, Map<String, Double> figures) {
         Sample {
             figures = new LinkedHashMap<>(figures);
@@ -23,10 +23,10 @@ final class Results {
     }
 
     /**
-     * What could not be measured.
+     * A measurement that failed.
      *
-     * @param line null if the system as a whole did not come to work
-     * @param reason is made one line: other systems' messages may quote raw bytes
+     * @param spec null if the system did not start
+     * @param reason is reduced to one printable line, because other systems' messages may contain raw bytes
      */
     record Trouble(String system, int round, Line line, String reason) {
         Trouble {
@@ -50,7 +50,7 @@ final class Results {
         forces.add(measured);
     }
 
-    /** All systems of which something is known, the echo included, in the order in which they came. */
+    /** Returns all systems, including the echo servers, in the order in which they first ran. */
     List<SystemInfo> systems() {
         return List.copyOf(systems.values());
     }
@@ -63,22 +63,22 @@ final class Results {
         return List.copyOf(troubles);
     }
 
-    /** Bare forces, round by round. */
+    /** Returns the disk's fsync baselines of all rounds. */
     List<Forces> forces() {
         return List.copyOf(forces);
     }
 
-    /** Whether any system has run this line. */
+    /** Returns whether any system has run this load. */
     boolean has(Line line) {
         return samples.stream().anyMatch(sample -> sample.line() == line);
     }
 
-    /** The median of a figure over all rounds; empty if it was never measured. */
+    /** Returns the median of a figure over all rounds; empty if it was never measured. */
     OptionalDouble median(String system, Line line, String figure) {
         return Median.of(byRound(system, line, figure));
     }
 
-    /** A figure as it was last measured in that round; empty if it was not. */
+    /** Returns the last value of a figure in this round, or empty if it was not measured. */
     OptionalDouble latest(String system, int round, Line line, String figure) {
         return samples.stream()
                 .filter(sample -> sample.system().equals(system) && sample.round() == round && sample.line() == line)
@@ -86,7 +86,7 @@ final class Results {
                 .reduce((earlier, later) -> later);
     }
 
-    /** A figure in the order of the rounds, without those in which it could not be measured. */
+    /** Returns a figure's value in each round in which it was measured. */
     double[] byRound(String system, Line line, String figure) {
         return samples.stream()
                 .filter(sample -> sample.system().equals(system) && sample.line() == line)
@@ -95,7 +95,7 @@ final class Results {
                 .toArray();
     }
 
-    /** The median over all rounds of how long one of so many concurrent forces took, in microseconds. */
+    /** Returns the median fsync latency with this many concurrent writers. */
     OptionalDouble forceMicros(int writers) {
         return Median.of(forces.stream()
                 .filter(force -> force.writers() == writers)
@@ -103,7 +103,7 @@ final class Results {
                 .toArray());
     }
 
-    /** The median over all rounds of forces per second, of so many writers together. */
+    /** Returns the median total fsync rate of this many concurrent writers. */
     OptionalDouble forcesPerSecond(int writers) {
         return Median.of(forces.stream()
                 .filter(force -> force.writers() == writers)

@@ -9,11 +9,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One row of the table: a figure of a line, system by system.
+ * A row of the report, which shows one figure of one load for each system.
  *
- * @param digits after the point
- * @param larger whether a larger figure is a better one
- * @param floor what it is held against
+ * @param digits the number of decimal places
+ * @param larger whether a larger value is better
  */
 record Row(String label, Line line, String figure, int digits, boolean larger, Floor floor) {
     private static final List<Row> OF_SMALL_VALUES = List.of(
@@ -74,36 +73,39 @@ record Row(String label, Line line, String figure, int digits, boolean larger, F
                                     new Row(line + " p99, us", line, "p99_us", 0, false, Floor.NONE))))
             .toList();
 
-    /** What the hardware and the frames alone allow. */
+    /** The best result that the hardware and the protocol allow, without any store. */
     enum Floor {
-        /** There is no telling. */
+        /** The row has no baseline. */
         NONE,
-        /** The same figure of the echo. */
+        /** The result of the echo server. */
         ECHO,
-        /** The same figure of the echo that forces. */
+        /** The result of the echo server that syncs writes to disk. */
         FORCING_ECHO,
-        /** Two round trips to the echo, the client's and the one between nodes, and one of three concurrent forces. */
+        /**
+         * Two round trips to the echo server (client to leader, leader to follower), plus one of three concurrent
+         * fsyncs.
+         */
         ECHO_AND_FORCE
     }
 
-    /** The figure of a system. */
+    /** Returns a system's median over all rounds. */
     OptionalDouble of(Results results, String system) {
         return Median.of(rounds(results, system));
     }
 
-    /** The figures of a system in the order of the rounds. */
+    /** Returns the figures of a system in the order of the rounds. */
     double[] rounds(Results results, String system) {
         return results.byRound(system, Systems.isPeer(system) ? line.ofOtherSystems() : line, figure);
     }
 
-    /** The figures of a system as people read them, in the order of the rounds. */
+    /** Formats a system's value in each round. */
     String byRound(Results results, String system) {
         return Arrays.stream(rounds(results, system))
                 .mapToObj(value -> text(OptionalDouble.of(value)))
                 .collect(Collectors.joining(" / "));
     }
 
-    /** The best figure among all systems but our own; the name says whose. */
+    /** Returns the best system other than Tenure, or null if none was measured. */
     Best best(Results results) {
         Best best = null;
         for (SystemInfo system : results.systems()) {
@@ -121,10 +123,9 @@ record Row(String label, Line line, String figure, int digits, boolean larger, F
         return larger ? value > than : value < than;
     }
 
-    /** Who is best, and how good. */
     record Best(SystemInfo system, double value) {}
 
-    /** Our figure by the best peer's; empty if either is missing. */
+    /** Divides Tenure's value by the best other system's. The result is empty if either is missing. */
     OptionalDouble ratio(Results results) {
         Best best = best(results);
         return best == null
@@ -132,7 +133,7 @@ record Row(String label, Line line, String figure, int digits, boolean larger, F
                 : ratio(results, best.system().name());
     }
 
-    /** Our figure by that of another system; empty if either is missing. */
+    /** Divides Tenure's value by this system's. The result is empty if either is missing. */
     OptionalDouble ratio(Results results, String system) {
         return quotient(of(results, Systems.TENURE), of(results, system));
     }
@@ -143,7 +144,7 @@ record Row(String label, Line line, String figure, int digits, boolean larger, F
                 : OptionalDouble.of(figure.getAsDouble() / by.getAsDouble());
     }
 
-    /** The floor's figure; empty if there is none. */
+    /** Returns the value of the baseline, or empty if the row has none. */
     OptionalDouble floorValue(Results results) {
         OptionalDouble echo = of(results, Systems.ECHO);
         OptionalDouble force = results.forceMicros(3);
@@ -158,12 +159,12 @@ record Row(String label, Line line, String figure, int digits, boolean larger, F
         };
     }
 
-    /** A figure as a multiple of the floor; empty if there is none. */
+    /** Divides a system's value by the baseline. The result is empty if either is missing. */
     OptionalDouble byFloor(Results results, String system) {
         return quotient(of(results, system), floorValue(results));
     }
 
-    /** A figure of this row as people read it; a dash if there is none. */
+    /** Formats a value of this row, or returns a dash if it is missing. */
     String text(OptionalDouble value) {
         return value.isEmpty() ? "-" : String.format(Locale.ROOT, "%,." + digits + "f", value.getAsDouble());
     }

@@ -3,12 +3,12 @@ package io.tenure.bench.measure.compare;
 import java.util.List;
 
 /**
- * What a report says of a system.
+ * The description of a system in the report.
  *
- * @param name as on the command line
- * @param title as people write it
- * @param settings that were chosen for it, a phrase each
- * @param caveats to keep in mind when reading its figures, a sentence each
+ * @param name the name on the command line
+ * @param title the display name
+ * @param settings one phrase for each chosen setting
+ * @param caveats one sentence for each limitation of the results
  */
 record SystemInfo(String name, String title, String version, List<String> settings, List<String> caveats) {
     SystemInfo {

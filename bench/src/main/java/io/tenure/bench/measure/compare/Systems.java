@@ -22,13 +22,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Makes the nodes of any system, Tenure and the echo included.
+ * Creates the cluster of each compared system, including Tenure and the echo servers.
  *
- * @param nodeJar Tenure's program
- * @param beforeJar an earlier one to hold it against; null unless {@link #BEFORE} is made
- * @param benchJar the program that this class is in
- * @param peersJar the program that knows the other systems
- * @param jvmOptions of the clients, the echoes and the nodes of other systems
+ * @param beforeJar the node.jar of an earlier build, or null
+ * @param peersJar the jar that runs the other systems
+ * @param jvmOptions the options of the clients, the echo servers and the other systems' nodes
  * @param tenureOptions the JVM options of Tenure's nodes
  */
 record Systems(
@@ -38,9 +36,8 @@ record Systems(
         Path peersJar,
         List<String> jvmOptions,
         List<String> tenureOptions) {
-    /** Ourselves. */
     static final String TENURE = "tenure";
-    /** Ourselves with a thread for each stage. */
+    /** Tenure with {@code threading: dedicated}. */
     static final String DEDICATED = "tenure-dedicated";
     /** Tenure as {@code java -jar node.jar} starts it, without any JVM option. */
     static final String PLAIN = "tenure-plain";
@@ -48,13 +45,13 @@ record Systems(
     /** Tenure with TLS between nodes and from its client. */
     static final String TLS = "tenure-tls";
 
-    /** An earlier build of ourselves. */
+    /** An earlier build of Tenure. */
     static final String BEFORE = "tenure-before";
-    /** Not a system but a floor: the client protocol, answered at once. */
+    /** A baseline server that responds immediately and stores nothing. */
     static final String ECHO = "echo";
-    /** A floor, too: the echo, which answers a write when two of three files have forced it. */
+    /** A baseline server that acknowledges a write once two of three files have synced it. */
     static final String FORCING_ECHO = "forcing-echo";
-    /** All that are compared, in order. */
+    /** The systems that are compared by default. */
     static final List<String> ALL =
             List.of(TENURE, PLAIN, TLS, "aeron", "jraft", "etcd", "ratis", "ratis-eager", "zookeeper");
 
@@ -66,7 +63,7 @@ record Systems(
     private static final String PROFILE = "profile: lan";
     private static final List<String> SETTINGS = List.of(PROFILE, ClusterPlan.FORMAT_4);
     static final int NODES = 3;
-    /** More than any system wants for three nodes. */
+    /** This is enough for three nodes of any system. */
     private static final int PORTS = 30;
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -76,7 +73,7 @@ record Systems(
         tenureOptions = List.copyOf(tenureOptions);
     }
 
-    /** A system that can't be had on this machine; the message says why. */
+    /** Thrown if a system cannot run on this machine. */
     static final class UnavailableException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -85,13 +82,13 @@ record Systems(
         }
     }
 
-    /** Nodes that are ready to be started, and what there is to say of them. */
+    /** A cluster that is ready to start, and its description. */
     record Made(Contestant contestant, SystemInfo info) {}
 
     /**
-     * Prepares a system on an empty folder.
+     * Prepares a system in an empty directory.
      *
-     * @throws UnavailableException if it can't be had here
+     * @throws UnavailableException if the system cannot run on this machine
      */
     Made make(String name, Path folder) throws IOException, InterruptedException {
         Files.createDirectories(folder);
@@ -258,7 +255,7 @@ record Systems(
         return strings;
     }
 
-    /** Whether a system has a figure in this line. */
+    /** Returns whether this system runs this load. */
     static boolean runs(String name, Line line) {
         if (line.hasLargeValues()) {
             return OURS.contains(name) || (isPeer(name) && line == line.ofOtherSystems());
@@ -278,12 +275,12 @@ record Systems(
         return line.isLoad() || !name.equals(ECHO);
     }
 
-    /** Whether it is no store, and only shows what the machine allows. */
+    /** Returns whether the system is one of the echo servers. */
     static boolean isFloor(String name) {
         return name.equals(ECHO) || name.equals(FORCING_ECHO);
     }
 
-    /** Whether it is a store that is not Tenure, in whatever form. */
+    /** Returns whether the system is a store other than Tenure. */
     static boolean isPeer(String name) {
         return !isFloor(name) && !OURS.contains(name);
     }

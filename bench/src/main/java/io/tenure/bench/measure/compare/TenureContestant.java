@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Function;
 
-/** Tenure itself, started as every other test of its processes starts it. */
+/** A Tenure cluster in a comparison. */
 final class TenureContestant implements Contestant {
     private final ProcessCluster cluster;
     private final Function<String, List<String>> driverCommand;

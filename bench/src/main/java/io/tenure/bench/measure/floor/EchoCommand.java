@@ -7,7 +7,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bench.jar echo}: the floor that figures are held against. */
+/** {@code bench.jar echo}, the baseline server of the comparison. */
 @Command(
         name = "echo",
         mixinStandardHelpOptions = true,

@@ -37,9 +37,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Speaks the client protocol and answers at once: a write is acknowledged and forgotten, a read finds the value that was
- * written last, under whatever key. It shows what frames, sockets and SDK alone allow; or, if it forces, what they and
- * the disk allow to a store of three nodes. One event loop; loopback only.
+ * A baseline server that speaks the client protocol but has no store. It acknowledges every write, and answers every
+ * read with the last value written to any key. This shows the limit set by the framing, the sockets and the SDK, and
+ * optionally by fsync. It runs one event loop and listens only on loopback.
  */
 public final class EchoServer implements AutoCloseable {
     private static final int SESSION_WINDOW = 4096;
@@ -50,7 +50,7 @@ public final class EchoServer implements AutoCloseable {
     private final Channel listening;
     private final FrameEncoder encoder = new FrameEncoder();
     private final AtomicLong sessions = new AtomicLong();
-    /** Event loop only: there is one. */
+    /** Only the event loop accesses this field. */
     private ByteString value = ByteString.EMPTY;
 
     private long index;
@@ -94,18 +94,19 @@ public final class EchoServer implements AutoCloseable {
         return new EchoServer(port, null);
     }
 
-    /** As {@link #open}, but a SET is answered once two of three files in {@code folder} have a forced record for it. */
+    /**
+     * Opens a server that acknowledges a SET once two of three files in {@code directory} have synced a record for it.
+     */
     public static EchoServer openForcing(int port, Path folder) {
         return new EchoServer(port, folder);
     }
 
-    /** Where it listens. */
     public int port() {
         return ((java.net.InetSocketAddress) listening.localAddress()).getPort();
     }
 
     /**
-     * Waits until it is closed.
+     * Waits until the server is closed.
      *
      * @throws IOException if a file can't be written
      */
@@ -189,7 +190,10 @@ public final class EchoServer implements AutoCloseable {
         return reply.build();
     }
 
-    /** Reads and answers as a node does it: plain writes without messages, and one buffer for all that came in at once. */
+    /**
+     * Handles requests as a node does: it reads plain writes without building protobuf messages, and batches the
+     * responses.
+     */
     private final class Answering extends SimpleChannelInboundHandler<Object> {
         private FrameGroup answers;
 

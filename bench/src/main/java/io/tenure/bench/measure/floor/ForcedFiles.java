@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
 
 /**
- * The least that three journals do: each of three threads appends the records that it lacks to a file of its own, and forces
- * them as one group. A record has {@value Forces#RECORD_BYTES} bytes. The files stay. Any thread.
+ * Does the minimum disk work of three journals. Each of three threads appends the pending records to its own file, and
+ * syncs them as a group. The files are not deleted. Thread-safe.
  */
 final class ForcedFiles implements AutoCloseable {
     static final int FILES = 3;
@@ -32,10 +32,10 @@ final class ForcedFiles implements AutoCloseable {
     private volatile boolean isClosed;
 
     /**
-     * Starts the threads, which make their files in {@code folder}.
+     * Starts the threads, which create their files in {@code directory} and call the callbacks.
      *
-     * @param onDurable called when {@link #durable} has grown, on a file's thread
-     * @param onFailure called on the thread of a file that takes nothing more
+     * @param onDurable called when {@link #durable} has increased
+     * @param onFailure called when a file cannot be written
      */
     ForcedFiles(Path folder, Runnable onDurable, Consumer<IOException> onFailure) {
         this.onDurable = onDurable;
@@ -51,7 +51,7 @@ final class ForcedFiles implements AutoCloseable {
         threads.forEach(Thread::start);
     }
 
-    /** Has all files grow to so many records. */
+    /** Asks the threads to extend their files to this many records. */
     void growTo(long records) {
         if (records > wanted) {
             wanted = records;
@@ -59,7 +59,7 @@ final class ForcedFiles implements AutoCloseable {
         }
     }
 
-    /** So many records are forced in a majority of the files. */
+    /** Returns the number of records that a majority of the files have synced. */
     long durable() {
         long[] counts = new long[FILES];
         Arrays.setAll(counts, forced::get);
@@ -94,7 +94,7 @@ final class ForcedFiles implements AutoCloseable {
         }
     }
 
-    /** Waits for the forces that are under way. */
+    /** Waits for the fsyncs in progress. */
     @Override
     public void close() {
         isClosed = true;

@@ -16,26 +16,20 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Appends one record after the other to files that grow, and forces each: what a log costs of which nothing else is asked.
+ * The speed at which a disk appends and syncs single records, which is the minimum cost of a durable log.
  *
- * @param writers how many did so at once, each with a file of its own
- * @param perSecond forces a second, of all writers together
- * @param p50Micros of one append and its force
- * @param p99Micros of one append and its force
+ * @param writers the number of concurrent writers, each with its own file
+ * @param perSecond the total fsync rate
+ * @param p50Micros the median latency of an append with its fsync
  */
 public record Forces(int writers, double perSecond, double p50Micros, double p99Micros) {
-    /** About what a SET of 16 and 100 bytes takes in logs.txt and logs.idx. */
+    /** The approximate size in logs.txt and logs.idx of a SET with a 16-byte key and a 100-byte value. */
     public static final int RECORD_BYTES = 192;
 
     private static final long WARMUP_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
     private static final long LATENCY_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
-    /**
-     * Measures; the files are gone afterwards.
-     *
-     * @param folder on the disk in question
-     * @throws IOException if the disk can't be written
-     */
+    /** Measures the disk that holds {@code directory}, using temporary files. */
     public static Forces measure(Path folder, int writers, double seconds) throws IOException, InterruptedException {
         Path files = Files.createTempDirectory(folder, "forces-");
         ExecutorService threads = Executors.newFixedThreadPool(writers);

@@ -13,24 +13,23 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * How long the cores of this machine stand still though there is work for each. Shared hosts give a virtual machine so much time
- * in every tenth of a second, and none after that until the next; nothing that runs on it has a shorter tail. The host's work
- * for the disk may count, too.
+ * The pauses that busy threads suffer on this machine. A shared host suspends a virtual machine that has used up its
+ * CPU quota, which may include disk work. These pauses are a lower bound for tail latency.
  *
- * @param perSecond pauses of a core, of a millisecond or longer
- * @param p50Millis of them
- * @param share of the time that was lost in them, 0 to 1
+ * @param perSecond the rate of pauses of at least 1 ms, per core
+ * @param p50Millis the median length of a pause
+ * @param share the fraction of time lost to pauses
  */
 public record Pauses(double perSecond, double p50Millis, double share) {
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
-    /** Keeps every core busy for so long, and measures. */
+    /** Measures pauses while every core is busy. */
     public static Pauses measure(double seconds) throws InterruptedException {
         return measure(seconds, Runtime.getRuntime().availableProcessors());
     }
 
-    /** Keeps all cores but one busy, and the disk with three that append and force; the last core is theirs. */
+    /** Measures pauses on all cores but one, which is left to three threads that append and fsync. */
     public static Pauses measureBesideForces(Path folder, double seconds) throws IOException, InterruptedException {
         ExecutorService disk = Executors.newSingleThreadExecutor();
         try {
@@ -85,7 +84,6 @@ public record Pauses(double perSecond, double p50Millis, double share) {
         return pauses;
     }
 
-    /** For a reader of figures. */
     public String inWords() {
         return String.format(
                 Locale.ROOT,

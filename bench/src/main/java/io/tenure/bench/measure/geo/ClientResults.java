@@ -3,12 +3,11 @@ package io.tenure.bench.measure.geo;
 import java.util.List;
 
 /**
- * What the load client on one host says.
+ * The results of the load client on one host.
  *
- * @param regions of all nodes
- * @param roundTrips to each of them, in milliseconds
- * @param leader region of the node that led; empty if that changed
- * @param host what the host is like, in a phrase
+ * @param roundTrips the milliseconds to the node in each of {@code regions}
+ * @param leader the leader's region, or empty if the leader changed
+ * @param host a short description of the host
  */
 record ClientResults(
         String region,

@@ -15,13 +15,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What clients on one host saw while something happened to the leader. Times are in nanoseconds since 1970 by that host's clock:
- * hosts must agree on the time as well as the figures are to be trusted, which is to a few milliseconds with NTP.
+ * The operations of one host's client during a fault. Times are nanoseconds since the epoch on that host's clock, so
+ * results are only as accurate as the hosts' clock synchronization.
  *
- * @param begin since when it was watched
- * @param end until when it was watched
- * @param firstError empty if there was none
- * @param operations without keys and values, which tell nothing here
+ * @param firstError empty if nothing failed
+ * @param operations the operations, without their keys and values
  */
 record ClientWatch(String region, long begin, long end, String firstError, List<Operation> operations) {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -32,7 +30,7 @@ record ClientWatch(String region, long begin, long end, String firstError, List<
         operations = List.copyOf(operations);
     }
 
-    /** Makes a file and says so, and watches until somebody removes it, or it has been long enough. */
+    /** Creates a marker file, prints "watching", and records operations until the file is removed or the time is up. */
     static ClientWatch run(String region, Target target, double opsPerSecond, Path file, double secondsMax)
             throws IOException, InterruptedException {
         long since1970 = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - System.nanoTime();

@@ -27,15 +27,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * etcd, the program that this machine has. Its nodes must know each other by the same addresses everywhere, so each reaches
- * the others, and only them, through a SOCKS proxy of its own in the emulated network, by addresses that are kept for examples.
+ * An etcd cluster on the emulated network. All members must use the same peer addresses, so each gets a placeholder
+ * address from the documentation range, and reaches its peers through its own SOCKS proxy.
  */
 final class EtcdSystem implements GeoSystem {
     private static final String NAME = "etcd";
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration QUESTION = Duration.ofSeconds(1);
     private static final Duration TERM_PATIENCE = Duration.ofSeconds(30);
-    /** Its guide: a heartbeat of about the round trip between members, an election timeout of ten times as much. */
+    /** etcd's tuning guide recommends a heartbeat interval of one round trip, and an election timeout of ten. */
     private static final int HEARTBEATS_OF_AN_ELECTION = 10;
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -51,7 +51,6 @@ final class EtcdSystem implements GeoSystem {
     private final Map<String, List<String>> endpoints = new HashMap<>();
     private final Thread hook = new Thread(() -> processes.forEach(NodeProcess::destroy), "kill-etcd");
 
-    /** The version of the program, if there is one. */
     private static Optional<String> programVersion() throws InterruptedException {
         try {
             Process process = new ProcessBuilder(NAME, "--version")
@@ -64,7 +63,7 @@ final class EtcdSystem implements GeoSystem {
                     .map(line -> line.substring("etcd Version: ".length()).strip())
                     .findFirst();
         } catch (IOException e) {
-            return Optional.empty(); // There is none.
+            return Optional.empty(); // etcd is not installed.
         }
     }
 
@@ -164,7 +163,7 @@ final class EtcdSystem implements GeoSystem {
         try {
             return Optional.of(answer.get(QUESTION.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException | TimeoutException e) {
-            return Optional.empty(); // Down, starting or busy: what this was to find out.
+            return Optional.empty(); // The node is down, starting or busy.
         }
     }
 
@@ -282,7 +281,7 @@ final class EtcdSystem implements GeoSystem {
         T ask() throws InterruptedException, ExecutionException, TimeoutException;
     }
 
-    /** Asks until there is an answer. */
+    /** Polls until the result is not null. */
     private <T> T await(Question<T> question, String what) throws InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (System.nanoTime() - deadline < 0) {

@@ -35,7 +35,7 @@ record FastWrites(boolean earlyCommit, List<String> prefixes) {
     static final Line OTHER_SCAN =
             line("Scan of other keys", Workload.GET, UNWRITTEN.atLeader().by(Line.Client.SCAN));
 
-    /** Its pace is not that of the writes, so that reads arrive at all moments between two writes. */
+    /** The rate differs from that of the writes, so that reads arrive at every phase between two writes. */
     static final Line HOT_GET = line("GET of a hot key", Workload.GET, HOT).withPace(87);
 
     private static final Line HOT_SET =
@@ -77,7 +77,7 @@ record FastWrites(boolean earlyCommit, List<String> prefixes) {
         return windows().stream().flatMap(List::stream).toList();
     }
 
-    /** Without writes the leader makes no offers, so this read is as fast as it is without early commit. */
+    /** Returns the control for a read load. Without concurrent writes, early commit cannot delay a read. */
     static Line withoutWrites(Line read) {
         return read.withSuffix(", without writes");
     }
@@ -88,7 +88,7 @@ record FastWrites(boolean earlyCommit, List<String> prefixes) {
                 .toList();
     }
 
-    /** Through the SDK, and through the Redis port. There must be a prefix. */
+    /** Returns the loads that read the first leased prefix, through the SDK and through the Redis port. */
     List<Line> leasedReads() {
         return List.of(
                 line("GET of leased keys", Workload.GET, leased()),

@@ -3,17 +3,17 @@ package io.tenure.bench.measure.geo;
 import io.tenure.bench.measure.geo.network.Wan;
 import java.io.IOException;
 
-/** Something that happens to the leader, or to another node, while clients of all regions are at work. */
+/** A fault that is injected while clients in all regions are running. */
 interface Fault {
-    /** A word for tables and options. */
+    /** Returns the name used in reports and options. */
     String name();
 
-    /** What happens, and what heals it. */
+    /** Describes the fault and how it is healed. */
     String description();
 
-    /** Lets it happen to the leader; it may last until {@link #heal}. */
+    /** Injects the fault, which may last until {@link #heal}. */
     void strike(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException;
 
-    /** Makes the cluster whole again; the nodes may need some time for it. */
+    /** Ends the fault, without waiting for the nodes to recover. */
     void heal(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException;
 }

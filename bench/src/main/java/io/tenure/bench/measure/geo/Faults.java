@@ -8,9 +8,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** The faults that are known; those of another package are added to {@link #ALL}. */
+/** The faults that run by default. */
 enum Faults implements Fault {
-    /** The process ends; connections to it are refused. */
     CRASH("kill -9 of the leader; then it is started again") {
         @Override
         public void strike(GeoSystem system, Wan wan, String leader) throws InterruptedException {
@@ -22,7 +21,7 @@ enum Faults implements Fault {
             system.start(leader);
         }
     },
-    /** Nobody is told anything. */
+    /** Connections stay open, so only timeouts can detect this fault. */
     SILENCE("nothing reaches the leader or comes from it; then it does again") {
         @Override
         public void strike(GeoSystem system, Wan wan, String leader) {
@@ -34,7 +33,6 @@ enum Faults implements Fault {
             wan.restore();
         }
     },
-    /** The leader sees to it. */
     STOP("the leader is told to stop (SIGTERM); then it is started again") {
         @Override
         public void strike(GeoSystem system, Wan wan, String leader) throws InterruptedException {
@@ -46,7 +44,6 @@ enum Faults implements Fault {
             system.start(leader);
         }
     },
-    /** Nobody goes. */
     TRANSFER("leadership is handed to the next region; then back") {
         @Override
         public void strike(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException {
@@ -59,7 +56,7 @@ enum Faults implements Fault {
             system.lead(leader);
         }
     },
-    /** Clients in the leader's region have nobody else. */
+    /** Clients in the leader's region cannot reach any other node. */
     PARTITION("the leader's region is cut off, clients included; then it is not") {
         @Override
         public void strike(GeoSystem system, Wan wan, String leader) {
@@ -71,7 +68,6 @@ enum Faults implements Fault {
             wan.restore();
         }
     },
-    /** Some hear others who don't hear them. */
     CUTS("nothing arrives on the ways that the matrix cuts, one way each; then it does") {
         @Override
         public void strike(GeoSystem system, Wan wan, String leader) {
@@ -97,7 +93,7 @@ enum Faults implements Fault {
         return description;
     }
 
-    /** All that can happen there. */
+    /** Returns the faults that this matrix supports. */
     static List<Fault> of(Matrix matrix) {
         return ALL.stream()
                 .filter(fault -> fault != CUTS || !matrix.cuts().isEmpty())
@@ -105,9 +101,9 @@ enum Faults implements Fault {
     }
 
     /**
-     * Those of these names.
+     * Looks up faults by name.
      *
-     * @throws IllegalArgumentException if there is none of a name
+     * @throws IllegalArgumentException if a name is unknown
      */
     static List<Fault> named(List<String> names) {
         List<Fault> found = new ArrayList<>();

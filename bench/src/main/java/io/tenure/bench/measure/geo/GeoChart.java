@@ -26,22 +26,22 @@ import org.knowm.xchart.internal.chartpart.Chart;
 import org.knowm.xchart.style.Styler;
 import org.knowm.xchart.style.markers.SeriesMarkers;
 
-/** The pictures of a run: latencies of each line by region, and successes over time around each fault. */
+/** Draws each load's latency by region, and the throughput around each fault. */
 final class GeoChart {
     private static final int WIDTH = 640;
     private static final int HEIGHT = 320;
     private static final int COLUMNS = 2;
     private static final double MILLIS_PER_SECOND = 1_000;
     private static final double CATCHING_UP_MAX = 3;
-    /** Reads at a follower look like those by lease, and those of a session like bounded ones. */
+    /** The other modes add nothing: follower reads resemble lease reads, and session reads resemble bounded reads. */
     private static final Set<ReadMode> DRAWN = EnumSet.of(ReadMode.LEASE, ReadMode.QUORUM, ReadMode.BOUNDED);
-    /** Below, whole milliseconds would say nothing. */
+    /** Smaller values are labelled with one decimal place. */
     private static final double WHOLE_MILLIS_MIN = 10;
 
     private GeoChart() {}
 
     /**
-     * Draws all there is into a PNG file, of each fault the first round.
+     * Draws all loads, and the first round of each fault, into a PNG file.
      *
      * @throws IOException if the file can't be written, or this machine can't draw (no fonts, say)
      */
@@ -57,7 +57,7 @@ final class GeoChart {
         draw(file, charts);
     }
 
-    /** Draws what tells most: the first lines, and what clients see of the first fault of each system; as {@link #write}. */
+    /** Draws only the first loads, and the first fault of each system. */
     static void writeSummary(Path file, GeoResults results) throws IOException {
         List<Chart<?, ?>> charts = new ArrayList<>();
         lines(results).limit(COLUMNS).forEach(line -> charts.add(latencies(line, results)));
@@ -151,7 +151,7 @@ final class GeoChart {
                 .build();
         below(chart.getStyler());
         chart.getStyler().setXAxisDecimalPattern("0");
-        // Clients that catch up would make all else look small.
+        // The axis is capped, because the burst after a fault would dwarf everything else.
         double usual = Math.max(usual(timeline, true), usual(timeline, false));
         chart.getStyler().setYAxisMin(0.0).setYAxisMax(Math.max(1, usual * CATCHING_UP_MAX));
         add(chart, "reads", timeline, false);
@@ -165,7 +165,7 @@ final class GeoChart {
         styler.setChartBackgroundColor(Color.WHITE);
     }
 
-    /** The largest number of successes in a second of a step before the fault struck. */
+    /** Returns the peak throughput before the fault. */
     private static double usual(Timeline timeline, boolean writes) {
         return perSecond(timeline, writes).headMap(0.0).values().stream()
                 .mapToDouble(each -> each)
@@ -179,12 +179,12 @@ final class GeoChart {
                 .setMarker(SeriesMarkers.NONE);
     }
 
-    /** By seconds since it struck. */
+    /** Returns the throughput, keyed by seconds since the fault. */
     private static SortedMap<Double, Double> perSecond(Timeline timeline, boolean writes) {
         SortedMap<Double, Double> perSecond = new TreeMap<>();
         long first = Math.round(timeline.beginMillis() / Timeline.STEP_MILLIS);
         long last = Math.round(timeline.endMillis() / Timeline.STEP_MILLIS);
-        // Of the first and the last step only a part was seen.
+        // The first and last intervals are incomplete.
         for (long step = first + 1; step < last - 1; step++) {
             perSecond.put(step * Timeline.STEP_MILLIS / MILLIS_PER_SECOND, 0.0);
         }

@@ -227,7 +227,7 @@ public final class GeoCommand implements Callable<Integer> {
             throw usage("--bulk-mbits needs --faults bulk");
         }
         if (usesTls && (!plan.holders().isEmpty() || plan.fastWrites().inUse())) {
-            // Their relays read each handshake to learn which node is calling.
+            // With these features, the relays must read each handshake to learn which node is calling.
             throw usage("--tls cannot be combined with --read-leases, --read-lease-prefix or --early-commit");
         }
     }
@@ -240,7 +240,10 @@ public final class GeoCommand implements Callable<Integer> {
         return layout.holders(matrix.regions(), home(matrix));
     }
 
-    /** For one system only: relays whose nodes are gone look for them again and again, which would slow down the next one. */
+    /**
+     * Each system gets a new network, because relays keep reconnecting to stopped nodes, which would slow the next
+     * system.
+     */
     private static Wan networkOf(Matrix matrix) {
         return new Wan(matrix, ThreadLocalRandom.current().nextLong());
     }
@@ -332,7 +335,7 @@ public final class GeoCommand implements Callable<Integer> {
         return fault;
     }
 
-    /** It hits the holder that is farthest from the leader. */
+    /** Returns a crash of the read lease holder that is farthest from the leader. */
     private Fault holderCrash(Matrix matrix) {
         String home = home(matrix);
         return holders(matrix).stream()

@@ -6,14 +6,13 @@ import io.tenure.bench.load.Workload;
 import java.util.List;
 
 /**
- * How long and how much.
+ * The parameters of a multi-region run.
  *
- * @param warmupSeconds before each measured window
- * @param seconds of each measured window
- * @param faults what happens to the leader, in this order
- * @param faultSeconds how long each lasts before it is mended, and how long clients go on after that
- * @param opsPerSecond of each region's clients meanwhile, half reads, half writes
- * @param holders the regions in which Tenure's nodes hold read leases; if there are any, writes go on while reads are measured
+ * @param warmupSeconds the warm-up before each measured window
+ * @param seconds the length of a measured window
+ * @param faultSeconds how long each fault lasts, and how long the load continues after it is healed
+ * @param opsPerSecond each region's rate during faults, half reads and half writes
+ * @param holders the regions whose nodes hold read leases
  */
 record GeoPlan(
         double warmupSeconds,
@@ -26,12 +25,15 @@ record GeoPlan(
     static final int KEYS = 1_000;
     static final int KEY_BYTES = 16;
     static final int VALUE_BYTES = 100;
-    /** Windows that are of no account: with five nodes on two cores, compilers take half of them for as long. */
+    /** These unmeasured windows warm up the JIT compilers, which need that long with five nodes on two cores. */
     static final List<Line> WARMUP = List.of(Line.MANY_SETS, Line.SET, Line.SET, Line.SET);
 
     static final List<Line> WARMUP_WITH_READ_LEASES = List.of(Line.MANY_SETS, Line.REDIS_GET, Line.REDIS_GET, Line.SET);
 
-    /** Of each region: with etcd each has a connection of its own, which takes three descriptors of this process. */
+    /**
+     * This limit is per region. Each etcd request in flight needs a connection, which costs this process three file
+     * descriptors.
+     */
     private static final int OUTSTANDING_MAX = 512;
 
     GeoPlan {
@@ -43,7 +45,7 @@ record GeoPlan(
         return load(line.workload(), line.outstanding(), line.opsPerSecond(), line.access());
     }
 
-    /** What clients do while something happens to the leader. */
+    /** Returns the load that each region runs during a fault. */
     static LoadPlan duringFaults(double opsPerSecond) {
         return load(Workload.MIXED, OUTSTANDING_MAX, opsPerSecond, Line.Access.DEFAULT);
     }

@@ -14,7 +14,7 @@ import java.util.OptionalDouble;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
-/** What people read of a run. */
+/** Builds the report of a multi-region run. */
 final class GeoReport {
     private final GeoResults results;
     private final RoundTrips trips;
@@ -25,11 +25,7 @@ final class GeoReport {
         trips = results.measured();
     }
 
-    /**
-     * The whole page.
-     *
-     * @param picture file name of the charts
-     */
+    /** Returns the report, which shows the charts in the file {@code picture}. */
     static Page of(GeoResults results, String picture) {
         GeoReport report = new GeoReport(results);
         report.head(picture);
@@ -192,7 +188,10 @@ final class GeoReport {
                 Long.toString(figures.errors() + figures.unknown()));
     }
 
-    /** The loads for fast writes have a SET of their own. Other systems run the ordinary load of that name. */
+    /**
+     * Describes the rate at which a system ran a load. With {@link FastWrites}, Tenure's SET rate differs from the
+     * other systems'.
+     */
     private String paceOf(SystemResults system, Line line) {
         if (!results.systems().get(0).fastWrites().inUse()) {
             return line.pace();
@@ -292,7 +291,7 @@ final class GeoReport {
         return row;
     }
 
-    /** Rounds of the same fault together, in the order in which they were first played. */
+    /** Groups the rounds by fault, in the order in which the faults first ran. */
     private static Map<String, List<Timeline>> byFault(SystemResults system) {
         return system.timelines().stream()
                 .collect(Collectors.groupingBy(Timeline::fault, LinkedHashMap::new, Collectors.toList()));

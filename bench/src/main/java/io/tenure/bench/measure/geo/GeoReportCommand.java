@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code bench.jar geo-report}: puts together what the load clients of all hosts said. */
+/** {@code bench.jar geo-report}, which merges the results of all hosts. */
 @Command(
         name = "geo-report",
         mixinStandardHelpOptions = true,
@@ -126,7 +126,7 @@ public final class GeoReportCommand implements Callable<Integer> {
                 system.fastWrites().inUse() ? Goals.ofFastWrites(system, trips) : Goals.of(system, trips));
     }
 
-    /** In the order in which they were played. */
+    /** Returns the timelines of the faults in chronological order. */
     private List<Timeline> timelines() throws IOException {
         if (faults == null) {
             return List.of();

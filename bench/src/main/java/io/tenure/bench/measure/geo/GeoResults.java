@@ -7,15 +7,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * All that came of a run.
+ * The results of a multi-region run.
  *
- * @param network what lay between the regions, in a phrase
- * @param wanted round trips that the matrix asks for; null between hosts
- * @param measured round trips as they were
- * @param machine facts by name
- * @param plan facts on how it was measured, by name
- * @param leftOut what was asked for and is not here, and why, a sentence each
- * @param goals the goals of read leases and early commit; empty in a run without them
+ * @param network a short description of the network
+ * @param wanted the round-trip times in the matrix, or null on real hosts
+ * @param machine labelled facts about the machine
+ * @param plan labelled facts about the method
+ * @param leftOut one sentence for each measurement that was skipped
+ * @param goals the checks of read leases and early commit, or empty if neither was used
  */
 record GeoResults(
         String title,
@@ -33,7 +32,7 @@ record GeoResults(
         goals = goals == null ? List.of() : List.copyOf(goals);
     }
 
-    /** The lines that a report can show, in its order. */
+    /** Returns the loads in the order of the report. */
     List<Line> lines() {
         FastWrites fastWrites = systems.get(0).fastWrites();
         if (fastWrites.inUse()) {
@@ -43,7 +42,7 @@ record GeoResults(
         return systems.get(0).holders().isEmpty() ? Line.TENURE : Line.WITH_READ_LEASES;
     }
 
-    /** What the goals are about. */
+    /** Returns the name of the feature that the goals check. */
     String subjectOfGoals() {
         return systems.get(0).fastWrites().inUse() ? "fast writes" : "read leases";
     }

@@ -5,15 +5,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** A store with a node in each region of an emulated network; its nodes run. One thread controls it. */
+/** A running store with a node in each region of an emulated network. Not thread-safe. */
 interface GeoSystem extends AutoCloseable {
-    /** What readers of a report must know. */
+    /** Describes the system for the report. */
     SystemNote note();
 
-    /** What can be measured of it. */
+    /** Returns the loads that the system supports. */
     List<Line> lines();
 
-    /** The regions whose nodes have their read lease switched on. */
+    /** Returns the regions whose nodes have their read lease switched on. */
     default List<String> holders() {
         return List.of();
     }
@@ -25,19 +25,19 @@ interface GeoSystem extends AutoCloseable {
     /** Waits until this client sends its default reads to the holder of a read lease, if one is nearer than the leader. Any thread. */
     default void awaitNearestHolder(String region, String leader, Target client) throws InterruptedException {}
 
-    /** The region of the node that leads, if a majority acknowledges one now. */
+    /** Returns the leader's region, or empty if no majority currently follows a leader. */
     Optional<String> leaderNow() throws InterruptedException;
 
-    /** Waits until there is a leader; the region of its node. */
+    /** Waits for a leader and returns its region. */
     String leader() throws InterruptedException;
 
     /** Waits until there is a leader, and returns its term. */
     long term() throws InterruptedException;
 
-    /** Has the node in this region lead, and waits until it does. */
+    /** Transfers leadership to this region, and waits until the transfer is complete. */
     void lead(String region) throws IOException, InterruptedException;
 
-    /** A client in a region; it is ready when this returns. */
+    /** Returns a connected client in this region. */
     Target connect(String region, Line line) throws IOException, InterruptedException;
 
     /** Ends a node as {@code kill -9} does. */
@@ -46,10 +46,10 @@ interface GeoSystem extends AutoCloseable {
     /** Ends a node as Ctrl-C does, and waits until it is gone. */
     void stop(String region) throws InterruptedException;
 
-    /** Starts a node again that was ended, without waiting for it. */
+    /** Restarts a stopped node without waiting for it. */
     void start(String region) throws IOException;
 
-    /** Waits until every node is there and has what the others have, and each holder has its read lease. */
+    /** Waits until every node has caught up, and all read leases are granted. */
     void awaitWhole() throws IOException, InterruptedException;
 
     @Override

@@ -31,7 +31,7 @@ final class Goals {
         this.trips = trips;
     }
 
-    /** Returns no goal if there were no holders, and none for a fault that was not played. */
+    /** Returns the goals of read leases, if the run used them. Faults that did not run have no goal. */
     static List<Goal> of(SystemResults system, RoundTrips trips) {
         if (system.holders().isEmpty()) {
             return List.of();
@@ -92,7 +92,7 @@ final class Goals {
         }
     }
 
-    /** It waits for one commit at most. */
+    /** A read of a frequently written key should wait for at most one commit. */
     private void hotRead() {
         String leader = system.leader();
         add(

@@ -6,8 +6,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /**
- * How late a thread of this machine is woken that wants to be woken each millisecond. What is behind an emulated network is as
- * late as that; figures of a machine that is busy with something else tell of the machine.
+ * Measures how late a sleeping thread wakes up. The emulated network suffers the same delays, so large values mean that
+ * the machine was too busy for valid results.
  */
 final class Hiccups implements AutoCloseable {
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -18,7 +18,6 @@ final class Hiccups implements AutoCloseable {
     private final Thread thread = new Thread(this::watch, "hiccups");
     private volatile boolean stopping;
 
-    /** Begins. */
     Hiccups() {
         thread.setDaemon(true);
         thread.start();
@@ -32,7 +31,7 @@ final class Hiccups implements AutoCloseable {
         }
     }
 
-    /** Ends it; what was seen, in words. */
+    /** Stops measuring, and describes the result. */
     String inWords() throws InterruptedException {
         close();
         thread.join();

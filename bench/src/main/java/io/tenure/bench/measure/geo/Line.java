@@ -10,12 +10,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is measured in each region, in all of them at the same time.
+ * A load that runs in all regions at the same time.
  *
- * @param reads how it reads
- * @param opsPerSecond pace in each region: latencies count from the time at which an operation was to begin; 0 for as
- *     fast as it goes
- * @param outstanding operations under way at most in each region
+ * @param opsPerSecond the open-loop rate in each region, or 0 for a closed loop
+ * @param outstanding the most operations in flight in each region
  */
 record Line(
         String name,
@@ -53,13 +51,13 @@ record Line(
     private static final int MANY = 256;
     private static final ReadOptions BY_LEASE = ReadOptions.of(ReadMode.LEASE);
 
-    /** The one with which clients go on while something happens to the leader. */
+    /** Writes at a fixed rate. The clients that run during faults use this load's options too. */
     static final Line SET = steady("SET", Workload.SET, BY_LEASE, Floor.TO_LEADER_AND_MAJORITY);
 
-    /** Keeps everybody busy. */
+    /** Writes at full speed. */
     static final Line MANY_SETS = busy("SET", Workload.SET, Floor.TO_LEADER_AND_MAJORITY);
 
-    /** What the SDK does unless it is told otherwise. */
+    /** Reads in the SDK's default mode. */
     static final Line DEFAULT_GET = get("GET lease", BY_LEASE, Floor.TO_LEADER);
 
     /** A read through the Redis port of the client's own region. */
@@ -77,7 +75,7 @@ record Line(
 
     static final Line QUORUM_GET = get("GET quorum", ReadOptions.of(ReadMode.QUORUM), Floor.TO_LEADER_AND_MAJORITY);
 
-    /** All of Tenure's; a new mode of reads is a line here. */
+    /** Tenure's default loads. Add a load here for each new read mode. */
     static final List<Line> TENURE = List.of(
             SET,
             DEFAULT_GET,
@@ -91,15 +89,15 @@ record Line(
     /** The reads that the holder of a read lease answers from its own memory. */
     static final List<Line> LOCAL_READS = List.of(DEFAULT_GET, REDIS_GET, BOUNDED_GET);
 
-    /** Tenure's lines in a run with read leases. */
+    /** Tenure's loads in a run with read leases. */
     static final List<Line> WITH_READ_LEASES = List.of(SET, DEFAULT_GET, REDIS_GET, BOUNDED_GET, QUORUM_GET);
 
-    /** Latencies of systems whose linearizable reads are confirmed by a majority. */
+    /** The loads for systems that confirm linearizable reads with a majority. */
     static final List<Line> QUORUM_READS = TENURE.stream()
             .filter(line -> line.opsPerSecond > 0 && line.floor == Floor.TO_LEADER_AND_MAJORITY)
             .toList();
 
-    /** A pace at which no operation waits for another: what counts is latency. */
+    /** Returns a load that measures latency, at a rate so low that operations do not queue. */
     private static Line steady(String name, Workload workload, ReadOptions reads, Floor floor) {
         return new Line(name, workload, reads, 100, 4_096, floor, Access.DEFAULT);
     }
@@ -108,12 +106,15 @@ record Line(
         return steady(name, Workload.GET, reads, floor);
     }
 
-    /** So many under way that they do wait: what counts is throughput. */
+    /** Returns a load that measures throughput, with many operations in flight. */
     private static Line busy(String name, Workload workload, Floor floor) {
         return new Line(name + " x" + MANY, workload, BY_LEASE, 0, MANY, floor, Access.DEFAULT);
     }
 
-    /** What the distances cost a client in this region. Holders of read leases delay writes, and serve default reads. */
+    /**
+     * Returns the network latency for a client in this region. Holders of read leases delay writes, and serve default
+     * reads.
+     */
     double floorMillis(RoundTrips trips, String client, SystemResults system) {
         String leader = system.leader();
         List<String> holders = system.fastWrites().covers(this) ? system.holders() : List.of();
@@ -148,17 +149,16 @@ record Line(
                 : withPace(Math.ceil(opsPerSecond * 9 / (regions * regions)));
     }
 
-    /** The regions in which this load runs. */
+    /** Returns the regions in which this load runs. */
     List<String> regions(List<String> all, String leader) {
         return access.isOnlyAtLeader() ? List.of(leader) : all;
     }
 
-    /** How much of it there is, in words. */
+    /** Describes the rate or the concurrency for a report. */
     String pace() {
         return opsPerSecond > 0 ? (long) opsPerSecond + "/s" : outstanding + " in flight";
     }
 
-    /** The one of this name. */
     static Optional<Line> named(String name) {
         return TENURE.stream().filter(line -> line.name.equals(name)).findFirst();
     }

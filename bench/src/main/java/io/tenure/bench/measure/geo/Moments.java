@@ -6,16 +6,18 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * When a fault struck and what came before and after, in nanoseconds on the clock that its clients' operations are told by.
+ * The times of a fault, in nanoseconds on the same clock as the clients' operations.
  *
- * @param begin since when it was watched
- * @param struck when whatever was done to the leader had been done
- * @param end until when it was watched
+ * @param begin the start of the recording
+ * @param strike when the injection started
+ * @param struck when the injection finished
+ * @param healed when the fault was healed
+ * @param end the end of the recording
  */
 record Moments(long begin, long strike, long struck, long mended, long end) {
     private static final double NANOS_PER_MILLI = 1e6;
 
-    /** All that is told of a fault. */
+    /** Builds a timeline whose times are relative to the start of the fault. */
     Timeline timeline(
             String fault,
             String description,
@@ -36,11 +38,7 @@ record Moments(long begin, long strike, long struck, long mended, long end) {
                 bulk);
     }
 
-    /**
-     * What clients of a region saw.
-     *
-     * @param firstError empty if there was none
-     */
+    /** Summarizes one region's reads or writes. {@code firstError} is empty if nothing failed. */
     Seen seen(String region, Operation.Kind kind, Collection<Operation> operations, String firstError) {
         SuccessTimes times = new SuccessTimes();
         long errors = 0;

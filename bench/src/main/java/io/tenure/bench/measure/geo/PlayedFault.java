@@ -7,18 +7,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What {@code bench/run-geo.sh} had happen to a leader on a host; times in milliseconds since 1970, by the clock of a host.
+ * A fault that {@code bench/run-geo.sh} injected on a real host. Times are milliseconds since the epoch.
  *
- * @param victim region of the node that it happened to
- * @param struck when it had been done
- * @param next region of the node that led just before it was mended
+ * @param victim the region of the affected node
+ * @param strike when the injection started
+ * @param struck when the injection finished
+ * @param mended when the fault was healed
+ * @param next the leader's region just before the fault was healed
  */
 record PlayedFault(String fault, String leader, String victim, long strike, long struck, long mended, String next) {
-    /**
-     * Puts it together with what clients saw.
-     *
-     * @param seconds for how long it is looked at after it was mended, unless the clients ended before
-     */
+    /** Combines the fault with the clients' recordings, up to {@code seconds} after it was healed. */
     Timeline with(List<ClientWatch> clients, double seconds) {
         long mendedNanos = TimeUnit.MILLISECONDS.toNanos(mended);
         long end = mendedNanos + (long) (seconds * 1e9);

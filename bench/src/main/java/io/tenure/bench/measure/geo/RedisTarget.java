@@ -18,7 +18,7 @@ import java.util.concurrent.Executors;
 
 /**
  * Sends commands to a Redis port. Like a pooled Redis client, it has one command in flight on each connection. Keys and
- * values must be ASCII without line breaks, as those of a load are.
+ * values must be ASCII.
  */
 final class RedisTarget implements Target {
     private static final int TIMEOUT_MILLIS = 20_000;
@@ -29,7 +29,6 @@ final class RedisTarget implements Target {
 
     private record Connection(Socket socket, BufferedReader in) {}
 
-    /** For a port of this machine. */
     RedisTarget(int port) {
         this(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     }

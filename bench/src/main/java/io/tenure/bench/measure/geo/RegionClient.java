@@ -23,7 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What the load client on one host does: it measures the ways to all nodes, hands leadership over, and loads the cluster. */
+/** The load client on one real host. It measures round trips, transfers leadership and runs loads. */
 final class RegionClient {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int CONNECT_MILLIS_MAX = 10_000;
@@ -33,12 +33,7 @@ final class RegionClient {
     private final List<String> regions;
     private final List<String> addresses;
 
-    /**
-     * Prepares.
-     *
-     * @param regions of the nodes, by id
-     * @param addresses of the nodes for clients, by id
-     */
+    /** Both lists are indexed by node ID. */
     RegionClient(String region, List<String> regions, List<String> addresses) {
         this.region = region;
         this.regions = regions;
@@ -72,7 +67,7 @@ final class RegionClient {
         }
     }
 
-    /** Of these regions, the one that is farthest from this host. There must be another than its own. */
+    /** Returns the candidate region that is farthest from this host. At least one must be remote. */
     String farthest(List<String> candidates) throws IOException {
         List<Double> trips = roundTrips();
         return candidates.stream()
@@ -81,7 +76,7 @@ final class RegionClient {
                 .orElseThrow();
     }
 
-    /** Milliseconds to connect to each node, which takes one round trip; medians. */
+    /** Returns the median milliseconds to connect to each node, which takes one round trip. */
     List<Double> roundTrips() throws IOException {
         List<Double> medians = new ArrayList<>();
         for (String address : addresses) {
@@ -102,7 +97,7 @@ final class RegionClient {
         return medians;
     }
 
-    /** Has the node in a region lead. */
+    /** Transfers leadership to this region. */
     void lead(String wanted) throws InterruptedException {
         try (TenureClient client = connect()) {
             if (!leader(client).equals(wanted)) {
@@ -117,7 +112,7 @@ final class RegionClient {
             client.transfer(regions.indexOf(wanted));
             return true;
         } catch (NotDoneException e) {
-            return false; // The node has to catch up first, say.
+            return false; // The target may have to catch up first.
         }
     }
 
@@ -125,21 +120,21 @@ final class RegionClient {
         return TenureClient.connect(ClientOptions.of(String.join(",", addresses)));
     }
 
-    /** The region of the node that leads, once somebody tells it. */
+    /** Waits for a leader and returns its region. */
     String leader() throws InterruptedException {
         try (TenureClient client = connect()) {
             return leader(client);
         }
     }
 
-    /** Reads and writes while something happens to the leader. */
+    /** Records reads and writes during a fault. */
     ClientWatch watch(double opsPerSecond, Path file, double secondsMax) throws IOException, InterruptedException {
         try (Target target = TenureTarget.of(connect(), Line.SET.reads())) {
             return ClientWatch.run(region, target, opsPerSecond, file, secondsMax);
         }
     }
 
-    /** The leader's region, once somebody tells it: a node that is busy may not answer in time. */
+    /** Polls for the leader's region, because a busy node may not respond in time. */
     String leader(TenureClient client) throws InterruptedException {
         int leader = Await.await(
                 PATIENCE,
@@ -148,7 +143,7 @@ final class RegionClient {
         return regions.get(leader);
     }
 
-    /** Warms up, and measures all lines. Clients of all regions do so at the same time, roughly. */
+    /** Warms up and measures all loads. The clients of all regions do so at roughly the same time. */
     ClientResults load(double warmupSeconds, double seconds) throws IOException, InterruptedException {
         warmUp(warmupSeconds + seconds);
         List<RegionFigures> figures = new ArrayList<>();

@@ -8,12 +8,13 @@ import java.util.zip.Deflater;
 import org.HdrHistogram.Histogram;
 
 /**
- * What clients of one region measured in one line.
+ * The results of one load in one region.
  *
- * @param errors operations that are certainly not done, warm-up included
- * @param unknown operations that may or may not be done, warm-up included
- * @param firstError what the first of them said; empty if there was none
- * @param histogram of latencies in nanoseconds, as HdrHistogram compresses it, in base 64
+ * @param line the name of the load
+ * @param errors operations that failed without effect, including the warm-up
+ * @param unknown operations with an unknown outcome, including the warm-up
+ * @param firstError empty if nothing failed
+ * @param histogram the latencies in nanoseconds, as a compressed HdrHistogram in Base64
  */
 record RegionFigures(
         String region,
@@ -53,7 +54,6 @@ record RegionFigures(
         return Base64.getEncoder().encodeToString(java.util.Arrays.copyOf(bytes.array(), length));
     }
 
-    /** The histogram, unpacked. */
     Histogram latencies() {
         try {
             return Histogram.decodeFromCompressedByteBuffer(

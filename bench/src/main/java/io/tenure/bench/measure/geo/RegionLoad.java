@@ -100,7 +100,7 @@ final class RegionLoad {
         }
     }
 
-    /** Otherwise, the writes of a host that is late would fall into the window without writes. */
+    /** Synchronizes the hosts, so that a late host's writes do not fall into a window that should have none. */
     private void awaitOtherHosts(int window) throws InterruptedException {
         String key = "window-" + runId + "-" + window;
         String all = Integer.toString(host.regions().size());
@@ -129,7 +129,7 @@ final class RegionLoad {
     }
 
     private RegionFigures measure(Line line) throws IOException, InterruptedException {
-        // Loads of exactly the same pace would meet in each of their operations, or in none.
+        // The rates differ slightly, because loads with identical rates would collide either always or never.
         double pace = line.opsPerSecond() * ThreadLocalRandom.current().nextDouble(1, 1.05);
         try (Target target = line.access().client() == Line.Client.REDIS
                 ? new RedisTarget(HostPort.parse(redisAddress).resolve())

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogWriter;
 
-/** The files of a run: for people, for programs, and the raw histograms. */
+/** Writes the reports, charts and raw histograms of a run. */
 final class ResultFiles {
     static final String PICTURE = "geo.png";
     static final String SUMMARY = "summary.png";
@@ -18,7 +18,7 @@ final class ResultFiles {
 
     private ResultFiles() {}
 
-    /** Writes them all; the page in Markdown is returned. */
+    /** Writes all files and returns the Markdown report. */
     static String write(Path folder, GeoResults results) throws IOException {
         Files.createDirectories(folder);
         Page page = GeoReport.of(results, PICTURE);
@@ -33,7 +33,7 @@ final class ResultFiles {
         return page.markdown();
     }
 
-    /** A log of histograms, one an interval, tagged with system, line and region; in nanoseconds. */
+    /** Writes an HdrHistogram log in nanoseconds. Each histogram is tagged with its system, load and region. */
     private static void writeHistograms(Path file, GeoResults results) throws IOException {
         try (FileOutputStream out = new FileOutputStream(file.toFile())) {
             HistogramLogWriter log = new HistogramLogWriter(out);
@@ -43,7 +43,7 @@ final class ResultFiles {
             for (SystemResults system : results.systems()) {
                 for (RegionFigures figures : system.figures()) {
                     Histogram latencies = figures.latencies();
-                    latencies.setStartTimeStamp(0); // It says nothing: regions and lines are told apart by the tag.
+                    latencies.setStartTimeStamp(0); // Only the tag identifies a histogram.
                     latencies.setEndTimeStamp(0);
                     latencies.setTag(
                             (system.note().name() + "/" + figures.line() + "/" + figures.region()).replace(' ', '_'));

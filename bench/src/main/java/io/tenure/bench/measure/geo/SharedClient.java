@@ -8,7 +8,7 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.logic.Result.Failure;
 import java.util.concurrent.CompletableFuture;
 
-/** One load's use of an SDK client that outlives it, and so keeps the round trips that it has measured. */
+/** Lets several loads use one SDK client, which thereby keeps the round-trip times that it has measured. */
 final class SharedClient implements Target {
     private final TenureClient client;
     private final Target target;

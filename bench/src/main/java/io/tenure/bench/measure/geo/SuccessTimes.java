@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** When operations of one kind succeeded, in nanoseconds since a fault struck. One thread. */
+/** The completion times of successful operations, in nanoseconds since the start of a fault. Not thread-safe. */
 final class SuccessTimes {
     private static final double NANOS_PER_MILLI = 1e6;
 
-    /** Latencies by time. */
+    /** Maps each completion time to the operation's latency. */
     private final TreeMap<Long, Long> latencies = new TreeMap<>();
 
     private final TreeMap<Long, Step> steps = new TreeMap<>();
@@ -32,12 +32,11 @@ final class SuccessTimes {
     }
 
     /**
-     * The longest time without a success.
+     * Returns the longest time without a success, among the gaps that overlap the range from {@code fromNanos} to
+     * {@code untilNanos}.
      *
-     * @param fromNanos a gap that ends before does not count, unless {@code beginsInside}
-     * @param untilNanos a gap that begins later does not count
-     * @param beginsInside whether a gap that began before {@code fromNanos} is left out
-     * @param endNanos where a gap ends at the latest
+     * @param beginsInside whether to ignore a gap that began before the range
+     * @param endNanos the time at which an unfinished gap is cut off
      */
     double longestGapMillis(long fromNanos, long untilNanos, boolean beginsInside, long endNanos) {
         Long first = beginsInside ? latencies.ceilingKey(fromNanos) : latencies.floorKey(fromNanos);

@@ -3,10 +3,10 @@ package io.tenure.bench.measure.geo;
 import java.util.List;
 
 /**
- * What there is to say of a system.
+ * The description of a system in the report.
  *
- * @param settings a phrase each
- * @param caveats a sentence each
+ * @param settings one phrase for each chosen setting
+ * @param caveats one sentence for each limitation of the results
  */
 record SystemNote(String name, String version, List<String> settings, List<String> caveats) {
     SystemNote {

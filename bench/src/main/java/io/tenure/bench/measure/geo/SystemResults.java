@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What was measured of a system.
+ * The results of one system.
  *
- * @param leader region of the node that led while lines were measured
- * @param troubles what did not go as it should, a sentence each
- * @param holders the regions whose nodes had their read lease switched on
+ * @param leader the leader's region during the loads
+ * @param troubles one sentence for each problem during the run
+ * @param holders the regions whose nodes held read leases
  */
 record SystemResults(
         SystemNote note,

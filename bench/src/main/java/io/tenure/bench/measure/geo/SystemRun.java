@@ -21,14 +21,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Everything that is measured of one system, with its leader in one region. */
+/** Runs all loads and faults against one system, with its leader in a fixed region. */
 final class SystemRun {
     private static final int ATTEMPTS_MAX = 3;
 
     /** The JIT compilers of all nodes share the machine's cores. */
     private static final int WARMUP_WINDOWS_PER_FOLLOWER = 2;
 
-    /** At the end of the warm-up, all regions together issue so many times the operations that one region issues later. */
+    /** The warm-up ends at a total rate that is this multiple of one region's measured rate. */
     private static final double WARMUP_FACTOR = 12;
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -40,7 +40,7 @@ final class SystemRun {
     private final Consumer<String> progress;
     private final List<String> troubles = new ArrayList<>();
 
-    /** Prepares; {@code home} is where the leader is to be. */
+    /** {@code home} is the region in which the leader is kept. */
     SystemRun(GeoSystem system, Wan wan, GeoPlan plan, String home, Consumer<String> progress) {
         this.system = system;
         this.wan = wan;
@@ -138,7 +138,7 @@ final class SystemRun {
         system.awaitWhole();
     }
 
-    /** Figures of two leaders in one table would mean nothing: it is done again if the leader changes, and told. */
+    /** Repeats the measurement if the leader changes, because results for different leaders are not comparable. */
     private List<RegionFigures> measureAtHome(List<Line> lines) throws IOException, InterruptedException {
         for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
             List<RegionFigures> figures = plan.holders().isEmpty() ? measure(lines) : measureWithReadLeases(lines);
@@ -226,7 +226,7 @@ final class SystemRun {
     }
 
     private RegionFigures measure(String region, Line line, Target target) throws IOException, InterruptedException {
-        // Loads of exactly the same pace would meet in each of their operations, or in none.
+        // The rates differ slightly, because loads with identical rates would collide either always or never.
         double detuning =
                 system.fastWrites().inUse() ? ThreadLocalRandom.current().nextDouble(1, 1.05) : 1;
         LoadRun run = new LoadRun(GeoPlan.of(line.withPace(line.opsPerSecond() * detuning)), List.of(target));

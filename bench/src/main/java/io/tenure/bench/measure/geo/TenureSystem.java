@@ -29,18 +29,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Ourselves: a process for each region, and the SDK. */
+/** A Tenure cluster on the emulated network, with one process per region. */
 final class TenureSystem implements GeoSystem {
-    /** By which it is told apart from others. */
     static final String NAME = "Tenure";
 
-    /** What is chosen, a phrase each. */
+    /** The settings that every report lists. */
     static final List<String> SETTINGS = List.of(
             "profile geo, all else as it comes unless told otherwise: synced on a majority before a write is acknowledged",
             "dump.txt on",
             "one SDK client in each region, which knows all nodes");
 
-    /** The setting by which nodes fit their timing to the distances, true or false. */
+    /** The setting that adapts timeouts to the measured round trips. Append true or false. */
     static final String ADAPTIVE = "adaptiveTiming: ";
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -63,7 +62,7 @@ final class TenureSystem implements GeoSystem {
     private final ClusterCertificates certificates;
 
     private final List<String> chosen = new ArrayList<>(SETTINGS);
-    /** What clients of a region connect to. */
+    /** Maps each region to the relay addresses that its clients use. */
     private final Map<String, String> addresses = new HashMap<>();
 
     private final Map<Integer, Integer> peerRelayPorts = new HashMap<>();
@@ -265,13 +264,13 @@ final class TenureSystem implements GeoSystem {
             client.transfer(regions.indexOf(region));
             return Optional.of(region);
         } catch (NotDoneException e) {
-            return Optional.empty(); // The node has to catch up first, say.
+            return Optional.empty(); // The target may have to catch up first.
         }
     }
 
     /**
-     * A client learns the ids of all nodes before it is used, so that it never follows a leader's address as nodes know it:
-     * that one would lead past the emulated network.
+     * The client learns all node IDs before it is used. Otherwise it might follow a redirect to the leader's real
+     * address, which bypasses the emulated network.
      */
     @Override
     public Target connect(String region, Line line) throws IOException, InterruptedException {

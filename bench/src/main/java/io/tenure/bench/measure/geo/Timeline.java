@@ -5,15 +5,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What clients saw of a fault. Times are in milliseconds since it struck.
+ * The effect of a fault on the clients. Times are milliseconds since the start of the fault.
  *
- * @param leader region of the node that it struck
- * @param beginMillis since when it was watched
- * @param struckMillis when whatever was done to the leader had been done
- * @param mendedMillis when it was mended
- * @param endMillis until when it was watched
- * @param nextLeader region of the node that led just before it was mended; empty if none did
- * @param regions what clients of each region saw
+ * @param leader the leader's region before the fault
+ * @param beginMillis the start of the recording
+ * @param struckMillis when the injection finished
+ * @param mendedMillis when the fault was healed
+ * @param endMillis the end of the recording
+ * @param nextLeader the leader's region just before the fault was healed, or empty if there was none
  * @param bulk null unless the fault was a bulk writer
  */
 record Timeline(
@@ -41,11 +40,11 @@ record Timeline(
     }
 
     /**
-     * What clients of a region saw, of reads or of writes.
+     * The effect of a fault on one region's reads or writes.
      *
-     * @param gapMillis the longest time without a success that began before the fault was mended
-     * @param mendGapMillis the longest that began after it
-     * @param usualGapMillis the longest before it struck
+     * @param gapMillis the longest time without a success that began before the fault was healed
+     * @param mendGapMillis the longest such gap after the fault was healed
+     * @param usualGapMillis the longest such gap before the fault
      */
     record Seen(
             String region,
@@ -62,6 +61,6 @@ record Timeline(
         }
     }
 
-    /** A tenth of a second: how many operations succeeded, and the longest latency of one of them. */
+    /** The number of successful operations in a tenth of a second, and their highest latency. */
     record Step(double atMillis, long succeeded, double latencyMillisMax) {}
 }

@@ -17,12 +17,12 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** One fault, from the load before it to the whole cluster after it. */
+/** Injects and heals one fault while clients in all regions record their operations. */
 final class TimelineRun {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    /** Before a fault, for what is usual. */
+    /** The load is recorded for this long before the fault, as a baseline. */
     private static final double BEFORE_SECONDS = 2;
-    /** Connections are made, code is compiled. */
+    /** This leaves time to connect and for JIT compilation. */
     private static final double WARMUP_SECONDS = 1;
 
     private final GeoSystem system;
@@ -30,7 +30,6 @@ final class TimelineRun {
     private final GeoPlan plan;
     private final List<Clients> clients = new ArrayList<>();
 
-    /** Those of a region. */
     private record Clients(String region, Target target, Load load, Queue<Operation> operations) {}
 
     TimelineRun(GeoSystem system, Wan wan, GeoPlan plan) {
@@ -39,7 +38,7 @@ final class TimelineRun {
         this.plan = plan;
     }
 
-    /** Does it, and leaves the cluster whole. */
+    /** Runs the fault and heals it. */
     Timeline run(Fault fault) throws IOException, InterruptedException {
         String leader = system.leader();
         try {
@@ -90,7 +89,7 @@ final class TimelineRun {
         }
     }
 
-    /** By region, of the successful writes that began during the fault. */
+    /** Returns each region's median latency of the successful writes that began during the fault. */
     private Map<String, Double> medianWriteMillis(Moments moments) {
         Map<String, Double> medians = new TreeMap<>();
         for (Clients each : clients) {

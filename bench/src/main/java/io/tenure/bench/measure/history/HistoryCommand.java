@@ -110,7 +110,7 @@ public final class HistoryCommand implements Callable<Integer> {
         return revision;
     }
 
-    /** The last index of the reader's snapshot, or 0 if it has none. */
+    /** Returns the last index of the reader's snapshot, or 0 if it has none. */
     private long snapshotIndex() throws IOException, InterruptedException {
         Path unfinished = processes.dataFolder(READER).resolve("snapshot.tmp");
         Await.await(PATIENCE, () -> Files.exists(unfinished) ? null : Boolean.TRUE, () -> "the end of " + unfinished);

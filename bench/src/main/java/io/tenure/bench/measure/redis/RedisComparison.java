@@ -25,18 +25,18 @@ final class RedisComparison {
     private static final int PRELOAD_PIPELINE = 16;
     private static final int PRELOAD_ATTEMPTS = 5;
 
-    /** Short, so that compilers see all loads before they settle on one. */
+    /** The warm-up switches loads this often, so that the JIT compilers do not specialize on one. */
     private static final double SETTLE_SLICE_SECONDS = 0.5;
 
-    /** Redis has nothing to compile; its loads are there for the generator's sake. */
+    /** Redis needs no JIT warm-up. Its loads run briefly, only to warm up the load generator. */
     private static final double SETTLE_SHARE_OF_REDIS = 0.1;
 
     /**
-     * What is to be measured.
+     * The parameters of the comparison.
      *
-     * @param redisServer the program
-     * @param settleSeconds of all loads in turn, once
-     * @param warmupSeconds before each window
+     * @param redisServer the Redis executable
+     * @param settleSeconds the initial warm-up with all loads
+     * @param warmupSeconds the warm-up before each window
      */
     record Plan(
             ClusterPlan tenure,
@@ -49,11 +49,11 @@ final class RedisComparison {
             double seconds) {}
 
     /**
-     * What was measured.
+     * The results of the comparison.
      *
-     * @param redisVersion empty if Redis was left out
-     * @param samples one for each round
-     * @param remarks all that went otherwise than planned
+     * @param redisVersion empty if Redis was skipped
+     * @param samples one sample per round for each cell
+     * @param remarks the problems during the run
      */
     record Results(String redisVersion, Map<Cell, List<Sample>> samples, List<String> remarks) {}
 
@@ -111,7 +111,10 @@ final class RedisComparison {
         }
     }
 
-    /** Row by row, so that what is compared is close in time; who is first changes from round to round. */
+    /**
+     * Orders the cells by row, so that compared values are measured close in time. The first server changes with each
+     * round.
+     */
     private static List<Cell> cells(List<Door> doors, int firstDoor) {
         List<Cell> cells = new ArrayList<>();
         for (Traffic row : Cell.ROWS) {

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/** Gives each node of a cluster a free port for Redis clients: the one that forwards. */
+/** Gives each node a free Redis port, which forwards commands to the leader. */
 final class RedisPorts implements NodeEnvironment {
     private final List<Integer> ports;
     private final IntFunction<List<String>> more;

@@ -18,7 +18,7 @@ import java.util.OptionalDouble;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
-/** The results of the comparison with Redis, for people and for programs. */
+/** Renders the comparison with Redis as Markdown and JSON. */
 record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, Map<String, String> machine) {
     private static final String SETTINGS = """
             - **Redis{version}**: a primary with `appendfsync always` and two replicas with `appendfsync {fsync}`, all with `appendonly yes` and \

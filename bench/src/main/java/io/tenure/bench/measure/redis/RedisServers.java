@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A primary of Redis and two replicas, on free ports of loopback. They end by {@link #close}, or with this JVM. */
+/** A Redis primary with two replicas on free loopback ports. They end on {@link #close}, or when this JVM exits. */
 final class RedisServers implements AutoCloseable {
     private static final int SERVERS = 3;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -23,7 +23,7 @@ final class RedisServers implements AutoCloseable {
     private final List<NodeProcess> processes = new CopyOnWriteArrayList<>();
     private final Thread hook = new Thread(this::destroy, "kill-redis");
 
-    /** When a server forces its file: the values of {@code appendfsync}. */
+    /** The values of Redis's {@code appendfsync} setting. */
     enum Fsync {
         ALWAYS,
         EVERYSEC;
@@ -39,10 +39,10 @@ final class RedisServers implements AutoCloseable {
     }
 
     /**
-     * Starts them, and waits until both replicas acknowledge writes.
+     * Starts the servers, and waits until both replicas acknowledge writes.
      *
      * @return the version of Redis
-     * @throws IOException if the program can't be run, or does not get that far
+     * @throws IOException if Redis cannot be started or does not become ready
      */
     String start(String program, Fsync ofReplicas, Path folder) throws IOException, InterruptedException {
         for (int id = 0; id < SERVERS; id++) {
@@ -79,11 +79,10 @@ final class RedisServers implements AutoCloseable {
                     ? client.call("INFO", "server").replaceAll("(?s).*redis_version:(\\S+).*", "$1")
                     : null;
         } catch (IOException e) {
-            return null; // It does not listen yet.
+            return null; // The server is not listening yet.
         }
     }
 
-    /** That of the primary. */
     int port() {
         return ports.get(0);
     }

@@ -21,8 +21,8 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * A load in the Redis protocol on one port of loopback: many connections, the caller's thread, no allocation for a command. Every
- * answer is checked. An error is counted, and its command is not; any other wrong answer ends the load with an exception.
+ * Generates Redis load over many loopback connections, on the caller's thread and without allocating per command. Every
+ * reply is verified. Error replies are counted separately, and any other unexpected reply throws.
  */
 final class RespLoad implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -35,7 +35,7 @@ final class RespLoad implements AutoCloseable {
     private final Consumer<SelectionKey> onReady = this::onReady;
     private final SplittableRandom random = new SplittableRandom();
 
-    /** Shared by all connections, and outside the heap: the JDK would copy to and from such a one. */
+    /** All connections share this direct buffer, which saves the copy that the JDK makes of a heap buffer. */
     private final ByteBuffer transfer;
 
     private boolean isInOrder;
@@ -47,12 +47,12 @@ final class RespLoad implements AutoCloseable {
     private String firstError = "";
 
     /**
-     * What came of a window.
+     * The results of one window.
      *
-     * @param perSecond SETs or GETs of pipelines that were answered to their end, WAIT included
-     * @param generatorCores how much of a core the load took for itself
-     * @param serverMicros the CPU time of the watched server thread for one command; 0 if none was watched
-     * @param errors before and after the window, too
+     * @param perSecond the rate of SETs or GETs whose whole pipeline completed, including any WAIT
+     * @param generatorCores the fraction of a core that the load generator used
+     * @param serverMicros the CPU time of the watched server thread per command, or 0 if none was watched
+     * @param errors the number of error replies, including those outside the window
      */
     record Sample(double perSecond, double generatorCores, double serverMicros, long errors, String firstError) {}
 
@@ -74,7 +74,7 @@ final class RespLoad implements AutoCloseable {
         }
     }
 
-    /** Asks for every key in turn, and says whether all were done. */
+    /** Sends a command for every key in order, and returns whether all succeeded. */
     boolean coverAllKeys() throws IOException {
         isInOrder = true;
         begin(keys);
@@ -82,12 +82,12 @@ final class RespLoad implements AutoCloseable {
         return errors == 0;
     }
 
-    /** Asks for keys at random. */
+    /** Measures commands on random keys. */
     Sample measure(double warmupSeconds, double seconds) throws IOException {
         return measure(warmupSeconds, seconds, Optional.empty());
     }
 
-    /** Does the same, and watches the CPU time of a server's thread. */
+    /** Measures commands on random keys, and the CPU time of a server thread. */
     Sample measure(double warmupSeconds, double seconds, Optional<ThreadState> server) throws IOException {
         begin(Long.MAX_VALUE);
         runFor(warmupSeconds);
@@ -113,7 +113,7 @@ final class RespLoad implements AutoCloseable {
         }
     }
 
-    /** Returns the nanoseconds that it took. */
+    /** Runs the load and returns the elapsed nanoseconds. */
     private double runFor(double seconds) throws IOException {
         long start = System.nanoTime();
         double nanos = 0;
@@ -157,7 +157,7 @@ final class RespLoad implements AutoCloseable {
     }
 
     private final class Connection {
-        /** Stands for a WAIT among the keys that were asked for. */
+        /** Marks a WAIT in the list of requested keys. */
         private static final int WAIT = -1;
 
         private final SocketChannel channel;
@@ -200,7 +200,7 @@ final class RespLoad implements AutoCloseable {
                 }
             }
             channel.write(transfer.flip());
-            // All before it is answered, so the socket's buffer is empty.
+            // The previous pipeline has completed, so the socket's send buffer was empty.
             if (transfer.hasRemaining()) {
                 throw new IOException("a socket does not take a pipeline of " + transfer.limit() + " bytes");
             }

@@ -1,9 +1,9 @@
 package io.tenure.bench.measure.redis;
 
 /**
- * What each connection sends at once; it sends the next when it has all answers.
+ * The pipeline that each connection repeats. It is sent again when all its replies have arrived.
  *
- * @param pipeline how many SETs or GETs
+ * @param pipeline the number of SETs or GETs
  */
 record Traffic(Verb verb, int pipeline, Wait waits) {
     enum Verb {
@@ -11,14 +11,14 @@ record Traffic(Verb verb, int pipeline, Wait waits) {
         GET
     }
 
-    /** Where {@code WAIT 1 0} stands. */
+    /** Where {@code WAIT 1 0} is inserted into the pipeline. */
     enum Wait {
         NEVER,
         AFTER_EACH,
         AFTER_PIPELINE
     }
 
-    /** Whether a WAIT follows the command at this place of the pipeline. */
+    /** Returns whether a WAIT follows the command at this position in the pipeline. */
     boolean waitsAfter(int place) {
         return waits == Wait.AFTER_EACH || (waits == Wait.AFTER_PIPELINE && place == pipeline - 1);
     }

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 
 /**
- * The bytes of the load's commands, and of their right answers. Keys and values are as long as in the other comparison. A value is
- * the number of its key and one of some rows of random letters, which its first letter names: so each byte of it can be checked.
+ * Encodes the load's commands and verifies the replies. A value consists of its key's number and one of several fixed
+ * random strings, identified by its first letter, so every byte can be verified.
  */
 final class Wire {
     private static final String LETTERS = "abcdefghijklmnopqrstuvwxyz";
@@ -24,7 +24,7 @@ final class Wire {
     private static final byte[] ONE = ascii(":1\r\n");
     private static final byte[] TWO = ascii(":2\r\n");
 
-    /** Of a SET with its WAIT, and of any answer that is expected. */
+    /** An upper bound for the size of a SET with its WAIT, and of any expected reply. */
     static final int BYTES_MAX = 2 * (Driver.KEY_BYTES + Driver.VALUE_BYTES) + 100;
 
     private final byte[] numbers;
@@ -64,7 +64,10 @@ final class Wire {
         out.put(WAIT);
     }
 
-    /** Where the answer that begins at {@code from} ends; -1 if it is not whole. One that no command of ours gets ends with its first line. */
+    /**
+     * Returns the end of the reply that starts at {@code from}, or -1 if it is incomplete. An unexpected reply ends
+     * with its first line.
+     */
     static int endOfAnswer(byte[] in, int from, int limit) {
         if (limit - from >= VALUE.length && has(in, from, VALUE)) {
             int end = from + VALUE.length + Driver.VALUE_BYTES + END.length;

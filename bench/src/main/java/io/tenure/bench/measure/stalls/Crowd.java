@@ -22,7 +22,7 @@ final class Crowd {
     private final AtomicReference<Exception> failure = new AtomicReference<>();
     private volatile boolean isStopping;
 
-    /** Opens so many more connections, which wait for {@link #start}. */
+    /** Opens additional connections, which wait for {@link #start}. */
     void add(Caller.Source source, Caller.Ports node, int connections) throws IOException {
         for (int i = 0; i < connections; i++) {
             int number = i;
@@ -39,12 +39,12 @@ final class Crowd {
         started.countDown();
     }
 
-    /** The number of requests that succeeded. */
+    /** Returns the number of requests that succeeded. */
     long done() {
         return done.get();
     }
 
-    /** The number of requests that were refused, or whose connection the node closed. */
+    /** Returns the number of requests that were refused, or whose connection the node closed. */
     long refused() {
         return refused.get();
     }

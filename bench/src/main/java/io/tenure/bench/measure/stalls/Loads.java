@@ -49,7 +49,7 @@ final class Loads {
     /** Only the last byte is not UTF-8, so format 4 escapes the whole value before it starts over in Base64. */
     private static final ByteString LATE_BINARY = ZEROS.substring(1).concat(ByteString.copyFrom(new byte[] {-1}));
 
-    /** So many connections to the leader, or to a follower, that repeat one request. */
+    /** A number of connections to the leader, or to a follower, that repeat one request. */
     record Group(int connections, boolean isAtFollower, Caller.Source source) {}
 
     /** A row of the report. */
@@ -250,7 +250,10 @@ final class Loads {
         return words;
     }
 
-    /** A transaction of these commands, followed by one for each of the most keys that it may change. */
+    /**
+     * Returns a MULTI block with the commands {@code first}, followed by one command per key up to the limit of a
+     * transaction.
+     */
     private static List<List<ByteString>> multi(
             List<List<ByteString>> first, Function<String, List<ByteString>> ofKey) {
         List<List<ByteString>> commands = new ArrayList<>(List.of(words("MULTI")));

@@ -21,7 +21,7 @@ import java.util.jar.Manifest;
  * other processes on the machine hardly change the result.
  */
 public final class StallProbe implements Runnable {
-    /** A line of the output is this, followed by microseconds. */
+    /** Each stall is printed as this prefix, followed by its length in microseconds. */
     static final String LINE_START = "stall ";
 
     /** Shorter stalls are not printed. */

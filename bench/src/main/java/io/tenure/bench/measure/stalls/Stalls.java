@@ -63,7 +63,7 @@ public final class Stalls implements AutoCloseable {
                 ports);
     }
 
-    /** The names of all loads. */
+    /** Returns the names of all loads. */
     public static List<String> names() {
         return Loads.all().stream().map(Loads.Load::name).toList();
     }

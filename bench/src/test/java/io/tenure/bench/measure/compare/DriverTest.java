@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 final class DriverTest {
     private final MapContender map = new MapContender();
 
-    /** Answers from other threads, as clients do. */
+    /** An in-memory map that responds on other threads, as real clients do. */
     private static final class MapContender implements Contender {
         private final Map<String, String> values = new ConcurrentHashMap<>();
         private final Map<String, Long> revisions = new HashMap<>();
@@ -61,7 +61,7 @@ final class DriverTest {
             return CompletableFuture.supplyAsync(() -> judge(key, revision), threads);
         }
 
-        /** Every key is there from the start. */
+        /** Every key initially exists with revision 7. */
         private synchronized Judged judge(String key, long revision) {
             long present = revisions.getOrDefault(key, 7L);
             if (isContended || revision != present) {

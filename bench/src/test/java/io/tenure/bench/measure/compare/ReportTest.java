@@ -43,7 +43,7 @@ final class ReportTest {
         Row latency = row("W1 p50, us");
         assertThat(latency.best(results).system().name()).isEqualTo("fast");
         assertThat(latency.ratio(results)).hasValue(0.75);
-        // Two round trips of 50 us, and a force of 200.
+        // The baseline is two round trips of 50 us plus an fsync of 200 us.
         assertThat(latency.floorValue(results)).hasValue(300);
         assertThat(latency.byFloor(results, "tenure")).hasValue(1);
         assertThat(row("R1 p50, us").best(results)).isNull();

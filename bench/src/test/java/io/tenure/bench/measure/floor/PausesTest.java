@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class PausesTest {
-    /** Whoever takes the cores away, it is seen: here these are other threads, which want three quarters of the time. */
+    /** Competing threads take three quarters of the CPU time, which must show up as pauses. */
     @Test
     void seesTheCoresTakenAway() throws InterruptedException {
         AtomicBoolean stop = new AtomicBoolean();

@@ -14,7 +14,7 @@ final class PlayedFaultTest {
 
     private final PlayedFault crash = new PlayedFault("crash", "a", "a", 10_000, 10_010, 14_000, "b");
 
-    /** Writes every 10 ms but from {@code quietFrom} to {@code quietTo}. */
+    /** Returns a recording with a write every 10 ms, except between {@code quietFrom} and {@code quietTo}. */
     private static ClientWatch client(String region, long begin, long end, long quietFrom, long quietTo) {
         List<Operation> operations = new ArrayList<>();
         for (long at = begin; at <= end; at += 10) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Sends pipeline after pipeline to one Redis port, and connects again whenever it must. Sends nothing twice. */
+/** Sends pipelines to one Redis port in a loop. It reconnects after a failure, but never retries a command. */
 abstract class Caller implements Callable<Void> {
     private static final Duration AFTER_A_FAILURE = Duration.ofMillis(20);
 
@@ -19,12 +19,12 @@ abstract class Caller implements Callable<Void> {
     private volatile boolean isStopped;
 
     /**
-     * What came of a command.
+     * The reply to a command.
      *
-     * @param text as {@link RespClient} tells it; null if the connection broke before
+     * @param text the reply in the notation of {@link RespClient}, or null if the connection broke first
      */
     record Answer(String text, long invoke, long returned) {
-        /** Done, though what it came to is not told. */
+        /** Returns whether the command took effect but its result was lost. */
         boolean isLost() {
             return text != null && text.startsWith("-UNKNOWN done");
         }
@@ -42,7 +42,7 @@ abstract class Caller implements Callable<Void> {
             return Outcome.OK;
         }
 
-        /** What a GET found; null if nothing. */
+        /** Returns the value of a GET, or null if the key was absent. */
         String value() {
             return text.equals("nil") ? null : text.substring(1, text.length() - 1);
         }
@@ -57,7 +57,7 @@ abstract class Caller implements Callable<Void> {
 
     abstract void note(List<String[]> commands, List<Answer> answers);
 
-    /** Sends commands in one piece; there is an answer for each. */
+    /** Sends the commands as one pipeline, and returns a response for each. */
     static List<Answer> exchange(RespClient client, List<String[]> commands) {
         StringBuilder bytes = new StringBuilder();
         commands.forEach(command -> bytes.append(RespClient.encode(command)));
@@ -82,7 +82,7 @@ abstract class Caller implements Callable<Void> {
             try (RespClient client = new RespClient(port)) {
                 converse(client);
             } catch (IOException e) {
-                Await.pause(AFTER_A_FAILURE); // Nobody listens, so nothing was sent.
+                Await.pause(AFTER_A_FAILURE); // The connection failed, so nothing was sent.
             }
         }
         return null;
@@ -101,12 +101,12 @@ abstract class Caller implements Callable<Void> {
         }
     }
 
-    /** Pipelines without an error so far. Any thread. */
+    /** Returns the number of pipelines that completed without an error. Thread-safe. */
     long successes() {
         return successes.get();
     }
 
-    /** It ends once what is under way is answered. Any thread. */
+    /** Stops the client after its current pipeline. Thread-safe. */
     void stop() {
         isStopped = true;
     }

@@ -5,14 +5,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** INCRs of one key. What it has noted is read once it has ended. */
+/** Repeats INCR on one key. Read its fields only after it has stopped. */
 final class CountingCaller extends Caller {
     final List<Long> sums = new ArrayList<>();
 
-    /** Done, with the sum untold. */
+    /** The number of INCRs that took effect but whose result was lost. */
     long lost;
 
-    /** Done or not. */
+    /** The number of INCRs with an unknown outcome. */
     long unknown;
 
     private final List<String[]> commands;

@@ -14,7 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A tiny slice of the comparison; of Tenure alone where Redis is not installed. */
+/** Runs a very short comparison. If Redis is not installed, only Tenure is measured. */
 final class RedisComparisonIT {
     private static final String REDIS = "redis-server";
 
@@ -39,7 +39,7 @@ final class RedisComparisonIT {
                 .contains(hasRedis ? "**Redis " + results.redisVersion() + "**" : "- Redis is left out: ");
         JsonNode rows = new ObjectMapper().readTree(report.json()).get("rows");
         assertThat(rows).hasSize(5).allMatch(row -> row.has("follower") && row.has("redis") == hasRedis);
-        // On a busy machine so short a window may see no answer, but not all of them.
+        // On a busy machine, some of these short windows may get no reply.
         assertThat(rows).anyMatch(row -> row.get("leader").get("perSecond").asDouble() > 0);
         if (Files.exists(Path.of("/proc/self/schedstat"))) {
             assertThat(report.markdown()).containsPattern("at the leader's Redis port \\| \\d");

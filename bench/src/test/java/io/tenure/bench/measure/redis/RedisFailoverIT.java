@@ -36,7 +36,10 @@ final class RedisFailoverIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int NODES = 3;
 
-    /** Never killed, and waits out an election: so each of its INCRs has a known outcome. The others give up before an election ends. */
+    /**
+     * This node is never killed and its timeout outlasts an election, so all its INCRs have a known outcome. The other
+     * nodes time out sooner.
+     */
     private static final int SURVIVOR = 0;
 
     private static final int PIPELINES_A_PHASE = 30;
@@ -108,11 +111,11 @@ final class RedisFailoverIT {
         for (int pipeline : List.of(1, 8)) {
             callers.add(new RegisterCaller("node" + id + "-by" + pipeline, ports.of(id), pipeline, true));
         }
-        // A lone SET goes a way of its own; of these, some are under way whenever a node dies.
+        // An unpipelined SET has its own code path. These clients keep some in flight whenever a node dies.
         for (int writer = 0; writer < 3; writer++) {
             callers.add(new RegisterCaller("node" + id + "-writer" + writer, ports.of(id), 1, false));
         }
-        // Many, so that the leader dies between the append of one and its answer.
+        // With many clients, the leader is likely to die between appending an INCR and replying.
         for (int pipeline : id == SURVIVOR ? List.of(1, 1, 1, 1, 1, 1, 4, 4) : List.of(1, 4)) {
             callers.add(new CountingCaller("counter-" + id, ports.of(id), pipeline));
         }
@@ -122,7 +125,7 @@ final class RedisFailoverIT {
         }
     }
 
-    /** Of every client whose node runs. */
+    /** Waits until every client of a running node has made progress. */
     private void awaitSuccesses() throws InterruptedException, ExecutionException {
         Map<Caller, Long> wanted = new HashMap<>();
         nodeOf.forEach(
@@ -186,7 +189,7 @@ final class RedisFailoverIT {
         }
     }
 
-    /** Those of one node, or with -1 of all. */
+    /** Returns the clients of one node, or of all nodes if {@code id} is -1. */
     private <C extends Caller> List<C> callers(Class<C> kind, int id) {
         return nodeOf.keySet().stream()
                 .filter(caller -> kind.isInstance(caller) && (id < 0 || nodeOf.get(caller) == id))

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** SETs and GETs of a few keys that all share, and SETs of keys that nobody writes again: the loss of one can't be covered up. */
+/** Sends SETs and GETs on a few shared keys. It also sets unique keys, where no later write can hide a lost one. */
 final class RegisterCaller extends Caller {
     private static final int SHARED_KEYS = 4;
 
@@ -58,7 +58,10 @@ final class RegisterCaller extends Caller {
         operations.addAll(pipeline);
     }
 
-    /** To the checker the commands of a pipeline are concurrent. But of its SETs, a GET may see only the last one before it. */
+    /**
+     * Checks that a GET sees no SET of its own pipeline except the last one before it. The linearizability checker
+     * cannot, because it treats them as concurrent.
+     */
     private static void checkOrder(List<Operation> pipeline) {
         Set<String> sent = new HashSet<>();
         pipeline.stream().filter(one -> one.kind() == Kind.WRITE).forEach(write -> sent.add(write.value()));
@@ -92,7 +95,7 @@ final class RegisterCaller extends Caller {
                 client);
     }
 
-    /** Once it has ended. */
+    /** Call this only after the client has stopped. */
     List<Operation> operations() {
         return operations;
     }

@@ -52,7 +52,7 @@ final class RespLoadTest {
         assertThat(Wire.endOfAnswer(bytes, 0, bytes.length)).isEqualTo(bytes.length);
     }
 
-    /** As a SET sends it, and so as a GET is answered. */
+    /** Returns a key's value as a bulk string, which is the same in a SET and in the reply to a GET. */
     private static String value(int key) {
         ByteBuffer set = ByteBuffer.allocate(Wire.BYTES_MAX);
         new Wire(2).putSet(set, key, new SplittableRandom());
@@ -60,7 +60,7 @@ final class RespLoadTest {
         return text.substring(text.lastIndexOf('$'));
     }
 
-    /** What the load makes of these answers to one pipeline for two keys. */
+    /** Sends these replies to a pipeline for two keys, and returns whether the load counts them as successful. */
     private static boolean answer(Traffic traffic, String answers) throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 RespLoad load = new RespLoad(server.getLocalPort(), 1, 2, traffic);

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A slice of {@code bench.jar stalls}: the two loads that have the most work to split. */
 final class StallsIT {
-    /** Four times the rule: this runs for seconds, without the optimizing compiler, and next to other tests. */
+    /**
+     * This is four times the usual limit, because the test runs briefly, without the optimizing compiler, and next to
+     * other tests.
+     */
     private static final double STALL_MILLIS_MAX = 100;
 
     @TempDir

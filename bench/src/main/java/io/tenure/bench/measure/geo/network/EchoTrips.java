@@ -20,11 +20,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Measures an emulated network: a byte goes from each region to an echo in each region and back, again and again. */
+/** Measures the round-trip times of an emulated network by echoing single bytes between all pairs of regions. */
 public final class EchoTrips {
-    /** The first makes the connection. */
+    /** The first samples are discarded, because they include the connection setup. */
     private static final int LEFT_OUT = 3;
-    /** Between neighbours and before all else, for the JVM to compile what a relay does. */
+    /** These round trips within one region get the relay's code compiled first. */
     private static final int WARMUP_SAMPLES = 1_000;
 
     private static final Duration BETWEEN = Duration.ofMillis(5);
@@ -33,10 +33,10 @@ public final class EchoTrips {
     private EchoTrips() {}
 
     /**
-     * Measures all ways at the same time, as clients reach nodes.
+     * Measures all routes from clients to nodes concurrently.
      *
-     * @param samples of each way
-     * @param quantile of them that counts: 0 is the shortest, 0.5 the median
+     * @param samples the number of round trips per route
+     * @param quantile the sample to report: 0 is the shortest, and 0.5 the median
      */
     public static RoundTrips measure(Wan wan, int samples, double quantile) throws IOException, InterruptedException {
         List<String> regions = wan.matrix().regions();

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.geo.network;
 
-/** What the distances alone cost an operation, with a node in each region. */
+/** The minimum latency that the network imposes on an operation, with a node in each region. */
 public enum Floor {
     /** A read by lease. */
     TO_LEADER {
@@ -23,7 +23,7 @@ public enum Floor {
             return trips.between(client, client) + (client.equals(leader) ? 0 : trips.between(client, leader));
         }
     },
-    /** A read that the nearest node answers of itself. */
+    /** A read that the nearest node serves locally. */
     TO_NEAREST {
         @Override
         public double millis(RoundTrips trips, String client, String leader) {
@@ -31,6 +31,6 @@ public enum Floor {
         }
     };
 
-    /** Of an operation of a client in this region. */
+    /** Returns the lower bound for a client and a leader in these regions. */
     public abstract double millis(RoundTrips trips, String client, String leader);
 }

@@ -12,14 +12,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What lies between regions.
+ * The network conditions between all pairs of regions.
  *
- * @param regions in the order of the file
- * @param ways what each of them is like; one from every region to every region, itself included
- * @param cuts those that the fault {@code cuts} cuts, in this direction only
+ * @param routes the conditions from every region to every region, including itself
+ * @param cuts the routes that the fault {@code cuts} blocks, in one direction only
  */
 public record Matrix(String name, List<String> regions, Map<Way, LinkConditions> ways, Set<Way> cuts) {
-    /** Those that come with this program. */
+    /** The names of the built-in matrices. */
     public static final List<String> KNOWN = List.of("gcp3", "gcp3us", "gcp5");
 
     private static final double NANOS_PER_MILLI = 1e6;
@@ -30,13 +29,12 @@ public record Matrix(String name, List<String> regions, Map<Way, LinkConditions>
         cuts = Set.copyOf(cuts);
     }
 
-    /** A way in one direction. */
     public record Way(String from, String to) {}
 
     /**
-     * One that comes with this program, or one from a file.
+     * Loads a built-in matrix or a matrix file.
      *
-     * @throws IllegalArgumentException if there is no such thing, or the file is wrong; the message says what is
+     * @throws IllegalArgumentException if the matrix does not exist or is malformed
      */
     public static Matrix of(String nameOrFile) throws IOException {
         if (KNOWN.contains(nameOrFile)) {
@@ -59,12 +57,12 @@ public record Matrix(String name, List<String> regions, Map<Way, LinkConditions>
         return ways.get(new Way(from, to));
     }
 
-    /** There and back, without jitter. */
+    /** Returns the round-trip time without jitter. */
     public double roundTripMillis(String from, String to) {
         return (way(from, to).delay().toNanos() + way(to, from).delay().toNanos()) / NANOS_PER_MILLI;
     }
 
-    /** All round trips as they should be. */
+    /** Returns the configured round-trip times between all regions. */
     public RoundTrips roundTrips() {
         return RoundTrips.of(regions, this::roundTripMillis);
     }

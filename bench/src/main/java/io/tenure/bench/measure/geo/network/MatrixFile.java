@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Reads a matrix; what a line means is told at the beginning of those that come with this program. */
+/** Parses a matrix file. The comment at the top of each built-in matrix describes the format. */
 final class MatrixFile {
     static final int BYTES_MAX = 1 << 20;
 
@@ -32,7 +32,7 @@ final class MatrixFile {
         this.file = file;
     }
 
-    /** The text of a file, however an editor or Windows has saved it; comments may be in any encoding. */
+    /** Decodes a UTF-8 or UTF-16 file, with or without Windows line endings. Comments may be in any encoding. */
     static List<String> lines(byte[] file) {
         int mark = file.length < 2 ? 0 : (file[0] & 0xff) << 8 | (file[1] & 0xff);
         boolean isUtf16 = mark == 0xfeff || mark == 0xfffe;
@@ -41,10 +41,10 @@ final class MatrixFile {
     }
 
     /**
-     * Reads lines.
+     * Parses the lines of a matrix.
      *
-     * @param file for complaints
-     * @throws IllegalArgumentException that names file and line, and what is wrong
+     * @param file the file name for error messages
+     * @throws IllegalArgumentException with the file, the line number and the mistake
      */
     static Matrix parse(String name, String file, List<String> lines) {
         MatrixFile matrix = new MatrixFile(file);

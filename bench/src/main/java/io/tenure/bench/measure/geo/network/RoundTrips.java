@@ -9,9 +9,9 @@ import java.util.TreeMap;
 import java.util.function.ToDoubleBiFunction;
 
 /**
- * Round trips between regions.
+ * The round-trip times between regions.
  *
- * @param millis a row for each region, in which the column of each region has the time there and back
+ * @param millis a square table whose rows and columns are in the order of {@code regions}
  */
 public record RoundTrips(List<String> regions, List<List<Double>> millis) {
     public RoundTrips {
@@ -34,7 +34,7 @@ public record RoundTrips(List<String> regions, List<List<Double>> millis) {
     }
 
     /**
-     * From a leader to the nearest followers that make a majority with it.
+     * Returns the round-trip time from a leader to its nearest majority.
      *
      * @param nodes regions that have a node, the leader's included
      */
@@ -47,7 +47,7 @@ public record RoundTrips(List<String> regions, List<List<Double>> millis) {
         return needed == 0 ? 0 : distances.get(needed - 1);
     }
 
-    /** The network time of a write with a voter in each region, as {@code kv placement} forecasts it. */
+    /** Returns the network time of a write with a voter in each region, as {@code kv placement} forecasts it. */
     public double writeMillis(String client, String leader, List<String> holders, boolean earlyCommit) {
         List<Integer> ids = regions.stream().map(regions::indexOf).toList();
         SortedMap<Integer, SortedMap<Integer, Long>> nanos = new TreeMap<>();
@@ -65,7 +65,7 @@ public record RoundTrips(List<String> regions, List<List<Double>> millis) {
         return layout.writeNanos(regions.indexOf(client)) / 1e6 + (client.equals(leader) ? between(client, leader) : 0);
     }
 
-    /** The largest difference to what was wanted. */
+    /** Returns the largest deviation from the given round-trip times. */
     public double largestDifference(RoundTrips wanted) {
         double largest = 0;
         for (String from : regions) {
@@ -76,7 +76,7 @@ public record RoundTrips(List<String> regions, List<List<Double>> millis) {
         return largest;
     }
 
-    /** Where a leader makes writes of clients everywhere take the least time on average. */
+    /** Returns the leader region that minimizes the mean write latency over all regions. */
     public String bestLeader() {
         String best = regions.get(0);
         for (String region : regions) {

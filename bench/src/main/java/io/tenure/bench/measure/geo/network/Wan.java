@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.BiPredicate;
 
 /**
- * A network between regions on this machine, as a matrix has it. Node i of a cluster is in region i of the matrix; clients
- * are in regions, too, each beside a node, and reach every node through the matrix. One thread controls it.
+ * Emulates the wide-area network of a {@link Matrix} on this machine. Node i is in region i. Each region also has
+ * clients, whose traffic crosses the same network. Not thread-safe.
  */
 public final class Wan implements NodeEnvironment, AutoCloseable {
     private final Matrix matrix;
@@ -28,7 +28,7 @@ public final class Wan implements NodeEnvironment, AutoCloseable {
         return matrix;
     }
 
-    /** The port at which a node reaches its peers in another region, or in its own. */
+    /** Returns the port at which a node reaches its peers in another region, or in its own. */
     public int openForNodes(String from, String to, int port) throws IOException {
         return net.open(node(from), node(to), port);
     }
@@ -54,26 +54,26 @@ public final class Wan implements NodeEnvironment, AutoCloseable {
         }
     }
 
-    /** The loopback address that only this node connects to. */
+    /** Returns the loopback address that only this node connects to. */
     public static String loopbackOf(int id) {
         return "127.0.0." + (id + 2);
     }
 
-    /** The one port at which the nodes of all other regions reach this node. */
+    /** Returns the one port at which the nodes of all other regions reach this node. */
     public int openForPeers(int id, int peerPort) throws IOException {
         return net.openForPeers(each -> node(matrix.regions().get(each)), id, peerPort);
     }
 
-    /** The port at which clients in a region reach a service in another, or in their own. */
+    /** Returns the port at which clients in a region reach a service in another, or in their own. */
     public int openForClients(String from, String to, int port) throws IOException {
         return net.open(clients(from), node(to), port);
     }
 
     /**
-     * Opens a SOCKS 5 proxy for the node in a region, behind which the nodes of all regions are.
+     * Opens a SOCKS 5 proxy through which one region's node reaches all nodes.
      *
-     * @param addresses by which they are known, one for each region; they need not exist
-     * @param ports where they listen
+     * @param addresses the advertised address of each node, which need not exist
+     * @param ports the real port of each node
      */
     public int openProxy(String from, List<String> addresses, List<Integer> ports) throws IOException {
         List<RelayNet.Service> services = new ArrayList<>();
@@ -97,17 +97,17 @@ public final class Wan implements NodeEnvironment, AutoCloseable {
         return region + " clients";
     }
 
-    /** Nothing gets into the region or out of it; inside, everything works. */
+    /** Partitions a region from all others. Traffic within the region still flows. */
     public void isolate(String region) {
         cut((from, to) -> !from.equals(to) && (from.equals(region) || to.equals(region)), true);
     }
 
-    /** Nothing gets to the node in the region or from it, not even inside; its clients reach the others. */
+    /** Blocks all traffic to and from a region's node. The region's clients still reach the other nodes. */
     public void silence(String region) {
         cut((from, to) -> to.equals(region), false);
     }
 
-    /** Nothing gets from either of these regions to the other, from nodes or from clients. */
+    /** Blocks all traffic between two regions, from both nodes and clients. */
     public void cutBetween(String one, String other) {
         cut((from, to) -> from.equals(one) && to.equals(other), true);
     }
@@ -122,7 +122,7 @@ public final class Wan implements NodeEnvironment, AutoCloseable {
                                 usual.delay(), usual.jitter(), bytesPerSecond, usual.meanLife(), usual.cut())));
     }
 
-    /** Nothing arrives on the ways that the matrix names for it; the ways back work. */
+    /** Blocks the routes that the matrix marks as cut. The opposite directions still work. */
     public void cutOneWay() {
         for (Matrix.Way way : matrix.cuts()) {
             LinkConditions cut = matrix.way(way.from(), way.to()).with(Cut.HOLD);
@@ -132,12 +132,12 @@ public final class Wan implements NodeEnvironment, AutoCloseable {
         }
     }
 
-    /** The network is as the matrix has it. */
+    /** Heals all faults. */
     public void restore() {
         cut((from, to) -> false, false);
     }
 
-    /** Cuts what nodes send, and what clients send; nobody is told. */
+    /** Blocks the matching routes silently, without closing connections. */
     private void cut(BiPredicate<String, String> isCut, boolean clientsAsNodes) {
         for (String from : matrix.regions()) {
             for (String to : matrix.regions()) {

@@ -105,7 +105,6 @@ final class WanTest {
         }
     }
 
-    /** Opens a relay to a port, and tells its own. */
     private interface Opening {
         int open(int port) throws IOException;
     }
