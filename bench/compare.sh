@@ -12,7 +12,7 @@
 #                                             Large values: W_ (SET) or R_ (GET) before LETTERS4K, JSON4K, NONLATIN4K, RANDOM4K,
 #                                             JSON100K or RANDOM100K. The other systems run only JSON
 #                    [--no-floors]            leaves out the echo servers
-#                    [--kills N]              leaders killed a round, 2
+#                    [--kills N]              leaders to kill per round, 2
 #                    [--out DIR]              results; bench/target/results
 #                    [--data DIR]             disk for the files of all nodes; bench/target. Not a tmpfs
 #                    [--jvm-options OPTIONS]  of every JVM, nodes and clients, except the nodes of tenure-plain. Without it,

@@ -32,9 +32,8 @@ final class BenchTest {
                 "load --value-size -1          | load: key size, value size and rate must not be negative",
                 "load --keys 0                 | load: outstanding and keys must be at least 1",
                 "load --preload --history h    | load: --preload would write what --history does not record",
-                "load --workload add --preload | load: --preload would write values that are no numbers",
-                "load --workload cas --history h | load: --history records set and get alone; the command transactions"
-                        + " judges the others",
+                "load --workload add --preload | load: --preload would write values that are not numbers",
+                "load --workload cas --history h | load: --history records only set and get; use the transactions command to check the others",
                 "load --cluster nowhere        | load: \"nowhere\" has no port; write host:port",
                 "load --key-size -1            | load: key size, value size and rate must not be negative",
                 "load --key-distribution hot   | load: Invalid value for option '--key-distribution': expected one of"
@@ -61,10 +60,10 @@ final class BenchTest {
                 "flips --nodes 5               | flips: --nodes must be 3, because an entry is corrupted on two of three nodes",
                 "bigdata --keys 0              | bigdata: --keys, --value-size, --seconds, --wiped-rate and"
                         + " --log must be greater than 0",
-                "bigdata --nodes 2             | bigdata: --nodes must be at least 3: fewer can't do without one",
+                "bigdata --nodes 2             | bigdata: --nodes must be at least 3 to survive a failure",
                 "deadfollower --minutes 0      | deadfollower: --minutes, --keys, --value-size and --outstanding must be"
                         + " greater than 0",
-                "deadfollower --nodes 1        | deadfollower: --nodes must be at least 3: fewer can't do without one",
+                "deadfollower --nodes 1        | deadfollower: --nodes must be at least 3 to survive a failure",
                 "geo                          | geo: Missing required option: '--local=MATRIX'",
                 "geo --local gcp4              | geo: there is no matrix gcp4; known are gcp3, gcp3us, gcp5, or name a file",
                 "geo --local gcp3 --seconds 0  | geo: --seconds, --fault-seconds and --rate must be greater than 0, and"

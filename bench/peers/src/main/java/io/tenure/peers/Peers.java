@@ -1,5 +1,6 @@
 package io.tenure.peers;
 
+import io.tenure.bench.measure.Programs;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -127,17 +128,6 @@ public final class Peers {
     }
 
     private static List<String> program(PeerSystem peer, List<String> jvmOptions) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(jvmOptions);
-        command.addAll(peer.jvmOptions());
-        command.add("-jar");
-        command.add(Path.of(URI.create(Peers.class
-                        .getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .toString()))
-                .toString());
-        return command;
+        List<String> options = new ArrayList<>(jvmOptions); options.addAll(peer.jvmOptions()); return Programs.java(options, Programs.ownJar());
     }
 }

@@ -1,5 +1,7 @@
 package io.tenure.peers;
 
+import io.tenure.bench.process.Directories;
+import io.tenure.bench.measure.Programs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -46,7 +48,7 @@ final class PeersIT {
                 node.kill();
             }
             for (String elsewhere : strings(plan.get("folders_elsewhere"))) {
-                remove(Path.of(elsewhere));
+                Directories.remove(Path.of(elsewhere));
             }
         }
     }
@@ -98,10 +100,7 @@ final class PeersIT {
     }
 
     private static List<String> program(String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-jar", "target/peers.jar"));
-        command.addAll(List.of(arguments));
-        return command;
+        return Programs.java(List.of(), Path.of("target/peers.jar"), arguments);
     }
 
     private static List<String> strings(JsonNode array) {
@@ -110,13 +109,5 @@ final class PeersIT {
         return strings;
     }
 
-    private static void remove(Path folder) throws Exception {
-        if (Files.exists(folder)) {
-            try (Stream<Path> all = Files.walk(folder)) {
-                for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.deleteIfExists(path);
-                }
-            }
-        }
-    }
+    
 }

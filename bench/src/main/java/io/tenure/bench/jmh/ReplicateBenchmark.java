@@ -17,7 +17,6 @@ import io.tenure.transport.peer.PeerLinkLimits;
 import io.tenure.transport.peer.PeerLinks;
 import io.tenure.transport.peer.PeerServer;
 import java.net.BindException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -49,7 +48,6 @@ public class ReplicateBenchmark extends Forked {
     private static final int LEADER = 0;
     private static final int FOLLOWER = 1;
     private static final EntryId PREV = new EntryId(1_000, Writes.TERM);
-    private static final Duration CONNECT_PATIENCE = Duration.ofSeconds(10);
 
     /** The number of entries per message. */
     @Param({"1", "64"})
@@ -80,10 +78,7 @@ public class ReplicateBenchmark extends Forked {
         follower = new Side(FOLLOWER, addresses, (from, message) -> follower.send(LEADER, reply));
         leader.connect(addresses);
         follower.connect(addresses);
-        Await.await(
-                CONNECT_PATIENCE,
-                () -> (leader.links.isUp(FOLLOWER) && follower.links.isUp(LEADER)) ? Boolean.TRUE : null,
-                () -> "connected");
+        Await.until(() -> (leader.links.isUp(FOLLOWER) && follower.links.isUp(LEADER)), () -> "connected");
     }
 
     @TearDown

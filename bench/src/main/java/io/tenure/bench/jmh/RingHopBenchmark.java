@@ -151,17 +151,17 @@ public class RingHopBenchmark extends Forked {
 
         @Override
         public void onRead(long ticket, ReadMode mode, long leastIndex, Query query) {
-            throw new IllegalStateException("nobody reads");
+            throw new IllegalStateException("no read was sent");
         }
 
         @Override
         public void onOpenSession(long ticket, int owner) {
-            throw new IllegalStateException("nobody opens a session");
+            throw new IllegalStateException("no session was requested");
         }
 
         @Override
         public void onAwaitApplied(long ticket, long index) {
-            throw new IllegalStateException("nobody waits for an index");
+            throw new IllegalStateException("no index was awaited");
         }
     }
 }

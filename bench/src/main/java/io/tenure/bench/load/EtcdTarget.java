@@ -132,7 +132,7 @@ public final class EtcdTarget implements Target {
 
     private static JsonNode read(SimpleHttpResponse response) throws IOException {
         if (response.getCode() != HttpStatus.SC_OK) {
-            throw new IllegalStateException("etcd answers " + response.getCode() + ": "
+            throw new IllegalStateException("etcd responded " + response.getCode() + ": "
                     + response.getBodyText().strip());
         }
         return JSON.readTree(response.getBodyText());

@@ -1,5 +1,6 @@
 package io.tenure.bench.load;
 
+import io.tenure.bench.process.Await;
 import io.tenure.history.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -140,6 +141,13 @@ public final class Load {
         pacer.interrupt();
         pacer.join(patience.toMillis());
         return !pacer.isAlive() && permits.tryAcquire(plan.outstanding(), patience.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Stops the load, and throws {@link IllegalStateException} if an operation never completes. */
+    public void finish() throws InterruptedException {
+        if (!stop(Await.TIMEOUT)) {
+            throw new IllegalStateException("operations did not complete within " + Await.TIMEOUT.toSeconds() + " s");
+        }
     }
 
     /** Returns the number of successful operations. */

@@ -24,9 +24,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Puts a cluster under load and measures it.",
-            "A closed loop keeps --outstanding operations in flight. With --rate the loop is open: operations have"
-                    + " intended times, and latencies count from these."
+            "Measures the throughput and latency of a running cluster.",
+            "A closed loop keeps --outstanding operations in flight. With --rate the loop is open: operations start on a fixed schedule, and latency counts from the scheduled time."
         })
 public final class LoadCommand implements Callable<Integer> {
     private static final int VALUE_BYTES_DEFAULT = 100;
@@ -40,7 +39,7 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(
             names = "--workload",
             description = "set, get, mixed: half and half, mostly_get: 95 %% reads, cas: compare-and-set by revision,"
-                    + " of which those count that held, or add: 1 to a counter (${DEFAULT-VALUE})")
+                    + " counting only successes, or add: increment a counter (${DEFAULT-VALUE})")
     private Workload workload = Workload.MIXED;
 
     @Option(
@@ -68,10 +67,10 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(names = "--keys", paramLabel = "N", description = "keys to pick from (${DEFAULT-VALUE})")
     private int keys = 100_000;
 
-    @Option(names = "--key-distribution", description = "which of them: uniform or zipf (${DEFAULT-VALUE})")
+    @Option(names = "--key-distribution", description = "how keys are picked: uniform or zipf (${DEFAULT-VALUE})")
     private KeyDistribution keyDistribution = KeyDistribution.UNIFORM;
 
-    @Option(names = "--key-size", paramLabel = "BYTES", description = "length of keys at least (as short as can be)")
+    @Option(names = "--key-size", paramLabel = "BYTES", description = "pad keys to this length (no padding)")
     private int keyBytes;
 
     @Option(
@@ -96,10 +95,10 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(
             names = "--preload",
             negatable = true,
-            description = "write every key once before (the default for get and mostly_get without --history)")
+            description = "write every key once first (the default for get and mostly_get without --history)")
     private Boolean preload;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "where the final line goes; -: standard output")
+    @Option(names = "--json", paramLabel = "FILE", description = "file for the JSON result; - is standard output")
     private String json = "-";
 
     @Option(names = "--chart", paramLabel = "FILE.png", description = "draw latency and throughput")
@@ -124,14 +123,13 @@ public final class LoadCommand implements Callable<Integer> {
             throw usage("--preload would write what --history does not record");
         }
         if (history != null && (reads == ReadMode.SESSION || reads == ReadMode.BOUNDED)) {
-            throw usage(
-                    "--history is judged by what linearizable reads may find, and --read " + reads + " may find less");
+            throw usage("--history needs linearizable reads, but --read " + reads + " may be stale");
         }
         if (history != null && (workload == Workload.CAS || workload == Workload.ADD)) {
-            throw usage("--history records set and get alone; the command transactions judges the others");
+            throw usage("--history records only set and get; use the transactions command to check the others");
         }
         if (isPreloaded && workload == Workload.ADD) {
-            throw usage("--preload would write values that are no numbers");
+            throw usage("--preload would write values that are not numbers");
         }
         List<TenureTarget> targets = new ArrayList<>();
         try (HistoryWriter recorded = history == null ? null : new HistoryWriter(history)) {
@@ -145,7 +143,7 @@ public final class LoadCommand implements Callable<Integer> {
             return report(run, run.run(warmupSeconds, seconds));
         } catch (CompletionException e) {
             return complain("preload: " + e.getCause().getMessage());
-        } catch (LoadRun.HungException e) {
+        } catch (IllegalStateException e) {
             return complain(e.getMessage());
         } finally {
             targets.forEach(Target::close);

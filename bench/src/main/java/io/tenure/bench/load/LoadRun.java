@@ -2,7 +2,6 @@ package io.tenure.bench.load;
 
 import io.tenure.history.Operation;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,8 +13,6 @@ import java.util.function.Consumer;
 public final class LoadRun {
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Longer than any operation of a client may take. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final LoadPlan plan;
     private final List<? extends Target> targets;
@@ -45,25 +42,31 @@ public final class LoadRun {
     /**
      * Runs the load. The run ends early if the store rejects a request as invalid.
      *
-     * @throws HungException if an operation never got an outcome
+     * @throws IllegalStateException if an operation never completes
      */
     public LoadReport run(double warmupSeconds, double seconds) throws IOException, InterruptedException {
+        return run(warmupSeconds, seconds, () -> {}, () -> {});
+    }
+
+    /** Runs the load, and calls back on this thread when the measured window opens and closes. */
+    public LoadReport run(double warmupSeconds, double seconds, Runnable onOpen, Runnable onClose)
+            throws IOException, InterruptedException {
         Consumer<Operation> sink = history == null ? operation -> {} : history::add;
         load = new Load(plan, targets, latencies, sink);
         load.learnRevisions();
         load.start();
         pass("warm-up", warmupSeconds);
         latencies.open();
+        onOpen.run();
         List<Double> intervals = pass("measuring", seconds);
         latencies.close();
-        boolean ended = load.stop(PATIENCE);
+        onClose.run();
+        load.finish();
         latencies.collect();
         if (history != null) {
             history.drain();
         }
-        if (!ended) {
-            throw new HungException("operations without outcome after " + PATIENCE.toSeconds() + " s");
-        }
+
         return new LoadReport(
                 plan,
                 latencies.windowSeconds(),
@@ -72,6 +75,11 @@ public final class LoadRun {
                 intervals,
                 load.errors() + load.notIssued(),
                 load.unknown());
+    }
+
+    /** Returns the finished load, which has the counters of the whole run. */
+    public Load load() {
+        return load;
     }
 
     List<Latencies.Interval> intervals() {
@@ -89,7 +97,7 @@ public final class LoadRun {
         if (load.conflicts() > 0) {
             reproaches.add(String.format(
                     Locale.ROOT,
-                    "%,d writes did not hold, and do not count; %,d did, warm-up included",
+                    "%,d writes had a conflict and do not count; %,d succeeded, including the warm-up",
                     load.conflicts(),
                     load.done()));
         }
@@ -149,14 +157,5 @@ public final class LoadRun {
             }
         }
         return intervals;
-    }
-
-    /** Thrown if an operation never completes, although every client has a timeout. */
-    public static final class HungException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        HungException(String message) {
-            super(message);
-        }
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends a load to Tenure through the public SDK. */
-public final class TenureTarget implements Target {
+public class TenureTarget implements Target {
     private final TenureClient client;
     private final ReadOptions reads;
 
@@ -23,9 +23,14 @@ public final class TenureTarget implements Target {
         this.reads = reads;
     }
 
+    /** Connects a client that uses lease reads. */
+    protected TenureTarget(String addresses) {
+        this(TenureClient.connect(ClientOptions.of(addresses)), ReadOptions.of(ReadMode.LEASE));
+    }
+
     /** Makes a client of the cluster with these client addresses, {@code "host:port,host:port"}. */
     public static TenureTarget connect(String addresses) {
-        return connect(addresses, ReadOptions.of(ReadMode.LEASE));
+        return new TenureTarget(addresses);
     }
 
     /** Connects with these credentials instead of those in the environment. */

@@ -14,17 +14,17 @@ import picocli.CommandLine.Spec;
         name = "benchmarks-compare",
         mixinStandardHelpOptions = true,
         description = {
-            "Holds two result files of benchmarks.jar against each other, as a table in Markdown.",
-            "A ratio in bold is a change beyond the errors of both scores."
+            "Compares two result files of the JMH microbenchmarks.",
+            "Prints a Markdown table. A bold ratio marks a change that exceeds both error margins."
         })
 public final class BenchmarksCompareCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "BEFORE.json", description = "what bench/benchmarks.sh --out wrote earlier")
+    @Parameters(index = "0", paramLabel = "BEFORE.json", description = "earlier results of bench/benchmarks.sh")
     private Path before;
 
-    @Parameters(index = "1", paramLabel = "AFTER.json", description = "what it wrote later")
+    @Parameters(index = "1", paramLabel = "AFTER.json", description = "later results")
     private Path after;
 
     @Override

@@ -30,13 +30,12 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts a cluster of processes of its own, kills a follower and writes as fast as it goes, while it measures"
-                    + " the leader's resident memory and what it has on disk; then starts the follower again.",
+            "Measures the leader's memory and disk use while a follower is down.",
+            "Starts a cluster, kills a follower, writes at full speed, and then restarts the follower.",
             "Exit code 1 if memory grew by more than --grow-max from the second fifth of the time to the last, if logs and"
                     + " snapshots took more than three times the data plus --margin, or the follower did not catch up."
         })
 public final class DeadFollowerCommand implements Callable<Integer> {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int PARTS = 5;
     private static final int DATA_TIMES_MAX = 3;
     private static final long MIB = 1 << 20;
@@ -50,10 +49,10 @@ public final class DeadFollowerCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster;
 
-    @Option(names = "--minutes", paramLabel = "M", description = "how long (${DEFAULT-VALUE})")
+    @Option(names = "--minutes", paramLabel = "M", description = "minutes of writing (${DEFAULT-VALUE})")
     private double minutes = 5;
 
-    @Option(names = "--keys", paramLabel = "N", description = "keys, all written before (${DEFAULT-VALUE})")
+    @Option(names = "--keys", paramLabel = "N", description = "number of preloaded keys (${DEFAULT-VALUE})")
     private int keys = 300_000;
 
     @Option(names = "--value-size", paramLabel = "BYTES", description = "length of values (${DEFAULT-VALUE})")
@@ -68,8 +67,7 @@ public final class DeadFollowerCommand implements Callable<Integer> {
     @Option(
             names = "--margin",
             paramLabel = "MIB",
-            description = "disk besides the data: log up to the next snapshot and kept below the last, and indexes"
-                    + " (${DEFAULT-VALUE})")
+            description = "disk allowance for the retained log and its indexes" + " (${DEFAULT-VALUE})")
     private long marginMib = 256;
 
     private record Sample(double atSeconds, long residentBytes, long logBytes, long snapshotBytes, long writes) {}
@@ -80,7 +78,7 @@ public final class DeadFollowerCommand implements Callable<Integer> {
             throw cluster.usageError("--minutes, --keys, --value-size and --outstanding must be greater than 0");
         }
         if (cluster.nodes() < 3) {
-            throw cluster.usageError("--nodes must be at least 3: fewer can't do without one");
+            throw cluster.usageError("--nodes must be at least 3 to survive a failure");
         }
         ClusterPlan clusterPlan = cluster.plan("deadfollower", SETTINGS, JVM_OPTIONS);
         ProcessOptions.warnIfInMemory(clusterPlan);
@@ -95,7 +93,7 @@ public final class DeadFollowerCommand implements Callable<Integer> {
     }
 
     private boolean measure(ProcessCluster processes, LoadPlan plan) throws IOException, InterruptedException {
-        Leader leader = processes.awaitLeader(PATIENCE);
+        Leader leader = processes.awaitLeader(Await.TIMEOUT);
         int dead = (leader.id() + 1) % processes.ids().size();
         List<Sample> samples;
         try (TenureTarget target = TenureTarget.connect(processes.addresses())) {
@@ -104,12 +102,12 @@ public final class DeadFollowerCommand implements Callable<Integer> {
             Load load = new Load(plan, List.of(target), new Latencies(), operation -> {});
             load.start();
             samples = sample(processes, load);
-            load.stop(PATIENCE);
+            load.stop(Await.TIMEOUT);
             System.out.printf(Locale.ROOT, "%d writes failed, %d of unknown outcome%n", load.errors(), load.unknown());
         }
         long begin = System.nanoTime();
         processes.start(dead);
-        processes.awaitCaughtUp(dead, PATIENCE);
+        processes.awaitCaughtUp(dead, Await.TIMEOUT);
         System.out.printf(Locale.ROOT, "the dead follower had caught up %.1f s after its start%n", secondsSince(begin));
         return judge(samples);
     }
@@ -122,7 +120,7 @@ public final class DeadFollowerCommand implements Callable<Integer> {
         for (int i = 1; i <= PARTS * 12; i++) {
             long due = begin + (long) (i * every * 1e9);
             Await.pause(Duration.ofNanos(Math.max(0, due - System.nanoTime())));
-            int leader = processes.awaitLeader(PATIENCE).id();
+            int leader = processes.awaitLeader(Await.TIMEOUT).id();
             Path folder = processes.dataFolder(leader);
             Sample sample = new Sample(
                     secondsSince(begin),

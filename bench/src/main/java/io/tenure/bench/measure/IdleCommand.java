@@ -22,20 +22,15 @@ import picocli.CommandLine.Option;
         name = "idle",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description =
-                "Starts a cluster of processes of its own and measures what it takes when nobody asks it anything.")
+        description = "Measures the CPU and memory use of an idle cluster.")
 public final class IdleCommand implements Callable<Integer> {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** Startup work has finished after this time, except for JIT compilation. */
     private static final int WARMING_SECONDS = 10;
 
     @Mixin
     private ClusterOptions cluster;
 
-    @Option(
-            names = "--settle",
-            paramLabel = "S",
-            description = "seconds before measuring, that the JVMs may be warm (${DEFAULT-VALUE})")
+    @Option(names = "--settle", paramLabel = "S", description = "seconds of JIT warm-up (${DEFAULT-VALUE})")
     private int settleSeconds = 60;
 
     @Option(names = "--seconds", paramLabel = "S", description = "seconds of measuring (${DEFAULT-VALUE})")
@@ -48,10 +43,10 @@ public final class IdleCommand implements Callable<Integer> {
             long start = System.nanoTime();
             processes.startAll();
             for (int id : processes.ids()) {
-                Await.await(PATIENCE, () -> accepts(processes.clientPort(id)), processes::describe);
+                Await.await(Await.TIMEOUT, () -> accepts(processes.clientPort(id)), processes::describe);
             }
             long bound = System.nanoTime();
-            processes.awaitLeader(PATIENCE);
+            processes.awaitLeader(Await.TIMEOUT);
             System.out.printf(
                     Locale.ROOT,
                     "all ports bound after %d ms, first leader %d ms later%n",

@@ -46,10 +46,14 @@ import picocli.CommandLine.Option;
         name = "ranges",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description =
-                "Starts a cluster of processes of its own, fills it, and measures scans, watchers and the expiry of a tenth as many keys, and what each does to writes. Rounds with and without take turns.")
+        description = {
+            "Measures scans, watches and key expiry, and their effect on writes.",
+            "Starts and fills a cluster, then alternates between writes with and without each activity."
+        })
 public final class RangesCommand implements Callable<Integer> {
+    /** With millions of keys, a single step can exceed the usual timeout. */
     private static final Duration PATIENCE = Duration.ofMinutes(5);
+
     private static final String PREFIX = "key-";
     private static final int KEY_BYTES = 16;
     private static final int VALUE_BYTES = 100;
@@ -72,25 +76,29 @@ public final class RangesCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster;
 
-    @Option(names = "--keys", paramLabel = "N", description = "how many (${DEFAULT-VALUE})")
+    @Option(names = "--keys", paramLabel = "N", description = "number of keys (${DEFAULT-VALUE})")
     private int keys = 1_000_000;
 
-    @Option(names = "--watchers", paramLabel = "N", description = "each of a prefix of its own (${DEFAULT-VALUE})")
+    @Option(names = "--watchers", paramLabel = "N", description = "watchers, each on its own prefix (${DEFAULT-VALUE})")
     private int watchers = 1000;
 
-    @Option(names = "--rate", paramLabel = "R", description = "SET/s that they watch (${DEFAULT-VALUE})")
+    @Option(names = "--rate", paramLabel = "R", description = "SET/s on the watched keys (${DEFAULT-VALUE})")
     private int rate = 20_000;
 
-    @Option(names = "--seconds", paramLabel = "S", description = "of each measurement (${DEFAULT-VALUE})")
+    @Option(names = "--seconds", paramLabel = "S", description = "seconds per measurement (${DEFAULT-VALUE})")
     private double seconds = 5;
 
-    @Option(names = "--rounds", paramLabel = "N", description = "that count (${DEFAULT-VALUE})")
+    @Option(names = "--rounds", paramLabel = "N", description = "measured rounds (${DEFAULT-VALUE})")
     private int rounds = 5;
 
-    @Option(names = "--warmup", paramLabel = "N", description = "rounds before those (${DEFAULT-VALUE})")
+    @Option(names = "--warmup", paramLabel = "N", description = "warm-up rounds (${DEFAULT-VALUE})")
     private int warmupRounds = 4;
 
-    @Option(names = "--parts", paramLabel = "A,B,...", split = ",", description = "of ${COMPLETION-CANDIDATES} (all)")
+    @Option(
+            names = "--parts",
+            paramLabel = "A,B,...",
+            split = ",",
+            description = "any of ${COMPLETION-CANDIDATES} (all)")
     private List<Part> parts = List.of(Part.values());
 
     private final Map<String, List<Double>> figures = new LinkedHashMap<>();
@@ -283,7 +291,7 @@ public final class RangesCommand implements Callable<Integer> {
         setAll(
                 count,
                 i -> Step.set("brief-" + i, "v").expiringIn(Duration.ofNanos(Math.max(1, due - System.nanoTime()))));
-        note("expiry, keys that wait for it", (double) reader.count(KeyRange.prefix("brief-")));
+        note("expiry, keys with a TTL", (double) reader.count(KeyRange.prefix("brief-")));
         Await.pause(Duration.ofNanos(due - System.nanoTime()));
         write("expiry", keys, CALM_RATE, CompletableFuture.runAsync(this::awaitExpired));
         note("expiry, s until all are gone", (System.nanoTime() - due) / 1e9);

@@ -32,7 +32,7 @@ final class BenchmarksTest {
     @Test
     @Tag("full")
     void everyBenchmarkRuns() throws Exception {
-        assumeTrue(Directories.diskProblem(DISK, "").isEmpty(), "the build's folder is on no disk");
+        assumeTrue(Directories.diskProblem(DISK, "").isEmpty(), "the build directory is not on a disk");
         ChainedOptionsBuilder options = new OptionsBuilder()
                 .include("^io\\.tenure\\.bench\\.jmh\\.")
                 .forks(0)

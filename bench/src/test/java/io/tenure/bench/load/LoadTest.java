@@ -1,5 +1,6 @@
 package io.tenure.bench.load;
 
+import io.tenure.bench.process.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -281,11 +282,5 @@ final class LoadTest {
         }
     }
 
-    private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + 20_000_000_000L;
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).isLessThan(deadline);
-            LockSupport.parkNanos(1_000_000);
-        }
-    }
+    private static void await(BooleanSupplier condition) throws InterruptedException { Await.until(condition, () -> "progress of the load"); }
 }

@@ -26,7 +26,7 @@ public final class AeronPeer implements PeerSystem {
     public List<String> settings() {
         return List.of(
                 "fileSyncLevel=1 for archive, catalog and cluster: data synced before a position counts",
-                "threading mode SHARED for media driver and archive, as its documentation has it for few cores",
+                "threading mode SHARED for media driver and archive, as its documentation recommends for few cores",
                 "default idle strategies (backoff)",
                 "mtu=8k",
                 "leader heartbeat timeout 1 s instead of 10 s, so that a killed leader is replaced as soon as elsewhere",
@@ -41,8 +41,7 @@ public final class AeronPeer implements PeerSystem {
                 "Its buffers are files in shared memory, of which resident memory counts what was touched.",
                 "No snapshot is taken.",
                 "Its socket buffers and receiver window have their default sizes, which may limit it with large values.",
-                "Its threads poll, four in each node; on two cores they take them up by themselves. Shorter parks (50 us"
-                        + " at most) made no difference.");
+                "Its threads poll, four in each node; they alone can saturate two cores.");
     }
 
     /** Returns the directory for a media driver's buffers, in shared memory if the machine has it. */

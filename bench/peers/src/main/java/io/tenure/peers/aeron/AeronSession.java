@@ -140,7 +140,7 @@ final class AeronSession implements Target, EgressListener {
         }
         long result = cluster.offer(next.bytes(), 0, next.bytes().capacity());
         if (result == Publication.CLOSED || result == Publication.MAX_POSITION_EXCEEDED) {
-            throw new AeronException("the way to the leader is closed");
+            throw new AeronException("the connection to the leader is closed");
         }
         if (result < 0) {
             return false;

@@ -1,5 +1,6 @@
 package io.tenure.peers.etcd;
 
+import io.tenure.bench.measure.Programs;
 import io.tenure.bench.measure.compare.Contender;
 import io.tenure.peers.Layout;
 import io.tenure.peers.PeerSystem;
@@ -21,31 +22,17 @@ public final class EtcdPeer implements PeerSystem {
 
     @Override
     public String version() {
-        return programVersion().orElse("unknown") + " (client jetcd " + Versions.of("jetcd") + ")";
+        return Programs.etcdVersion().orElse("unknown") + " (client jetcd " + Versions.of("jetcd") + ")";
     }
 
     @Override
     public Optional<String> unavailable() {
-        return programVersion().isPresent()
+        return Programs.etcdVersion().isPresent()
                 ? Optional.empty()
-                : Optional.of("there is no program etcd here; the package etcd-server of a distribution has it");
+                : Optional.of("etcd is not installed; it is in the package etcd-server");
     }
 
-    private static Optional<String> programVersion() {
-        try {
-            Process process = new ProcessBuilder(PROGRAM, "--version")
-                    .redirectErrorStream(true)
-                    .start();
-            process.getOutputStream().close();
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return said.lines()
-                    .filter(line -> line.startsWith("etcd Version: "))
-                    .map(line -> line.substring("etcd Version: ".length()).strip())
-                    .findFirst();
-        } catch (IOException e) {
-            return Optional.empty(); // etcd is not installed.
-        }
-    }
+    
 
     @Override
     public List<String> settings() {
@@ -61,9 +48,9 @@ public final class EtcdPeer implements PeerSystem {
     @Override
     public List<String> caveats() {
         return List.of(
-                "Written in Go: the JVM options are those of its client alone.",
+                "It is written in Go, so the JVM options apply only to its client.",
                 "It is the first etcd on the PATH; 3.4 and older are out of support.",
-                "It keeps every version of a key until it is told to compact, which nobody does here.");
+                "It keeps every version of a key until compaction, which this benchmark does not run.");
     }
 
     @Override

@@ -41,7 +41,7 @@ public final class RatisPeer implements PeerSystem {
                 "gRPC, the asynchronous ordered client with up to 2,048 requests in flight",
                 "up to 16,384 pending requests",
                 isEager
-                        ? "no least time between two appends (wait-time.min=0)"
+                        ? "no minimum time between two appends (wait-time.min=0)"
                         : "1 ms between two appends, its default",
                 "at least two threads in the JVM's common pool: with one, each stage of its futures starts a thread",
                 "default timeouts");

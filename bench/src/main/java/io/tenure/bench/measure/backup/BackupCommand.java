@@ -1,6 +1,10 @@
 package io.tenure.bench.measure.backup;
 
+import static io.tenure.bench.measure.Programs.java;
+import static io.tenure.bench.measure.Programs.kv;
+
 import io.tenure.bench.load.Median;
+import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterOptions;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.JvmOptions;
@@ -19,8 +23,6 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -38,12 +40,12 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
+            "Measures import, backup under load, and restore.",
             "Starts a cluster, imports keys, takes backups under write load, and restores the last one twice.",
             "Exit code 1 if the import takes 60 s, a backup raises the p99 of writes by 20 %%, a restore takes 30 s, a restored"
                     + " key differs from the state at the backup's index, or a fencing token repeats."
         })
 public final class BackupCommand implements Callable<Integer> {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @Mixin
     private ClusterOptions cluster;
@@ -54,10 +56,10 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(names = "--rate", paramLabel = "N", description = "writes per second (${DEFAULT-VALUE})")
     private int rate = 5_000;
 
-    @Option(names = "--rounds", paramLabel = "N", description = "turns with and without a backup (${DEFAULT-VALUE})")
+    @Option(names = "--rounds", paramLabel = "N", description = "rounds with and without a backup (${DEFAULT-VALUE})")
     private int rounds = 5;
 
-    @Option(names = "--seconds", paramLabel = "S", description = "length of a turn without one (${DEFAULT-VALUE})")
+    @Option(names = "--seconds", paramLabel = "S", description = "seconds without a backup (${DEFAULT-VALUE})")
     private int seconds = 5;
 
     private ClusterPlan plan;
@@ -76,7 +78,7 @@ public final class BackupCommand implements Callable<Integer> {
         try (ProcessCluster processes = new ProcessCluster(plan);
                 TenureClient client = connect(processes.addresses())) {
             processes.startAll();
-            processes.awaitLeader(PATIENCE);
+            processes.awaitLeader(Await.TIMEOUT);
             importKeys(processes.addresses());
             RecordedWrites writes = new RecordedWrites(client, keys, rate);
             takeBackups(processes.addresses(), writes);
@@ -178,7 +180,7 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     private static TenureClient connect(String addresses) {
-        return TenureClient.connect(ClientOptions.of(addresses).withTimeout(PATIENCE));
+        return TenureClient.connect(ClientOptions.of(addresses).withTimeout(Await.TIMEOUT));
     }
 
     private static Future<?> after(int seconds) {
@@ -187,22 +189,6 @@ public final class BackupCommand implements Callable<Integer> {
 
     private String path(String name) {
         return plan.folder().resolve(name).toString();
-    }
-
-    private static List<String> kv(String... arguments) {
-        Path jar = ClusterPlan.nodeJarOfThisBuild()
-                .resolve("../../../client/target/kv.jar")
-                .normalize();
-        return java(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"), jar, arguments);
-    }
-
-    private static List<String> java(List<String> options, Path jar, String... arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(options);
-        command.addAll(List.of("-jar", jar.toString()));
-        command.addAll(List.of(arguments));
-        return command;
     }
 
     private static Process start(List<String> command) throws IOException {

@@ -16,6 +16,7 @@ import io.tenure.bench.load.Workload;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterOptions;
 import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.process.Directories;
 import io.tenure.bench.process.Footprint;
 import io.tenure.bench.process.GcPauses;
 import io.tenure.bench.process.HeapAllocation;
@@ -35,7 +36,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,15 +47,13 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts a cluster of processes of its own, with heaps that fit the data, and fills it at full speed. Then overwrites"
-                    + " at a steady pace, with values of half to one and a half times the size, and tells of elections, pauses of"
-                    + " the garbage collectors, the longest writes, and what snapshots do to latency. Measures the memory of a key,"
-                    + " how long a restart takes, and how long a wiped node takes to come back. At last deletes every"
-                    + " second key and sets as many others.",
+            "Measures a cluster with millions of keys.",
+            "Fills a new cluster, then overwrites keys at a fixed rate with values of 50 to 150%% of the size. Reports elections, GC pauses, the slowest writes, the effect of snapshots, the memory per key, and the recovery time of a restarted and of a wiped node. Finally replaces every second key.",
             "Exit code 1 if there was an election, if a write failed, or if snapshots raise the 99th percentile by more than"
                     + " 50 ms."
         })
 public final class BigDataCommand implements Callable<Integer> {
+    /** With millions of keys, a single step can exceed the usual timeout. */
     private static final Duration PATIENCE = Duration.ofMinutes(30);
     /** A node that is compacting its memory frees slabs at much shorter intervals than this. */
     private static final Duration CLEANING_STEP = Duration.ofMillis(500);
@@ -92,7 +90,7 @@ public final class BigDataCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster;
 
-    @Option(names = "--keys", paramLabel = "N", description = "how many (${DEFAULT-VALUE})")
+    @Option(names = "--keys", paramLabel = "N", description = "number of keys (${DEFAULT-VALUE})")
     private int keys = 1_000_000;
 
     @Option(names = "--value-size", paramLabel = "BYTES", description = "length of values (${DEFAULT-VALUE})")
@@ -104,7 +102,7 @@ public final class BigDataCommand implements Callable<Integer> {
     @Option(
             names = "--rate",
             paramLabel = "R",
-            description = "writes per second then; 0: half as many as in filling (0)")
+            description = "overwrites per second; 0: half the rate of the initial fill (0)")
     private double rate;
 
     @Option(
@@ -116,7 +114,7 @@ public final class BigDataCommand implements Callable<Integer> {
     @Option(
             names = "--log",
             paramLabel = "MIB",
-            description = "text of log for the restart, at least (${DEFAULT-VALUE})")
+            description = "minimum size of the log at the restart (${DEFAULT-VALUE})")
     private long logMib = 256;
 
     @Option(
@@ -134,7 +132,7 @@ public final class BigDataCommand implements Callable<Integer> {
             throw cluster.usageError("--speed-seconds must not be negative");
         }
         if (cluster.nodes() < 3) {
-            throw cluster.usageError("--nodes must be at least 3: fewer can't do without one");
+            throw cluster.usageError("--nodes must be at least 3 to survive a failure");
         }
         ClusterPlan clusterPlan = GcPauses.withGcLog(cluster.plan("bigdata", SETTINGS, jvmOptions()));
         ProcessOptions.warnIfInMemory(clusterPlan);
@@ -215,7 +213,7 @@ public final class BigDataCommand implements Callable<Integer> {
         long elections = processes.awaitLeader(PATIENCE).term() - termBefore;
         System.out.printf(
                 Locale.ROOT,
-                "%d keys written in %.1f s, %.0f/s; %d elections, longest pause of a collector %.0f ms%n",
+                "%d keys written in %.1f s, %.0f/s; %d elections, longest GC pause %.0f ms%n",
                 keys,
                 took,
                 keys / took,
@@ -259,7 +257,7 @@ public final class BigDataCommand implements Callable<Integer> {
             long elections = processes.awaitLeader(PATIENCE).term() - termBefore;
             System.out.printf(
                     Locale.ROOT,
-                    "%.0f writes/s for %.0f s, %d snapshots of %d MiB; %d elections, longest pause of a collector so far"
+                    "%.0f writes/s for %.0f s, %d snapshots of %d MiB; %d elections, longest GC pause so far"
                             + " %.0f ms; %d writes failed, %d of unknown outcome%n",
                     load.done() / took,
                     took,
@@ -278,7 +276,7 @@ public final class BigDataCommand implements Callable<Integer> {
 
     private static boolean isLittle(SnapshotWatch watch) {
         if (Math.min(watch.during().getTotalCount(), watch.otherwise().getTotalCount()) < COMPARED_MIN) {
-            System.out.println("too few writes to tell what a snapshot does to them");
+            System.out.println("too few writes to measure the effect of snapshots");
             return true;
         }
         double raise = p99Millis(watch.during()) - p99Millis(watch.otherwise());
@@ -394,11 +392,7 @@ public final class BigDataCommand implements Callable<Integer> {
         Load load = new Load(plan(OUTSTANDING, wipedRate), targets, new Latencies(), operation -> {});
         load.start();
         processes.kill(follower);
-        try (Stream<Path> all = Files.walk(processes.dataFolder(follower))) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
+        Directories.remove(processes.dataFolder(follower));
         ClusterPlan.CommandResult rejoin = processes.rejoin(follower);
         if (rejoin.exitCode() != 0) {
             throw new IllegalStateException(String.join("; ", rejoin.output()));

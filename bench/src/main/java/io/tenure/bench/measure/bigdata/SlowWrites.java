@@ -147,7 +147,7 @@ final class SlowWrites implements AutoCloseable {
         lines.add(String.format(Locale.ROOT, "  longest write %.0f ms", longestNanos.get() / 1e6));
         slowestBySecond.forEach((second, write) -> lines.add(String.format(
                 Locale.ROOT,
-                "  after %d s a write of %.0f ms; for %.0f of them the disk kept another process waiting, too%s",
+                "  after %d s, a write of %.0f ms; disk waits during it: fsync probe %.0f ms%s",
                 second,
                 write.nanos() / 1e6,
                 sharedMillis(write, slowForces),
@@ -158,7 +158,7 @@ final class SlowWrites implements AutoCloseable {
     private String journalsDuring(Span write) {
         return String.format(
                 Locale.ROOT,
-                ", for %.0f a node's journal, for %.0f the leader's; for %.0f an idle thread could not run",
+                ", any journal %.0f ms, leader's journal %.0f ms; machine stalled %.0f ms",
                 sharedMillis(write, journalWaits),
                 sharedMillis(write, leaderWaits),
                 sharedMillis(write, lateLooks));

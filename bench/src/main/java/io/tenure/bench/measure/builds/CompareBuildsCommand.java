@@ -27,7 +27,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Compares this build with a baseline build. It starts three nodes of each with the same JVM options, warms them"
+            "Compares the speed of this build with another build.",
+            "It starts three nodes of each with the same JVM options, warms them"
                     + " up, and measures them alternately with the same load generator. A difference of up to 5%% counts"
                     + " as equal.",
             "The exit code is 1 if this build is worse in any figure, and 2 if the comparison could not run."

@@ -1,5 +1,6 @@
 package io.tenure.bench.measure.builds;
 
+import io.tenure.bench.process.Await;
 import io.tenure.bench.process.HeapAllocation;
 import io.tenure.bench.process.ProcessCluster;
 import java.io.File;
@@ -15,7 +16,6 @@ import java.util.Map;
  * is that of whole processes, so it includes the kernel, the garbage collector and snapshots. One thread controls it.
  */
 final class CostMeter implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final ProcessCluster cluster;
     private final Path sdkJar;
@@ -49,16 +49,16 @@ final class CostMeter implements AutoCloseable {
 
     /** Makes this many SETs, waits until every node has applied them, and returns the cost of one. */
     WriteCost measure(int sets) throws IOException, InterruptedException {
-        ProcessCluster.Leader leader = cluster.awaitLeader(PATIENCE);
+        ProcessCluster.Leader leader = cluster.awaitLeader(Await.TIMEOUT);
         WriteCost before = total(leader.id());
         client.outputWriter(StandardCharsets.UTF_8).append(sets + "\n").flush();
         if (client.inputReader(StandardCharsets.UTF_8).lines().noneMatch(CountedWrites.DONE::equals)) {
             throw new IllegalStateException("the client with " + sdkJar + " has failed; its error is printed above");
         }
         for (int id : cluster.ids()) {
-            cluster.awaitCaughtUp(id, PATIENCE);
+            cluster.awaitCaughtUp(id, Await.TIMEOUT);
         }
-        if (!cluster.awaitLeader(PATIENCE).equals(leader)) {
+        if (!cluster.awaitLeader(Await.TIMEOUT).equals(leader)) {
             throw new IllegalStateException("the leader changed during a measurement; use a quieter machine");
         }
         return total(leader.id()).perWriteSince(before, sets);

@@ -40,8 +40,6 @@ final class MeasuredCluster implements AutoCloseable {
     /** A failover counts as over once this many writes have succeeded under the new leader. */
     private static final int WRITES_AFTER_FAILOVER = 500;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-
     private final Path nodeJar;
     private final ProcessCluster cluster;
     private TenureTarget client;
@@ -59,7 +57,7 @@ final class MeasuredCluster implements AutoCloseable {
     /** Starts the nodes and writes every key once. */
     void start() throws IOException, InterruptedException {
         cluster.startAll();
-        cluster.awaitLeader(PATIENCE);
+        cluster.awaitLeader(Await.TIMEOUT);
         Preload.run(BULK_WRITES, List.of(client));
     }
 
@@ -67,9 +65,9 @@ final class MeasuredCluster implements AutoCloseable {
     void start(ClusterCertificates certificates) throws IOException, InterruptedException {
         certificates.secure(cluster);
         cluster.startAll();
-        cluster.awaitLeader(PATIENCE);
+        cluster.awaitLeader(Await.TIMEOUT);
         try (TenureClient root = TenureClient.connect(
-                ClientOptions.of(cluster.addresses()).withTimeout(PATIENCE), certificates.root())) {
+                ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT), certificates.root())) {
             Credentials user = certificates.addUser(root, KEY_PREFIX);
             client.close();
             client = TenureTarget.connect(cluster.addresses(), user);
@@ -116,24 +114,23 @@ final class MeasuredCluster implements AutoCloseable {
         try {
             Await.pause(Duration.ofNanos((long) (seconds * 1e9)));
             awaitWrites(outage, 1);
-            leader = cluster.awaitLeader(PATIENCE);
+            leader = cluster.awaitLeader(Await.TIMEOUT);
             outage.reset();
             cluster.kill(leader.id());
             awaitWrites(outage, WRITES_AFTER_FAILOVER);
         } finally {
-            load.stop(PATIENCE);
+            load.stop(Await.TIMEOUT);
         }
         requireSuccess(load.firstError());
         cluster.start(leader.id());
-        cluster.awaitCaughtUp(leader.id(), PATIENCE);
+        cluster.awaitCaughtUp(leader.id(), Await.TIMEOUT);
         return outage.longestNanos() / 1e6;
     }
 
     private void awaitWrites(Outage outage, int count) throws InterruptedException {
         long target = outage.successes() + count;
-        Await.await(
-                PATIENCE,
-                () -> outage.successes() >= target ? Boolean.TRUE : null,
+        Await.until(
+                () -> outage.successes() >= target,
                 () -> "successful writes to " + nodeJar + ". " + cluster.describe());
     }
 

@@ -1,18 +1,16 @@
 package io.tenure.bench.measure.compare;
 
+import io.tenure.bench.measure.Programs;
+import io.tenure.bench.measure.Progress;
+import io.tenure.bench.measure.RunDirectory;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.Directories;
 import io.tenure.bench.process.JvmOptions;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.LocalTime;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -27,9 +25,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Measures Tenure and other systems side by side: three processes each, the same loads, the same durability,"
-                    + " interleaved over rounds. Writes compare.md, compare.json and compare.png after each round.",
-            "A system that can't be run is named with the reason, and the others go on.",
+            "Compares Tenure with etcd and other replicated stores.",
+            "Each system runs three nodes with the same loads and durability, in interleaved rounds. Writes compare.md, compare.json and compare.png after each round.",
+            "A system that cannot run is skipped, and the report says why.",
             "Redis has a comparison of its own: bench/compare.sh --redis --help."
         })
 public final class CompareCommand implements Callable<Integer> {
@@ -38,12 +36,11 @@ public final class CompareCommand implements Callable<Integer> {
             + " -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages " + JvmOptions.metaspace();
 
     private static final int STEADY_WINDOW_FACTOR = 3;
-    private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
     @Option(names = "--rounds", paramLabel = "N", description = "how often everything is measured (${DEFAULT-VALUE})")
     private int rounds = 3;
 
-    @Option(names = "--seconds", paramLabel = "S", description = "window of each load (${DEFAULT-VALUE})")
+    @Option(names = "--seconds", paramLabel = "S", description = "seconds to measure each load (${DEFAULT-VALUE})")
     private double seconds = 10;
 
     @Option(
@@ -57,11 +54,13 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--settle",
             paramLabel = "S",
-            description =
-                    "seconds of writes, few and many at once, before all windows, for compilers and caches (${DEFAULT-VALUE})")
+            description = "seconds of JIT warm-up for each new cluster (${DEFAULT-VALUE})")
     private double settleSeconds = 90;
 
-    @Option(names = "--warmup", paramLabel = "S", description = "seconds before each window (${DEFAULT-VALUE})")
+    @Option(
+            names = "--warmup",
+            paramLabel = "S",
+            description = "seconds of warm-up before each measurement (${DEFAULT-VALUE})")
     private double warmupSeconds = 5;
 
     @Option(
@@ -69,8 +68,8 @@ public final class CompareCommand implements Callable<Integer> {
             paramLabel = "A,B,...",
             split = ",",
             description =
-                    "tenure, tenure-plain, tenure-tls, aeron, jraft, etcd, ratis, ratis-eager, zookeeper (these); jraft-quorum, tenure-dedicated,"
-                            + " tenure-before. One that is named twice is measured twice a round")
+                    "tenure, tenure-plain, tenure-tls, aeron, jraft, etcd, ratis, ratis-eager, zookeeper (the default); also jraft-quorum, tenure-dedicated,"
+                            + " tenure-before. A system that is listed twice runs twice per round")
     private List<String> systems = Systems.ALL;
 
     @Option(
@@ -83,13 +82,13 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--workloads",
             paramLabel = "A,B,...",
             split = ",",
-            description = "of ${COMPLETION-CANDIDATES} (all)")
+            description = "any of ${COMPLETION-CANDIDATES} (all)")
     private List<Line> lines = List.of(Line.values());
 
     @Option(names = "--no-floors", description = "leave out the echo servers, which show what the machine allows")
     private boolean skipsFloors;
 
-    @Option(names = "--kills", paramLabel = "N", description = "leaders killed a round (${DEFAULT-VALUE})")
+    @Option(names = "--kills", paramLabel = "N", description = "leaders to kill per round (${DEFAULT-VALUE})")
     private int kills = 2;
 
     @Option(names = "--preload", paramLabel = "N", description = "keys written before measuring (${DEFAULT-VALUE})")
@@ -105,7 +104,7 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--jvm-options",
             paramLabel = "OPTIONS",
             description =
-                    "of all JVMs, except the nodes of tenure-plain. Without it, Tenure's nodes have the options of bin/tenure, and all others have ${DEFAULT-VALUE}")
+                    "options for all JVMs, except the nodes of tenure-plain. Without it, Tenure's nodes have the options of bin/tenure, and all others have ${DEFAULT-VALUE}")
     private String jvmOptions = JVM_OPTIONS;
 
     @Spec
@@ -116,25 +115,20 @@ public final class CompareCommand implements Callable<Integer> {
         check();
         Path node = ClusterPlan.nodeJarOfThisBuild();
         Path root = node.resolve("../../..").normalize();
-        Path bench = Path.of(URI.create(CompareCommand.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toString()));
+        Path bench = Programs.ownJar();
         if (!Files.isRegularFile(node) || !Files.isRegularFile(bench)) {
             throw new IOException("node.jar or bench.jar is missing; build them with: mvn package -DskipTests");
         }
         Path disk = data != null ? data : bench.getParent();
         refuseMemory(disk);
         Path folder = Files.createTempDirectory(disk.toAbsolutePath(), "compare-");
-        Thread tidying = new Thread(() -> tidyUpQuietly(folder), "tidy-up");
-        Runtime.getRuntime().addShutdownHook(tidying);
-        try {
+        RunDirectory cleanup = new RunDirectory(folder);
+        try (cleanup) {
             List<String> options = List.of(jvmOptions.strip().split("\\s+"));
             Map<String, String> machine = Machine.describe(folder, root);
             machine.put(
                     "JVM options of the clients, and of the nodes of other systems",
-                    String.join(" ", options) + "; a system's own stand with its settings");
+                    String.join(" ", options) + "; further options are listed with each system's settings");
             ComparisonPlan plan = new ComparisonPlan(
                     rounds,
                     settleSeconds,
@@ -155,13 +149,10 @@ public final class CompareCommand implements Callable<Integer> {
                     options,
                     tenureOptions());
             Path to = out != null ? out : root.resolve("bench/target/results");
-            Results results = new Comparison(plan, programs, CompareCommand::tell)
+            Results results = new Comparison(plan, programs, Progress::print)
                     .run((done, soFar) -> write(to, soFar, plan.withRounds(done), machine));
             System.out.println(Files.readString(to.resolve("compare.md")));
             return results.samples().isEmpty() ? 1 : 0;
-        } finally {
-            ShutdownHooks.remove(tidying);
-            Directories.remove(folder);
         }
     }
 
@@ -184,7 +175,7 @@ public final class CompareCommand implements Callable<Integer> {
             throw usage(Systems.BEFORE + " needs --before FILE, the node.jar of an earlier build");
         }
         if (before != null && !Files.isRegularFile(before)) {
-            throw usage("--before " + before + " is no file; it takes the node.jar of an earlier build");
+            throw usage("--before " + before + " is not a file; name the node.jar of an earlier build");
         }
         if (rounds < 1 || kills < 1 || preload < 1) {
             throw usage("--rounds, --kills and --preload must be at least 1");
@@ -211,20 +202,6 @@ public final class CompareCommand implements Callable<Integer> {
         Files.writeString(folder.resolve("compare.md"), page);
         Files.writeString(folder.resolve("compare.json"), JsonReport.of(results, plan, machine));
         ComparisonChart.write(folder.resolve("compare.png"), results);
-    }
-
-    /** Prints a progress message with the time of day. */
-    public static void tell(String line) {
-        System.err.println(LocalTime.now(ZoneId.systemDefault()).format(CLOCK) + " " + line);
-    }
-
-    /** Removes the nodes' directory from a shutdown hook, and prints a warning if that fails. */
-    public static void tidyUpQuietly(Path folder) {
-        try {
-            Directories.remove(folder);
-        } catch (IOException e) {
-            System.err.println("compare: " + folder + " is left over: " + e.getMessage());
-        }
     }
 
     private ParameterException usage(String message) {

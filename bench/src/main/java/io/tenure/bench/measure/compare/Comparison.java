@@ -115,7 +115,7 @@ final class Comparison {
                                 + (plan.lines().contains(Line.M64) ? Line.M64.clients() : 1),
                         PRELOAD_PATIENCE);
             } catch (DriverProcess.RefusedException e) {
-                throw new IOException("did not come to work: " + e.getMessage() + "; " + contestant.lastWords(), e);
+                throw new IOException("did not start: " + e.getMessage() + "; " + contestant.lastWords(), e);
             }
             for (Line line : lines) {
                 if (line != Line.COLD && Systems.runs(name, line)) {
@@ -137,7 +137,8 @@ final class Comparison {
                             name, round, line, kill(name, round, contestant, driver, kill == plan.kills() - 1)));
                 }
             } else if (line.opsPerSecond() > 0 && line.opsPerSecond() > fullRate(name)) {
-                trouble(new Results.Trouble(name, round, line, "left out, as it is more than W1024 did"));
+                trouble(new Results.Trouble(
+                        name, round, line, "skipped, because the rate exceeds the throughput of W1024"));
             } else {
                 add(new Results.Sample(name, round, line, load(name, round, line, contestant, driver)));
             }
@@ -226,7 +227,7 @@ final class Comparison {
                 return leader;
             }
             if (System.nanoTime() - deadline > 0) {
-                throw new IOException("nobody knows who leads");
+                throw new IOException("no leader was found");
             }
             Await.pause(Duration.ofMillis(200));
         }
@@ -246,7 +247,7 @@ final class Comparison {
         long failed = answer.get("errors").asLong();
         long unknown = answer.get("unknown").asLong();
         if (failed + unknown > 0) {
-            String first = answer.path("first_error").asText("not told");
+            String first = answer.path("first_error").asText("not reported");
             trouble(new Results.Trouble(
                     name,
                     round,

@@ -49,7 +49,7 @@ interface Contestant extends AutoCloseable {
         StringBuilder text = new StringBuilder();
         for (int id : ids()) {
             text.append("node ").append(id);
-            text.append(node(id).isRunning() ? " runs" : " does not run").append("; it said:\n");
+            text.append(node(id).isRunning() ? " runs" : " does not run").append("; its output:\n");
             text.append(node(id).lastWords()).append('\n');
         }
         return text.toString();

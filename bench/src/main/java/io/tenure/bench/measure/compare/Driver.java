@@ -6,6 +6,8 @@ import io.tenure.bench.check.Outage;
 import io.tenure.bench.load.Latencies;
 import io.tenure.bench.load.Load;
 import io.tenure.bench.load.LoadPlan;
+import io.tenure.bench.load.LoadReport;
+import io.tenure.bench.load.LoadRun;
 import io.tenure.bench.load.Preload;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.load.Workload;
@@ -38,8 +40,7 @@ public final class Driver {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final double SETTLE_CYCLE_SECONDS = 10;
     private static final double SETTLE_SHARE_OF_MANY = 0.15;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration COLLECT_EVERY = Duration.ofSeconds(1);
+
     private static final Duration ATTEMPT = Duration.ofSeconds(5);
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(100);
 
@@ -80,6 +81,10 @@ public final class Driver {
         return JSON.createObjectNode().put("error", message);
     }
 
+    private void announce(String event) {
+        say(JSON.createObjectNode().put("event", event));
+    }
+
     private void say(ObjectNode answer) {
         answers.println(answer);
         answers.flush();
@@ -96,7 +101,7 @@ public final class Driver {
             case "outage-reset" -> resetOutage();
             case "outage-end" -> endOutage();
             case "leader" -> JSON.createObjectNode().put("leader", contender.leader());
-            default -> throw new IllegalStateException("no such order: " + String.join(" ", order));
+            default -> throw new IllegalStateException("unknown command: " + String.join(" ", order));
         };
     }
 
@@ -119,7 +124,7 @@ public final class Driver {
                 client.set("ready", "yes").get(ATTEMPT.toMillis(), TimeUnit.MILLISECONDS);
                 String found = client.get("ready").get(ATTEMPT.toMillis(), TimeUnit.MILLISECONDS);
                 if (!"yes".equals(found)) {
-                    throw new IllegalStateException("what was written is not read back, but " + found);
+                    throw new IllegalStateException("a read after a write returned " + found);
                 }
                 return;
             } catch (ExecutionException | TimeoutException e) {
@@ -132,17 +137,7 @@ public final class Driver {
     }
 
     private ObjectNode preload(int keys) throws InterruptedException {
-        LoadPlan all = plan(Workload.SET, 1);
-        LoadPlan plan = new LoadPlan(
-                all.workload(),
-                1,
-                0,
-                Math.min(keys, KEYS),
-                all.keyDistribution(),
-                all.keyPrefix(),
-                all.keyBytes(),
-                all.valueBytes(),
-                false);
+        LoadPlan plan = Payload.SMALL.plan(Workload.SET, 1, 0, Math.min(keys, KEYS));
         long start = System.nanoTime();
         Preload.run(plan, List.of(contender));
         return JSON.createObjectNode().put("millis", (System.nanoTime() - start) / 1_000_000);
@@ -174,12 +169,11 @@ public final class Driver {
     }
 
     /** Returns how many operations were done. */
-    private static long keepBusy(Line line, List<Target> clients, double seconds) throws InterruptedException {
-        Load load = new Load(plan(line.workload(), line.outstanding()), clients, new Latencies(), operation -> {});
-        load.start();
-        Await.pause(Duration.ofNanos((long) (seconds * 1e9)));
-        end(load);
-        return load.done();
+    private static long keepBusy(Line line, List<Target> clients, double seconds)
+            throws IOException, InterruptedException {
+        LoadRun run = new LoadRun(plan(line.workload(), line.outstanding()), clients);
+        run.run(0, seconds);
+        return run.load().done();
     }
 
     /** Opens this many additional clients. A load with one client uses the main client instead. */
@@ -187,7 +181,7 @@ public final class Driver {
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         while (clients > 1 && others.size() < clients) {
             others.add(contender.connectAnother());
-            awaitReady(others.get(others.size() - 1), PATIENCE);
+            awaitReady(others.get(others.size() - 1), Await.TIMEOUT);
         }
     }
 
@@ -214,47 +208,18 @@ public final class Driver {
     }
 
     private ObjectNode load(LoadPlan plan, List<Target> clients, double warmupSeconds, double seconds)
-            throws InterruptedException {
-        Latencies latencies = new Latencies();
-        Load load = new Load(plan, clients, latencies, operation -> {});
-        load.learnRevisions();
-        load.start();
-        Await.pause(Duration.ofNanos((long) (warmupSeconds * 1e9)));
-        long doneBefore = load.done();
-        latencies.open();
-        say(JSON.createObjectNode().put("event", "open"));
-        long end = System.nanoTime() + (long) (seconds * 1e9);
-        for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
-            Await.pause(Duration.ofNanos(Math.min(left, COLLECT_EVERY.toNanos())));
-            latencies.collect();
+            throws IOException, InterruptedException {
+        LoadRun run = new LoadRun(plan, clients);
+        LoadReport report = run.run(warmupSeconds, seconds, () -> announce("open"), () -> announce("close"));
+        Load load = run.load();
+        Histogram all = report.latencies();
+        if (all.getTotalCount() == 0) {
+            String cause = load.firstError() == null ? "" : "; the first failure: " + load.firstError();
+            throw new IllegalStateException("no operation succeeded" + cause);
         }
-        latencies.close();
-        long done = load.done() - doneBefore;
-        say(JSON.createObjectNode().put("event", "close"));
-        end(load);
-        latencies.collect();
-        if (latencies.total().getTotalCount() == 0) {
-            throw new IllegalStateException("no operation succeeded" + because(load));
-        }
-        return report(load, latencies, done);
-    }
-
-    private static void end(Load load) throws InterruptedException {
-        if (!load.stop(PATIENCE)) {
-            throw new IllegalStateException("operations without outcome after " + PATIENCE.toSeconds() + " s");
-        }
-    }
-
-    private static String because(Load load) {
-        Throwable first = load.firstError();
-        return first == null ? "" : "; the first failure: " + first;
-    }
-
-    private static ObjectNode report(Load load, Latencies latencies, long done) {
-        Histogram all = latencies.total();
         ObjectNode answer = JSON.createObjectNode()
-                .put("ops", done)
-                .put("ops_s", latencies.opsPerSecond())
+                .put("ops", Math.round(report.opsPerSecond() * report.seconds()))
+                .put("ops_s", report.opsPerSecond())
                 .put("p50_us", all.getValueAtPercentile(50) / 1e3)
                 .put("p99_us", all.getValueAtPercentile(99) / 1e3)
                 .put("p999_us", all.getValueAtPercentile(99.9) / 1e3)
@@ -292,10 +257,9 @@ public final class Driver {
     /** Waits until writes succeed again, and reports the longest gap since the reset. */
     private ObjectNode endOutage() throws InterruptedException {
         long before = outage.successes();
-        Await.await(
-                PATIENCE, () -> outage.successes() > before ? Boolean.TRUE : null, () -> "writes that succeed again");
+        Await.until(() -> outage.successes() > before, () -> "writes that succeed again");
         long gapNanos = outage.longestNanos();
-        end(outageLoad);
+        outageLoad.finish();
         ObjectNode answer = JSON.createObjectNode()
                 .put("gap_ms", gapNanos / 1e6)
                 .put("errors", outageLoad.errors())

@@ -2,6 +2,7 @@ package io.tenure.bench.measure.compare;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.bench.measure.ShutdownHooks;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -82,7 +83,7 @@ final class DriverProcess implements AutoCloseable {
             orders.write(order + "\n");
             orders.flush();
         } catch (IOException e) {
-            throw new RefusedException("the client has ended, or did not answer in time; it said: " + lastWords());
+            throw new RefusedException("the client has ended, or did not answer in time; its output: " + lastWords());
         }
         for (String line = answers.readLine(); line != null; line = answers.readLine()) {
             if (!line.startsWith("{")) {
@@ -97,7 +98,7 @@ final class DriverProcess implements AutoCloseable {
                 return answer;
             }
         }
-        throw new RefusedException("the client has ended, or did not answer in time; it said: " + lastWords());
+        throw new RefusedException("the client has ended, or did not answer in time; its output: " + lastWords());
     }
 
     private String lastWords() throws IOException {

@@ -39,14 +39,9 @@ final class MarkdownReport {
         page.heading(1, "Side by side");
         page.paragraph(String.format(
                 Locale.ROOT,
-                "Three node processes of each system on one machine, one client process, loopback; %s, in each of"
-                        + " which every system starts on empty directories of the same disk, is warmed up for %s s, and runs all"
-                        + " lines; windows of %s"
-                        + " s after %s s of warm-up; medians over rounds. W1, W64, W1024: SET with 1, 64, 1,024 in"
-                        + " flight; COLD: W1 in the first " + ComparisonPlan.COLD_SECONDS
-                        + " s; COLD1024: W1024 on new nodes, in a window around the end of that time; M64: 64 clients with one SET each; O2000, O12000, O50000: so many SET/s"
-                        + " for %s s, whatever the answers do, each timed from when it was due; R1, R64: linearizable GET; C64, C1024: compare-and-set by revision, those that held,"
-                        + " of the systems that have one; %d-byte keys, %,d of them, %d-byte values; W_ and R_: SET and GET of larger values.",
+                "Each system runs three nodes and one client process on one machine. The results are medians of %s. In each round, every system starts empty on the same disk and warms up for %s s. Loads are measured in windows of %s s after %s s of warm-up. W (SET), R (linearizable GET) and C (successful compare-and-set) are followed by the number of requests in flight, and M (SET) by the number of clients. COLD is W1 in a new cluster's first "
+                        + ComparisonPlan.COLD_SECONDS
+                        + " s, and COLD1024 is W1024 around the end of that time. O sends a fixed number of SET/s for %s s, and measures latency from the scheduled time. Keys have %d bytes, there are %,d of them, and values have %d bytes. W_ and R_ use larger values.",
                 plan.rounds() == 1 ? "1 round" : plan.rounds() + " rounds",
                 plain(plan.settleSeconds()),
                 plain(plan.seconds()),
@@ -56,7 +51,7 @@ final class MarkdownReport {
                 Driver.KEYS,
                 Driver.VALUE_BYTES));
         List<String> facts = new ArrayList<>();
-        facts.add("order of a round, backwards in every second one: " + String.join(", ", plan.systems()));
+        facts.add("order of the systems, reversed in every second round: " + String.join(", ", plan.systems()));
         machine.forEach((name, fact) -> facts.add(name + ": " + fact));
         facts.add("fsyncs per second of the disk, 192 bytes appended each: "
                 + whole(results.forcesPerSecond(1)) + " by one writer, " + whole(results.forcesPerSecond(3))
@@ -82,11 +77,9 @@ final class MarkdownReport {
     private void overview() {
         page.heading(2, "Figures");
         page.paragraph(
-                "*Tenure / best* is ours by that of the best other system of the row; *better* says which way is good."
-                        + " *Tenure x floor* is ours as a multiple of the floor. After a kill, most of the gap is the time after which a"
-                        + " system takes its leader for dead; the settings below name it where it is not the default.");
+                "*Tenure / best* divides Tenure's result by the best other system's, and *Tenure x baseline* divides it by the baseline. *better* says whether more or less is better. The gap after a kill is mostly the system's failure detection timeout, which is listed below if it is not the default.");
         List<String> head = cells(compared(), SystemInfo::title, "");
-        head.addAll(List.of("better", "best other", "Tenure / best", "floor", "Tenure x floor"));
+        head.addAll(List.of("better", "best other", "Tenure / best", "baseline", "Tenure x baseline"));
         table(
                 head,
                 row -> compared().stream()
@@ -134,7 +127,7 @@ final class MarkdownReport {
         if (others.isEmpty() || others.size() == compared().size()) {
             return;
         }
-        page.heading(2, "Tenure's figure by that of each other system");
+        page.heading(2, "Tenure relative to each other system");
         table(
                 cells(others, SystemInfo::title, "", "better"),
                 row -> others.stream()
@@ -160,16 +153,13 @@ final class MarkdownReport {
     }
 
     private void floors() {
-        page.heading(2, "Floors");
+        page.heading(2, "Baselines");
         page.paragraph(
-                "Measured in the same run: an echo server with Tenure's frames and SDK, and bare appends and fsyncs. The floor"
-                        + " of W1 is two round trips to the echo (client to leader, leader to follower) and one of three"
-                        + " concurrent fsyncs. That of a p99 of writes, and of the CPU for W1, is the same echo when it answers"
-                        + " a write only after two of three threads have appended and synced it, in groups; it has no way between nodes."
-                        + " The echoes are warmed up for " + Comparison.FLOOR_SETTLE_SECONDS_MAX
-                        + " s at most. Each figure as a multiple of its floor:");
+                "The baselines come from the same run. They use plain fsyncs, and an echo server with Tenure's protocol and SDK. The baseline of W1 is two round trips (client to leader, leader to follower) plus one of three concurrent fsyncs. For the p99 of writes and the CPU time of W1, the echo server responds only after two of three threads have synced the write. The echo servers are warmed up for "
+                        + Comparison.FLOOR_SETTLE_SECONDS_MAX
+                        + " s at most. The table shows each result as a multiple of its baseline.");
         table(
-                cells(compared(), SystemInfo::title, "", "floor"),
+                cells(compared(), SystemInfo::title, "", "baseline"),
                 row -> row.floorValue(results).isPresent(),
                 row -> cells(
                         compared(),
@@ -184,7 +174,7 @@ final class MarkdownReport {
         if (results.troubles().isEmpty()) {
             return;
         }
-        page.heading(2, "What went wrong");
+        page.heading(2, "Errors");
         page.items(results.troubles().stream()
                 .map(trouble -> trouble.system() + ", round " + trouble.round()
                         + (trouble.line() == null ? "" : ", " + trouble.line()) + ": " + trouble.reason())

@@ -93,7 +93,7 @@ final class NodeMeter implements AutoCloseable {
         double resident = 0;
         for (int id : contestant.ids()) {
             if (!contestant.node(id).isRunning()) {
-                throw new IOException("node " + id + " has ended; it said: "
+                throw new IOException("node " + id + " has ended; its output: "
                         + contestant.node(id).lastWords());
             }
             resident += Footprint.residentBytes(contestant.node(id).pid());

@@ -31,6 +31,10 @@ enum Payload {
     }
 
     LoadPlan plan(Workload workload, int outstanding, double opsPerSecond) {
+        return plan(workload, outstanding, opsPerSecond, keys);
+    }
+
+    LoadPlan plan(Workload workload, int outstanding, double opsPerSecond, int keys) {
         String prefix = this == SMALL ? "key-" : "v" + bytes + "-";
         return new LoadPlan(
                 workload,

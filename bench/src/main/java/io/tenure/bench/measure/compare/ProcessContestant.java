@@ -1,27 +1,27 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.process.Directories;
+import io.tenure.bench.measure.ProcessGroup;
+import io.tenure.bench.measure.RunDirectory;
 import io.tenure.bench.process.NodeProcess;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /** A cluster of arbitrary processes, each configured entirely by its command line. */
 final class ProcessContestant implements Contestant {
-    private final List<NodeProcess> nodes = new ArrayList<>();
+    private final ProcessGroup nodes = new ProcessGroup();
+    private final Path folder;
+    private final List<List<String>> nodeCommands;
     private final List<String> driverCommand;
-    private final List<Path> foldersElsewhere;
+    private final List<RunDirectory> foldersElsewhere;
     private final Duration restartTime;
-    private final Thread hook = new Thread(this::close, "kill-contestant");
 
     /**
      * Prepares the processes without starting them.
      *
-     * @param directory receives the nodes' output, and is created if necessary
+     * @param directory receives the nodes' output
      * @param extraDirectories other directories that the processes create, which are removed on close
      */
     ProcessContestant(
@@ -29,28 +29,24 @@ final class ProcessContestant implements Contestant {
             List<List<String>> nodeCommands,
             List<String> driverCommand,
             List<Path> foldersElsewhere,
-            Duration restartTime)
-            throws IOException {
-        Files.createDirectories(folder);
-        for (List<String> command : nodeCommands) {
-            nodes.add(new NodeProcess(command, folder.resolve("node_" + nodes.size() + ".out")));
-        }
+            Duration restartTime) {
+        this.folder = folder;
+        this.nodeCommands = List.copyOf(nodeCommands);
         this.driverCommand = List.copyOf(driverCommand);
-        this.foldersElsewhere = List.copyOf(foldersElsewhere);
+        this.foldersElsewhere = foldersElsewhere.stream().map(RunDirectory::new).toList();
         this.restartTime = restartTime;
-        Runtime.getRuntime().addShutdownHook(hook);
     }
 
     @Override
     public void startAll() throws IOException {
-        for (NodeProcess node : nodes) {
-            node.start();
+        for (int id : ids()) {
+            nodes.start(nodeCommands.get(id), folder.resolve("node_" + id + ".out"));
         }
     }
 
     @Override
     public List<Integer> ids() {
-        return IntStream.range(0, nodes.size()).boxed().toList();
+        return IntStream.range(0, nodeCommands.size()).boxed().toList();
     }
 
     @Override
@@ -70,19 +66,7 @@ final class ProcessContestant implements Contestant {
 
     @Override
     public void close() {
-        ShutdownHooks.remove(hook);
-        nodes.forEach(NodeProcess::destroy);
-        try {
-            for (NodeProcess node : nodes) {
-                node.kill();
-            }
-            for (Path folder : foldersElsewhere) {
-                Directories.remove(folder);
-            }
-        } catch (IOException e) {
-            System.err.println("a directory is left over: " + e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        nodes.close();
+        foldersElsewhere.forEach(RunDirectory::close);
     }
 }

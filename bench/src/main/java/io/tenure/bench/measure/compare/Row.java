@@ -25,7 +25,7 @@ record Row(String label, Line line, String figure, int digits, boolean larger, F
             new Row("COLD p50, us", Line.COLD, "p50_us", 0, false, Floor.NONE),
             new Row("COLD p99, us", Line.COLD, "p99_us", 0, false, Floor.NONE),
             new Row("M64 SET/s", Line.M64, "ops_s", 0, true, Floor.ECHO),
-            new Row("M64 SET/s by W64's", Line.M64, Comparison.BY_ONE_CLIENT, 2, true, Floor.NONE),
+            new Row("M64 SET/s relative to W64", Line.M64, Comparison.BY_ONE_CLIENT, 2, true, Floor.NONE),
             new Row("M64 p99, us", Line.M64, "p99_us", 0, false, Floor.FORCING_ECHO),
             new Row("O2000 p50, us", Line.O2000, "p50_us", 0, false, Floor.ECHO_AND_FORCE),
             new Row("O2000 p99, us", Line.O2000, "p99_us", 0, false, Floor.FORCING_ECHO),

@@ -3,6 +3,7 @@ package io.tenure.bench.measure.compare;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.load.Workload;
+import io.tenure.bench.measure.Programs;
 import io.tenure.bench.process.ClusterCertificates;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.JvmOptions;
@@ -102,7 +103,7 @@ record Systems(
             case FORCING_ECHO ->
                 echo(
                         FORCING_ECHO,
-                        "Forcing echo",
+                        "Echo with fsync",
                         folder,
                         List.of("--force-in", folder.toString()),
                         "when two of three files have synced the write");
@@ -116,7 +117,7 @@ record Systems(
                 "default settings, profile lan: synced on a majority before a write is acknowledged",
                 "dump.txt on",
                 "reads by the leader's lease",
-                "founded in data format 4 (dataFormat: 4)",
+                "created in data format 4 (dataFormat: 4)",
                 "nodes with " + JvmOptions.describe(tenureOptions, NODES),
                 "one SDK client; those of M64 share a thread");
         return new Made(
@@ -169,13 +170,13 @@ record Systems(
                         "Tenure before",
                         "of " + beforeJar.getFileName(),
                         List.of("Tenure's settings and JVM options, but without dataFormat"),
-                        List.of("Only the nodes are the earlier ones: the client is that of this build.")));
+                        List.of("Its nodes run the earlier build, but the client is from this build.")));
     }
 
     private Made echo(String name, String title, Path folder, List<String> arguments, String when) throws IOException {
         int port = FreePorts.find(1).get(0);
-        List<String> node = java(benchJar);
-        node.addAll(joined(List.of("echo", "--port", Integer.toString(port)), arguments));
+        List<String> node = Programs.java(jvmOptions, benchJar, "echo", "--port", Integer.toString(port));
+        node.addAll(arguments);
         return new Made(
                 new ProcessContestant(folder, List.of(node), drive("127.0.0.1:" + port), List.of(), Duration.ZERO),
                 new SystemInfo(
@@ -195,29 +196,15 @@ record Systems(
     }
 
     private List<String> drive(String addresses) {
-        List<String> command = java(benchJar);
-        command.addAll(List.of("drive", "--cluster", addresses));
-        return command;
-    }
-
-    private List<String> java(Path jar) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(jvmOptions);
-        command.addAll(List.of("-jar", jar.toString()));
-        return command;
+        return Programs.java(jvmOptions, benchJar, "drive", "--cluster", addresses);
     }
 
     private Made peer(String name, Path folder) throws IOException, InterruptedException {
         if (!Files.isRegularFile(peersJar)) {
             throw new UnavailableException("peers.jar is missing; build it with: mvn -Ppeers package -DskipTests");
         }
-        List<String> question = java(peersJar);
-        question.addAll(List.of(
-                "plan",
-                name,
-                folder.toString(),
-                FreePorts.find(PORTS).stream().map(Object::toString).collect(Collectors.joining(","))));
+        String ports = FreePorts.find(PORTS).stream().map(Object::toString).collect(Collectors.joining(","));
+        List<String> question = Programs.java(jvmOptions, peersJar, "plan", name, folder.toString(), ports);
         question.addAll(jvmOptions);
         Path errors = folder.resolve("plan.err");
         Process process =

@@ -28,8 +28,10 @@ import picocli.CommandLine.Option;
         name = "console",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description =
-                "Compares bulk writes with and without the requests of ten open consoles. It fails at a loss of 5 %% or more.")
+        description = {
+            "Measures how much open web consoles slow down writes.",
+            "Replays the requests of ten consoles. The exit code is 1 if throughput drops by 5 %% or more."
+        })
 public final class ConsoleCommand implements Callable<Integer> {
     private static final int CONSOLES = 10;
     private static final double LOSS_PERCENT_MAX = 5;

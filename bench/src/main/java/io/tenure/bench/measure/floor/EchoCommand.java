@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "echo",
         mixinStandardHelpOptions = true,
-        description = "Answers clients at once, without any store, until it is ended.")
+        description = "Runs a baseline server that responds without storing anything.")
 public final class EchoCommand implements Callable<Integer> {
     @Option(names = "--port", paramLabel = "P", description = "port of the loopback address (${DEFAULT-VALUE})")
     private int port = 7200;

@@ -87,7 +87,7 @@ public record Pauses(double perSecond, double p50Millis, double share) {
     public String inWords() {
         return String.format(
                 Locale.ROOT,
-                "with work for it, a core is paused %.1f times a second for %.1f ms (p50), %.1f %% of the time",
+                "a busy core is paused %.1f times a second for %.1f ms (p50), %.1f %% of the time",
                 perSecond,
                 p50Millis,
                 share * 100);

@@ -8,7 +8,6 @@ import io.tenure.bench.load.Target;
 import io.tenure.bench.load.Workload;
 import io.tenure.bench.measure.geo.network.Wan;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -28,7 +27,6 @@ final class BulkWriter implements Fault {
             GeoPlan.KEY_BYTES,
             VALUE_BYTES,
             false);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /**
      * What one round has measured.
@@ -85,9 +83,7 @@ final class BulkWriter implements Fault {
     public void heal(GeoSystem system, Wan wan, String leader) throws InterruptedException {
         bytesPerSecond = 1e9 * load.done() * VALUE_BYTES / (System.nanoTime() - startNanos);
         try {
-            if (!load.stop(PATIENCE)) {
-                throw new IllegalStateException("bulk writes have no outcome after " + PATIENCE.toSeconds() + " s");
-            }
+            load.finish();
         } finally {
             client.close();
             wan.restore();

@@ -22,7 +22,6 @@ import java.util.concurrent.TimeUnit;
  * @param operations the operations, without their keys and values
  */
 record ClientWatch(String region, long begin, long end, String firstError, List<Operation> operations) {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration WARMUP = Duration.ofSeconds(1);
     private static final Duration LOOK_EVERY = Duration.ofMillis(50);
 
@@ -46,9 +45,7 @@ record ClientWatch(String region, long begin, long end, String firstError, List<
             Await.pause(LOOK_EVERY);
         }
         long end = System.nanoTime();
-        if (!load.stop(PATIENCE)) {
-            throw new IllegalStateException("operations without outcome after " + PATIENCE.toSeconds() + " s");
-        }
+        load.finish();
         return new ClientWatch(
                 region,
                 begin + since1970,

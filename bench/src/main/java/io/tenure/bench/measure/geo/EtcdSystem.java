@@ -5,13 +5,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tenure.bench.load.EtcdTarget;
 import io.tenure.bench.load.Target;
+import io.tenure.bench.measure.ProcessGroup;
+import io.tenure.bench.measure.Programs;
 import io.tenure.bench.measure.geo.network.RoundTrips;
 import io.tenure.bench.measure.geo.network.Wan;
 import io.tenure.bench.process.Await;
-import io.tenure.bench.process.NodeProcess;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,9 +32,7 @@ import java.util.concurrent.TimeoutException;
  */
 final class EtcdSystem implements GeoSystem {
     private static final String NAME = "etcd";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration QUESTION = Duration.ofSeconds(1);
-    private static final Duration TERM_PATIENCE = Duration.ofSeconds(30);
     /** etcd's tuning guide recommends a heartbeat interval of one round trip, and an election timeout of ten. */
     private static final int HEARTBEATS_OF_AN_ELECTION = 10;
 
@@ -46,37 +44,19 @@ final class EtcdSystem implements GeoSystem {
     private final String version;
     private final long heartbeatMillis;
     private final List<Integer> ports;
-    private final List<NodeProcess> processes = new ArrayList<>();
+    private final ProcessGroup processes = new ProcessGroup();
     private final List<EtcdTarget> nodes = new ArrayList<>();
     private final Map<String, List<String>> endpoints = new HashMap<>();
-    private final Thread hook = new Thread(() -> processes.forEach(NodeProcess::destroy), "kill-etcd");
-
-    private static Optional<String> programVersion() throws InterruptedException {
-        try {
-            Process process = new ProcessBuilder(NAME, "--version")
-                    .redirectErrorStream(true)
-                    .start();
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            process.waitFor();
-            return said.lines()
-                    .filter(line -> line.startsWith("etcd Version: "))
-                    .map(line -> line.substring("etcd Version: ".length()).strip())
-                    .findFirst();
-        } catch (IOException e) {
-            return Optional.empty(); // etcd is not installed.
-        }
-    }
 
     /**
      * Starts the nodes, with files below {@code folder}.
      *
      * @throws IllegalStateException if there is no etcd on this machine
      */
-    static EtcdSystem start(Wan wan, RoundTrips trips, Path folder) throws IOException, InterruptedException {
-        String version = programVersion()
-                .orElseThrow(
-                        () -> new IllegalStateException("etcd is left out: there is no such program here; the package"
-                                + " etcd-server of a distribution has it"));
+    static EtcdSystem start(Wan wan, RoundTrips trips, Path folder) throws IOException {
+        String version = Programs.etcdVersion()
+                .orElseThrow(() -> new IllegalStateException(
+                        "etcd is left out: it is not installed; it is in the package etcd-server"));
         return new EtcdSystem(wan, trips, version, folder);
     }
 
@@ -98,12 +78,8 @@ final class EtcdSystem implements GeoSystem {
         }
         for (int id = 0; id < regions.size(); id++) {
             int proxy = wan.openProxy(regions.get(id), peers, ports.subList(regions.size(), ports.size()));
-            processes.add(new NodeProcess(command(id, peers, proxy, folder), folder.resolve("etcd_" + id + ".out")));
+            processes.start(command(id, peers, proxy, folder), folder.resolve("etcd_" + id + ".out"));
             nodes.add(new EtcdTarget(List.of(address(ports.get(id)))));
-        }
-        Runtime.getRuntime().addShutdownHook(hook);
-        for (NodeProcess process : processes) {
-            process.start();
         }
     }
 
@@ -144,13 +120,12 @@ final class EtcdSystem implements GeoSystem {
                 List.of(
                         "heartbeat interval " + heartbeatMillis + " ms, election timeout "
                                 + HEARTBEATS_OF_AN_ELECTION * heartbeatMillis
-                                + " ms, as its guide has it for such round trips; all else as it comes",
+                                + " ms, as its tuning guide recommends; otherwise default settings",
                         "linearizable range, its default",
                         "clients in a region ask the node there, and another one when it fails"),
                 List.of(
-                        "It is asked by its JSON gateway, which takes some time, and much at many requests: bench/compare.sh is"
-                                + " for throughput.",
-                        "Its clients are told when the leader changes, and may try again themselves: here that failed."));
+                        "Clients use its JSON gateway, which adds latency under load. Use bench/compare.sh to compare throughput.",
+                        "It returns an error when the leader changes. Clients could retry, but here such requests count as failed."));
     }
 
     @Override
@@ -215,7 +190,7 @@ final class EtcdSystem implements GeoSystem {
                         EtcdTarget old = nodes.get(regions.indexOf(leader));
                         CompletableFuture<JsonNode> done = old.call("/v3/maintenance/transfer-leadership", order, 1);
                         var unused = done.handle((answer, error) -> error == null)
-                                .get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                                .get(Await.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                     }
                     return null;
                 },
@@ -251,7 +226,7 @@ final class EtcdSystem implements GeoSystem {
 
     @Override
     public void stop(String region) throws InterruptedException {
-        processes.get(regions.indexOf(region)).terminate(TERM_PATIENCE);
+        processes.get(regions.indexOf(region)).terminate(Await.TIMEOUT);
     }
 
     @Override
@@ -283,7 +258,7 @@ final class EtcdSystem implements GeoSystem {
 
     /** Polls until the result is not null. */
     private <T> T await(Question<T> question, String what) throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + Await.TIMEOUT.toNanos();
         while (System.nanoTime() - deadline < 0) {
             try {
                 T answer = question.ask();
@@ -296,24 +271,16 @@ final class EtcdSystem implements GeoSystem {
             Await.pause(Duration.ofMillis(100));
         }
         StringBuilder said = new StringBuilder();
-        processes.forEach(process -> said.append(System.lineSeparator()).append(process.lastWords()));
+        for (int id = 0; id < regions.size(); id++) {
+            said.append(System.lineSeparator()).append(processes.get(id).lastWords());
+        }
         throw new IllegalStateException(
-                "etcd: not within " + PATIENCE.toSeconds() + " s: " + what + "; the nodes said:" + said);
+                "etcd: not within " + Await.TIMEOUT.toSeconds() + " s: " + what + "; the nodes' output:" + said);
     }
 
     @Override
     public void close() {
         nodes.forEach(EtcdTarget::close);
-        processes.forEach(NodeProcess::destroy);
-        try {
-            for (NodeProcess process : processes) {
-                process.kill();
-            }
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (IllegalStateException e) {
-            return; // The JVM is going down: the hook does the same as we.
-        }
+        processes.close();
     }
 }

@@ -22,7 +22,7 @@ enum Faults implements Fault {
         }
     },
     /** Connections stay open, so only timeouts can detect this fault. */
-    SILENCE("nothing reaches the leader or comes from it; then it does again") {
+    SILENCE("all traffic to and from the leader is blocked, then restored") {
         @Override
         public void strike(GeoSystem system, Wan wan, String leader) {
             wan.silence(leader);
@@ -33,7 +33,7 @@ enum Faults implements Fault {
             wan.restore();
         }
     },
-    STOP("the leader is told to stop (SIGTERM); then it is started again") {
+    STOP("the leader receives SIGTERM; then it is started again") {
         @Override
         public void strike(GeoSystem system, Wan wan, String leader) throws InterruptedException {
             system.stop(leader);
@@ -44,7 +44,7 @@ enum Faults implements Fault {
             system.start(leader);
         }
     },
-    TRANSFER("leadership is handed to the next region; then back") {
+    TRANSFER("leadership is transferred to the next region, then back") {
         @Override
         public void strike(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException {
             List<String> regions = wan.matrix().regions();
@@ -57,7 +57,7 @@ enum Faults implements Fault {
         }
     },
     /** Clients in the leader's region cannot reach any other node. */
-    PARTITION("the leader's region is cut off, clients included; then it is not") {
+    PARTITION("the leader's region is partitioned together with its clients, then reconnected") {
         @Override
         public void strike(GeoSystem system, Wan wan, String leader) {
             wan.isolate(leader);
@@ -68,7 +68,7 @@ enum Faults implements Fault {
             wan.restore();
         }
     },
-    CUTS("nothing arrives on the ways that the matrix cuts, one way each; then it does") {
+    CUTS("the routes marked as cut in the matrix are blocked in one direction, then restored") {
         @Override
         public void strike(GeoSystem system, Wan wan, String leader) {
             wan.cutOneWay();

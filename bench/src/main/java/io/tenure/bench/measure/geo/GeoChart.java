@@ -121,7 +121,7 @@ final class GeoChart {
                         results.measured(), region, results.systems().get(0)))
                 .toList();
         chart.getStyler().setDecimalPattern(Collections.max(floors) < WHOLE_MILLIS_MIN ? "0.0" : "#,##0");
-        chart.addSeries("floor", regions, floors);
+        chart.addSeries("lower bound", regions, floors);
         for (SystemResults system : results.systems()) {
             List<RegionFigures> figures = regions.stream()
                     .flatMap(region -> system.figures(region, line).stream())

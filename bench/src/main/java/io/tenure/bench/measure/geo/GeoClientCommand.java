@@ -20,13 +20,14 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "The load client of one region. Prints a line of JSON.",
-            "trips: measures the way to each node; load: measures the cluster; watch: makes the file --while, then reads"
-                    + " and writes until it is gone, and tells when that succeeded, after a line that says when it begins.",
-            "lead: has the node in --region lead, and prints when it began to and when it did, in milliseconds since 1970;"
-                    + " leader: prints the region of the node that leads.",
-            "check: only checks the options; lease: does as lead, and sets the read leases; holder: prints the region"
-                    + " of the farthest holder of a read lease."
+            "Runs one region's load client for bench/run-geo.sh.",
+            "trips: prints the round-trip time to each node as JSON.",
+            "load: measures the cluster and prints JSON.",
+            "watch: creates the file --while, records operations until it is removed, and prints JSON.",
+            "lead: transfers leadership to --region, and prints the start and end in epoch milliseconds.",
+            "lease: transfers leadership to --region and grants the read leases.",
+            "leader, holder: print the region of the leader, or of the farthest read lease holder.",
+            "check: only validates the options."
         })
 public final class GeoClientCommand implements Callable<Integer> {
     private enum Action {
@@ -49,19 +50,22 @@ public final class GeoClientCommand implements Callable<Integer> {
     @Option(names = "--regions", paramLabel = "A,B,...", required = true, split = ",", description = "their regions")
     private List<String> regions;
 
-    @Option(names = "--region", paramLabel = "R", required = true, description = "of this client")
+    @Option(names = "--region", paramLabel = "R", required = true, description = "this client's region")
     private String region;
 
-    @Option(names = "--seconds", paramLabel = "S", description = "window of each load (${DEFAULT-VALUE})")
+    @Option(names = "--seconds", paramLabel = "S", description = "seconds to measure each load (${DEFAULT-VALUE})")
     private double seconds = 10;
 
-    @Option(names = "--warmup", paramLabel = "S", description = "seconds before each window (${DEFAULT-VALUE})")
+    @Option(
+            names = "--warmup",
+            paramLabel = "S",
+            description = "seconds of warm-up before each measurement (${DEFAULT-VALUE})")
     private double warmupSeconds = 2;
 
-    @Option(names = "--while", paramLabel = "FILE", description = "watch goes on as long as it is there")
+    @Option(names = "--while", paramLabel = "FILE", description = "watch runs until this file is removed")
     private Path file = Path.of("watching");
 
-    @Option(names = "--seconds-max", paramLabel = "S", description = "watch ends then all the same (${DEFAULT-VALUE})")
+    @Option(names = "--seconds-max", paramLabel = "S", description = "time limit of watch (${DEFAULT-VALUE})")
     private double secondsMax = 600;
 
     @Option(names = "--rate", paramLabel = "R", description = "operations per second of watch (${DEFAULT-VALUE})")

@@ -1,5 +1,7 @@
 package io.tenure.bench.measure.geo;
 
+import io.tenure.bench.measure.Programs;
+import io.tenure.bench.measure.Progress;
 import io.tenure.bench.measure.compare.Machine;
 import io.tenure.bench.measure.geo.network.EchoTrips;
 import io.tenure.bench.measure.geo.network.Matrix;
@@ -9,12 +11,9 @@ import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.Directories;
 import io.tenure.bench.process.JvmOptions;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
-import java.time.LocalTime;
-import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -39,12 +38,12 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Measures a cluster with a node in each region, from clients in each region, on this machine behind an emulated"
-                    + " network; then has something happen to its leader. Writes geo.md, geo.html, geo.json, geo.png,"
+            "Measures a multi-region cluster on an emulated network.",
+            "Runs a node and clients for each region on this machine, measures latency, and injects faults. Writes geo.md, geo.html, geo.json, geo.png,"
                     + " summary.png and geo.hlog (histograms)."
         })
 public final class GeoCommand implements Callable<Integer> {
-    private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
+
     private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("yyyyMMdd-HHmm", Locale.ROOT);
     private static final int ECHO_SAMPLES = 21;
 
@@ -52,19 +51,22 @@ public final class GeoCommand implements Callable<Integer> {
             names = "--local",
             paramLabel = "MATRIX",
             required = true,
-            description = "what lies between the regions: gcp3, gcp3us, gcp5, or a file like those")
+            description = "round-trip times between regions: gcp3, gcp3us, gcp5, or a matrix file")
     private String matrixName;
 
-    @Option(names = "--seconds", paramLabel = "S", description = "window of each load (${DEFAULT-VALUE})")
+    @Option(names = "--seconds", paramLabel = "S", description = "seconds to measure each load (${DEFAULT-VALUE})")
     private double seconds = 10;
 
-    @Option(names = "--warmup", paramLabel = "S", description = "seconds before each window (${DEFAULT-VALUE})")
+    @Option(
+            names = "--warmup",
+            paramLabel = "S",
+            description = "seconds of warm-up before each measurement (${DEFAULT-VALUE})")
     private double warmupSeconds = 2;
 
     @Option(
             names = "--leader",
             paramLabel = "REGION",
-            description = "where the leader is (where writes of all regions take the least time)")
+            description = "the leader's region (the one with the lowest mean write latency)")
     private String leader;
 
     @Option(
@@ -72,7 +74,7 @@ public final class GeoCommand implements Callable<Integer> {
             paramLabel = "A,B,...",
             split = ",",
             description =
-                    "of crash, silence, stop, transfer, partition, cuts; or none (all that the matrix knows). With --read-leases also holder (holder, crash)."
+                    "any of crash, silence, stop, transfer, partition, cuts; or none (all that the matrix supports). With --read-leases also holder (holder, crash)."
                             + " Only if named: link (one link is cut) and bulk (a bulk writer on narrow links)")
     private List<String> faultNames;
 
@@ -88,19 +90,19 @@ public final class GeoCommand implements Callable<Integer> {
     @Option(
             names = "--fault-seconds",
             paramLabel = "S",
-            description = "how long each lasts, and how long clients go on after it is healed (${DEFAULT-VALUE})")
+            description = "seconds that each fault lasts, and that the load continues afterwards (${DEFAULT-VALUE})")
     private double faultSeconds = 6;
 
     @Option(
             names = "--rate",
             paramLabel = "R",
-            description = "operations per second of each region meanwhile, half of them reads (${DEFAULT-VALUE})")
+            description = "operations per second in each region during faults, half of them reads (${DEFAULT-VALUE})")
     private double opsPerSecond = 200;
 
-    @Option(names = "--times", paramLabel = "N", description = "how often each fault is played (${DEFAULT-VALUE})")
+    @Option(names = "--times", paramLabel = "N", description = "how often each fault is run (${DEFAULT-VALUE})")
     private int times = 1;
 
-    @Option(names = "--with", paramLabel = "etcd", split = ",", description = "measure it, too, on the same network")
+    @Option(names = "--with", paramLabel = "etcd", split = ",", description = "also measure etcd on the same network")
     private List<String> others = List.of();
 
     @Option(
@@ -133,12 +135,7 @@ public final class GeoCommand implements Callable<Integer> {
         }
         GeoPlan plan = plan(matrix);
         checkLinkOptions(plan);
-        Path target = Path.of(URI.create(GeoCommand.class
-                        .getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .toString()))
-                .getParent();
+        Path target = Programs.ownJar().getParent();
         Path disk = data != null ? data : target;
         String wrong = Directories.diskProblem(disk, "--data");
         if (!wrong.isEmpty()) {
@@ -156,8 +153,8 @@ public final class GeoCommand implements Callable<Integer> {
             GeoResults results = run(matrix, plan, nodes, machine, folder);
             Path outFolder = out != null ? out : target.resolve("geo-" + matrix.name() + "-" + now());
             System.out.println(ResultFiles.write(outFolder, results));
-            tellVerdicts(results.goals(), results.subjectOfGoals());
-            tell("results are in " + outFolder);
+            results.printGoals();
+            Progress.print("results are in " + outFolder);
         } finally {
             Directories.remove(folder);
         }
@@ -169,32 +166,32 @@ public final class GeoCommand implements Callable<Integer> {
         List<SystemResults> systems = new ArrayList<>();
         List<String> leftOut = new ArrayList<>();
         try (Hiccups hiccups = new Hiccups()) {
-            tell("measuring the network");
+            Progress.print("measuring the network");
             RoundTrips measured;
             try (Wan wan = networkOf(matrix)) {
                 measured = EchoTrips.measure(wan, ECHO_SAMPLES, 0.5);
             }
             String home = home(matrix);
-            tell("starting " + nodes.nodes() + " nodes");
+            Progress.print("starting " + nodes.nodes() + " nodes");
             try (Wan wan = networkOf(matrix);
                     TenureSystem system = new TenureSystem(wan, nodes, plan.holders(), plan.fastWrites(), usesTls)) {
                 system.configure();
-                systems.add(new SystemRun(system, wan, plan, home, GeoCommand::tell).run());
+                systems.add(new SystemRun(system, wan, plan, home, Progress::print).run());
             }
             if (others.contains("etcd")) {
                 try (Wan wan = networkOf(matrix);
                         GeoSystem system = EtcdSystem.start(wan, measured, folder.resolve("etcd"))) {
-                    systems.add(new SystemRun(system, wan, plan, home, GeoCommand::tell).run());
+                    systems.add(new SystemRun(system, wan, plan, home, Progress::print).run());
                 } catch (IllegalStateException e) {
-                    tell(e.getMessage());
+                    Progress.print(e.getMessage());
                     leftOut.add(e.getMessage());
                 }
             }
             machine.put("waking up", hiccups.inWords());
             return new GeoResults(
                     "Across regions: " + matrix.name(),
-                    "a process for each node on one machine, behind relays that delay what they carry as the matrix "
-                            + matrix.name() + " has it",
+                    "All run on one machine, where relays emulate the round-trip times of the " + matrix.name()
+                            + " matrix",
                     matrix.roundTrips(),
                     measured,
                     machine,
@@ -204,17 +201,6 @@ public final class GeoCommand implements Callable<Integer> {
                     plan.fastWrites().inUse()
                             ? Goals.ofFastWrites(systems.get(0), matrix.roundTrips())
                             : Goals.of(systems.get(0), measured));
-        }
-    }
-
-    private static void tellVerdicts(List<Goal> goals, String subject) {
-        for (Goal goal : goals) {
-            tell((goal.met() ? "met     " : "MISSED  ") + goal.name() + " (" + goal.region() + "): "
-                    + goal.measuredText() + ", at most " + goal.limitText());
-        }
-        if (!goals.isEmpty()) {
-            tell(goals.stream().filter(Goal::met).count() + " of " + goals.size() + " goals of " + subject
-                    + " are met");
         }
     }
 
@@ -360,10 +346,6 @@ public final class GeoCommand implements Callable<Integer> {
 
     private static String now() {
         return LocalDateTime.now(ZoneOffset.UTC).format(STAMP);
-    }
-
-    private static void tell(String line) {
-        System.err.println(LocalTime.now(ZoneId.systemDefault()).format(CLOCK) + " " + line);
     }
 
     private ParameterException usage(String message) {

@@ -32,9 +32,7 @@ final class GeoReport {
         if (results.systems().get(0).fastWrites().inUse()) {
             report.summary();
         }
-        if (!results.goals().isEmpty()) {
-            report.goals();
-        }
+
         report.roundTrips();
         results.systems().forEach(report::latencies);
         if (results.systems().size() > 1) {
@@ -50,7 +48,7 @@ final class GeoReport {
 
     private void head(String picture) {
         page.heading(1, results.title());
-        page.paragraph("A node and clients in each region; " + results.network()
+        page.paragraph("Each region has a node and clients. " + results.network()
                 + ". All regions are under load at the same time; each figure is what clients of one region see.");
         page.picture(picture, "latencies by region, and what clients saw of each fault");
     }
@@ -96,38 +94,14 @@ final class GeoReport {
                 .orElse("-");
     }
 
-    private void goals() {
-        page.heading(2, "Goals of " + results.subjectOfGoals());
-        page.paragraph(
-                results.systems().get(0).fastWrites().inUse()
-                        ? "The limits and Tenure's floors take early commit and read leases into account. Other keys are read while all regions"
-                                + " write, and the hot key gets about 100 writes a second. Reads and scans use 10 keys. For a fault, the worst region counts."
-                        : "Read leases were switched on in "
-                                + String.join(", ", results.systems().get(0).holders())
-                                + ". The floor of Tenure's writes therefore includes the round trip from the leader to the farthest holder,"
-                                + " and that of a default get (\"GET lease\") is the round trip to the nearest holder or to the leader."
-                                + " One write a second ran in the background while reads were measured. For a fault, the worst region counts.");
-        page.table(
-                List.of("goal", "clients in", "measured", "at most", "verdict"),
-                results.goals().stream()
-                        .map(goal -> List.of(
-                                goal.name(),
-                                goal.region(),
-                                goal.measuredText(),
-                                goal.limitText(),
-                                goal.met() ? "met" : "MISSED"))
-                        .toList());
-    }
-
     private void roundTrips() {
         page.heading(2, "Round trips");
         RoundTrips wanted = results.wanted();
         page.paragraph(
                 wanted == null
                         ? "Milliseconds, as measured between the hosts (time to connect, median)."
-                        : "Milliseconds, measured through the network by an echo (median), and in brackets what the matrix asks"
-                                + " for. The largest difference is " + millis(trips.largestDifference(wanted))
-                                + " ms.");
+                        : "The table shows the measured median in milliseconds, with the configured time in parentheses. The largest difference is "
+                                + millis(trips.largestDifference(wanted)) + " ms.");
         List<String> head = new ArrayList<>(List.of("from"));
         head.addAll(trips.regions());
         List<List<String>> rows = new ArrayList<>();
@@ -145,11 +119,14 @@ final class GeoReport {
     private void latencies(SystemResults system) {
         page.heading(2, system.note().name() + ", leader in " + system.leader());
         page.paragraph(
-                "Latencies in milliseconds. The floor is what the distances as measured cost: of a write, and of a read"
-                        + " that a majority confirms, the way to the leader and its way to the nearest majority; of a read by lease,"
-                        + " the way to the leader; of a read at a follower, the way to the nearest node and its way to the leader;"
-                        + " of a read that may be old (bounded) and of a client that only reads (session), the way to the nearest"
-                        + " node. \"above\" is p50 less the floor.");
+                "Latencies are in milliseconds. The lower bound is the measured network time. Writes and quorum reads need a round trip to the leader, and one from there to its nearest majority. Lease reads go only to the leader. Follower reads go through the nearest node to the leader. Bounded and session reads go only to the nearest node. The column 'above' is p50 minus the lower bound.");
+        if (system.fastWrites().inUse()) {
+            page.paragraph(
+                    "The lower bounds take early commit and read leases into account. Other keys are read while all regions write, and the hot key gets about 100 writes a second. Reads and scans use 10 keys.");
+        } else if (!system.holders().isEmpty()) {
+            page.paragraph(
+                    "With read leases, a write also waits for the farthest holder, and a lease read goes to the nearest holder or the leader. One write a second ran while reads were measured.");
+        }
         List<List<String>> rows = new ArrayList<>();
         for (Line line : results.lines()) {
             for (String region : trips.regions()) {
@@ -160,11 +137,11 @@ final class GeoReport {
                 List.of(
                         "operation",
                         "clients in",
-                        "pace",
-                        "floor",
+                        "rate",
+                        "lower bound",
                         "p50",
                         "above",
-                        "x floor",
+                        "x bound",
                         "p99",
                         "max",
                         "per s",
@@ -203,7 +180,7 @@ final class GeoReport {
     private void sideBySide() {
         page.heading(2, "Side by side");
         page.paragraph("p50 / p99 in milliseconds. Every system had its leader in the region named above.");
-        List<String> head = new ArrayList<>(List.of("operation", "clients in", "floor"));
+        List<String> head = new ArrayList<>(List.of("operation", "clients in", "lower bound"));
         results.systems().forEach(system -> head.add(system.note().name()));
         List<List<String>> rows = new ArrayList<>();
         for (Line line : results.lines()) {
@@ -225,17 +202,12 @@ final class GeoReport {
     }
 
     private void timelines(SystemResults system) {
-        page.heading(
-                2,
-                "When something happens to " + (results.goals().isEmpty() ? "the leader: " : "a node: ")
-                        + system.note().name());
+        page.heading(2, "Faults: " + system.note().name());
         page.paragraph(
-                "The longest time without a successful write / read of clients of a region, in milliseconds, with what it is"
-                        + " when nothing happens in the line \"(before)\". Clients in every region keep up a fixed rate, half writes, half"
-                        + " reads, whatever comes back. \"healed\" is the longest time without success that began after it was healed.");
-        List<String> head = new ArrayList<>(List.of("what happens"));
+                "Each cell is the longest time in milliseconds without a successful write / read in that region. The row (before) shows the same without a fault, and the row (healed) after the fault. Clients send at a fixed rate, half writes and half reads.");
+        List<String> head = new ArrayList<>(List.of("fault"));
         trips.regions().forEach(region -> head.add(region));
-        head.addAll(List.of("leads then", "failed"));
+        head.addAll(List.of("next leader", "failed"));
         List<List<String>> rows = new ArrayList<>();
         for (List<Timeline> rounds : byFault(system).values()) {
             Timeline first = rounds.get(0);
@@ -326,7 +298,7 @@ final class GeoReport {
     }
 
     private void foot() {
-        page.heading(2, "How");
+        page.heading(2, "Method");
         List<String> facts = new ArrayList<>();
         for (Map.Entry<String, String> fact : results.plan().entrySet()) {
             facts.add(fact.getKey() + ": " + fact.getValue());
@@ -345,7 +317,7 @@ final class GeoReport {
             system.troubles().forEach(trouble -> troubles.add(system.note().name() + ", " + trouble));
         }
         if (!troubles.isEmpty()) {
-            page.heading(2, "What did not go as it should");
+            page.heading(2, "Errors and omissions");
             page.items(troubles);
         }
     }

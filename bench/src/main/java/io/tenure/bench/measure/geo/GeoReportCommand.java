@@ -30,19 +30,18 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Puts together what the load clients of all hosts said. Given --best, it prints the region in which a leader is"
-                    + " best instead.",
-            "Exit code 3: the leader changed while it was measured, so that the figures mean nothing."
+            "Merges the results of geo-client into one report.",
+            "Exit code 3: the results are invalid, because the leader changed during the measurement."
         })
 public final class GeoReportCommand implements Callable<Integer> {
     private static final int FILE_BYTES_MAX = 64 << 20;
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int LEADER_CHANGED = 3;
 
-    @Parameters(arity = "1..*", paramLabel = "FILE", description = "one of each region")
+    @Parameters(arity = "1..*", paramLabel = "FILE", description = "one result file per region")
     private List<Path> files;
 
-    @Option(names = "--best", description = "print where writes of all regions take the least time")
+    @Option(names = "--best", description = "only print the leader region with the lowest mean write latency")
     private boolean best;
 
     @Option(names = "--out", paramLabel = "DIR", description = "where the results go (here)")
@@ -51,13 +50,13 @@ public final class GeoReportCommand implements Callable<Integer> {
     @Option(
             names = "--faults",
             paramLabel = "DIR",
-            description = "a directory for each fault: fault.json, and what each client said that watched it")
+            description = "a directory for each fault: fault.json, and the output of each geo-client watch")
     private Path faults;
 
-    @Option(names = "--fault-seconds", paramLabel = "S", description = "how long each was watched after it was healed")
+    @Option(names = "--fault-seconds", paramLabel = "S", description = "seconds recorded after each fault")
     private double faultSeconds = 6;
 
-    @Option(names = "--fact", paramLabel = "NAME=TEXT", description = "on how it was measured; several")
+    @Option(names = "--fact", paramLabel = "NAME=TEXT", description = "a note for the report; may be repeated")
     private Map<String, String> facts = new LinkedHashMap<>();
 
     @Mixin
@@ -85,7 +84,9 @@ public final class GeoReportCommand implements Callable<Integer> {
             return LEADER_CHANGED;
         }
         String leader = leaders.iterator().next();
-        System.out.println(ResultFiles.write(out, results(clients, trips, leader)));
+        GeoResults results = results(clients, trips, leader);
+        System.out.println(ResultFiles.write(out, results));
+        results.printGoals();
         return 0;
     }
 
@@ -116,13 +117,13 @@ public final class GeoReportCommand implements Callable<Integer> {
                 note, leader, figures, timelines(), troubles, layout.holders(trips.regions(), ""), layout.fastWrites());
         return new GeoResults(
                 "Across regions: " + String.join(", ", trips.regions()),
-                "each on a host of its own",
+                "Each node runs on its own host",
                 null,
                 trips,
                 hosts,
                 plan,
                 List.of(system),
-                List.of("Nobody was cut off: that is what --local is for."),
+                List.of("Network partitions were not tested; they need --local."),
                 system.fastWrites().inUse() ? Goals.ofFastWrites(system, trips) : Goals.of(system, trips));
     }
 

@@ -1,6 +1,7 @@
 package io.tenure.bench.measure.geo;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.tenure.bench.measure.Progress;
 import io.tenure.bench.measure.geo.network.RoundTrips;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +43,13 @@ record GeoResults(
         return systems.get(0).holders().isEmpty() ? Line.TENURE : Line.WITH_READ_LEASES;
     }
 
-    /** Returns the name of the feature that the goals check. */
-    String subjectOfGoals() {
-        return systems.get(0).fastWrites().inUse() ? "fast writes" : "read leases";
+    /** Prints whether each goal was met. */
+    void printGoals() {
+        goals.forEach(goal -> Progress.print(goal.describe()));
+        if (!goals.isEmpty()) {
+            String feature = systems.get(0).fastWrites().inUse() ? "fast writes" : "read leases";
+            long met = goals.stream().filter(Goal::met).count();
+            Progress.print(met + " of " + goals.size() + " goals of " + feature + " are met");
+        }
     }
 }

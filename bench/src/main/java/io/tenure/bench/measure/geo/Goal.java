@@ -14,8 +14,9 @@ record Goal(String name, String region, Double measured, double limit, boolean m
         return new Goal(name, region, measured, limit, measured != null && measured <= limit);
     }
 
-    String measuredText() {
-        return measured == null ? "not measured" : text(measured);
+    String describe() {
+        return (met ? "met     " : "MISSED  ") + name + " (" + region + "): "
+                + (measured == null ? "not measured" : text(measured)) + ", at most " + limitText();
     }
 
     String limitText() {

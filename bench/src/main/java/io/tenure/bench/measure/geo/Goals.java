@@ -123,7 +123,7 @@ final class Goals {
         for (String region : trips.regions()) {
             double floor = Line.SET.floorMillis(trips, region, system);
             Optional<Double> above = system.figures(region, Line.SET).map(writes -> writes.p50Millis() - floor);
-            add("write: p50 above its floor, ms", region, above, WRITE_ABOVE_FLOOR_MILLIS_MAX);
+            add("write: p50 above its lower bound, ms", region, above, WRITE_ABOVE_FLOOR_MILLIS_MAX);
         }
     }
 

@@ -38,11 +38,11 @@ final class Hiccups implements AutoCloseable {
         double millis = late.getValueAtPercentile(PERCENTILE) / 1e6;
         return String.format(
                 Locale.ROOT,
-                "a thread that wants to be woken each millisecond was late by %.1f ms (p50), %.1f ms (p99), %.0f ms (max)%s",
+                "a thread that sleeps for 1 ms woke up late by %.1f ms (p50), %.1f ms (p99), %.0f ms (max)%s",
                 late.getValueAtPercentile(50) / 1e6,
                 millis,
                 late.getMaxValue() / 1e6,
-                millis > BUSY_MILLIS ? "; THE MACHINE WAS BUSY, and latencies tell of that" : "");
+                millis > BUSY_MILLIS ? "; THE MACHINE WAS BUSY, which inflates the latencies" : "");
     }
 
     @Override

@@ -29,7 +29,7 @@ record PlayedFault(String fault, String leader, String victim, long strike, long
                 begin, TimeUnit.MILLISECONDS.toNanos(strike), TimeUnit.MILLISECONDS.toNanos(struck), mendedNanos, end);
         if (moments.begin() >= moments.strike() || moments.mended() >= moments.end()) {
             throw new IllegalStateException("the clients did not see all of the " + fault
-                    + ": they must begin before it strikes and end after it is healed, on clocks that agree");
+                    + ": they must begin before the fault and end after it is healed, on clocks that agree");
         }
         List<Seen> seen = new ArrayList<>();
         for (ClientWatch client : clients) {

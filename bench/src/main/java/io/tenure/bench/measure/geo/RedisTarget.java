@@ -1,15 +1,13 @@
 package io.tenure.bench.measure.geo;
 
+import io.tenure.api.redis.RespClient;
 import io.tenure.bench.load.Target;
 import io.tenure.client.logic.Result.Failure;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -21,13 +19,10 @@ import java.util.concurrent.Executors;
  * values must be ASCII.
  */
 final class RedisTarget implements Target {
-    private static final int TIMEOUT_MILLIS = 20_000;
 
     private final InetSocketAddress address;
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final Deque<Connection> idle = new ConcurrentLinkedDeque<>();
-
-    private record Connection(Socket socket, BufferedReader in) {}
+    private final Deque<RespClient> idle = new ConcurrentLinkedDeque<>();
 
     RedisTarget(int port) {
         this(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
@@ -56,7 +51,7 @@ final class RedisTarget implements Target {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        Connection connection = idle.pollFirst();
+                        RespClient connection = idle.pollFirst();
                         return call(connection != null ? connection : connect(), words);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e.getMessage(), e);
@@ -65,44 +60,22 @@ final class RedisTarget implements Target {
                 threads);
     }
 
-    private Connection connect() throws IOException {
-        Socket socket = new Socket(address.getAddress(), address.getPort());
-        socket.setTcpNoDelay(true);
-        socket.setSoTimeout(TIMEOUT_MILLIS);
-        return new Connection(
-                socket, new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII)));
+    private RespClient connect() throws IOException {
+        return new RespClient(new Socket(address.getAddress(), address.getPort()));
     }
 
-    private String call(Connection connection, String... words) throws IOException {
+    private String call(RespClient connection, String... words) throws IOException {
         try {
-            StringBuilder command = new StringBuilder("*" + words.length + "\r\n");
-            for (String word : words) {
-                command.append('$')
-                        .append(word.length())
-                        .append("\r\n")
-                        .append(word)
-                        .append("\r\n");
+            String reply = connection.call(words);
+            if (reply.startsWith("-")) {
+                throw new IOException("the Redis port replied " + reply);
             }
-            connection.socket.getOutputStream().write(command.toString().getBytes(StandardCharsets.US_ASCII));
-            String head = readLine(connection);
-            if (head.startsWith("-")) {
-                throw new IOException("the Redis port answered " + head);
-            }
-            String value = head.startsWith("$") && !head.equals("$-1") ? readLine(connection) : null;
             idle.addFirst(connection);
-            return value;
+            return reply.startsWith("\"") ? reply.substring(1, reply.length() - 1) : null;
         } catch (IOException e) {
-            connection.socket.close();
+            connection.close();
             throw e;
         }
-    }
-
-    private static String readLine(Connection connection) throws IOException {
-        String line = connection.in.readLine();
-        if (line == null) {
-            throw new IOException("the Redis port closed the connection");
-        }
-        return line;
     }
 
     @Override
@@ -115,8 +88,8 @@ final class RedisTarget implements Target {
     public void close() {
         threads.shutdownNow();
         try {
-            for (Connection connection : idle) {
-                connection.socket.close();
+            for (RespClient connection : idle) {
+                connection.close();
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -15,7 +15,6 @@ import io.tenure.protocol.HostPort;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -25,7 +24,6 @@ import java.util.Set;
 
 /** The load client on one real host. It measures round trips, transfers leadership and runs loads. */
 final class RegionClient {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int CONNECT_MILLIS_MAX = 10_000;
     private static final int SAMPLES = 21;
 
@@ -101,8 +99,7 @@ final class RegionClient {
     void lead(String wanted) throws InterruptedException {
         try (TenureClient client = connect()) {
             if (!leader(client).equals(wanted)) {
-                Await.await(
-                        PATIENCE, () -> handOver(client, wanted) ? Boolean.TRUE : null, () -> "a leader in " + wanted);
+                Await.until(() -> handOver(client, wanted), () -> "a leader in " + wanted);
             }
         }
     }
@@ -137,9 +134,9 @@ final class RegionClient {
     /** Polls for the leader's region, because a busy node may not respond in time. */
     String leader(TenureClient client) throws InterruptedException {
         int leader = Await.await(
-                PATIENCE,
+                Await.TIMEOUT,
                 () -> client.status().leader().stream().boxed().findFirst().orElse(null),
-                () -> "a leader, as nodes tell clients in " + region);
+                () -> "a leader that is visible from " + region);
         return regions.get(leader);
     }
 

@@ -2,7 +2,14 @@ package io.tenure.bench.measure.geo;
 
 import io.tenure.bench.load.LoadReport;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import org.HdrHistogram.Histogram;
@@ -42,6 +49,22 @@ record RegionFigures(
                 report.unknown(),
                 firstError == null ? "" : String.valueOf(firstError.getMessage()),
                 encode(latencies));
+    }
+
+    /** Runs all loads at the same time, and returns their results in order. */
+    static List<RegionFigures> measureAll(List<Callable<RegionFigures>> loads) throws InterruptedException {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            List<RegionFigures> figures = new ArrayList<>();
+            for (Future<RegionFigures> each : threads.invokeAll(loads)) {
+                figures.add(each.get());
+            }
+            return figures;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause().getMessage(), e);
+        } finally {
+            threads.shutdownNow();
+        }
     }
 
     private static double millis(long nanos) {

@@ -10,22 +10,16 @@ import io.tenure.bench.process.ReadLeases;
 import io.tenure.client.TenureClient;
 import io.tenure.protocol.HostPort;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /** One host's share of the loads that measure early commit and read leases. All hosts begin each window together. */
 final class RegionLoad {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int WARMUP_WINDOWS = 4;
 
     /** Reads at a holder are slower while their key is being written, so they are measured beside a few writes. */
@@ -106,26 +100,16 @@ final class RegionLoad {
         String all = Integer.toString(host.regions().size());
         client.add(key, 1);
         Await.await(
-                PATIENCE,
+                Await.TIMEOUT,
                 () -> client.get(key).filter(all::equals).orElse(null),
                 () -> "the load clients of the other regions");
     }
 
     private List<RegionFigures> measure(List<Line> lines) throws InterruptedException {
-        ExecutorService threads = Executors.newCachedThreadPool();
-        try {
-            List<Callable<RegionFigures>> loads = new ArrayList<>();
-            lines.forEach(line -> loads.add(() -> measure(line)));
-            List<RegionFigures> figures = new ArrayList<>();
-            for (Future<RegionFigures> each : threads.invokeAll(loads)) {
-                figures.add(each.get());
-            }
-            return figures;
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause().getMessage(), e);
-        } finally {
-            threads.shutdownNow();
-        }
+
+        List<Callable<RegionFigures>> loads = new ArrayList<>();
+        lines.forEach(line -> loads.add(() -> measure(line)));
+        return RegionFigures.measureAll(loads);
     }
 
     private RegionFigures measure(Line line) throws IOException, InterruptedException {

@@ -8,15 +8,11 @@ import io.tenure.bench.load.Preload;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.load.Workload;
 import io.tenure.bench.measure.geo.network.Wan;
+import io.tenure.bench.process.Await;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -30,8 +26,6 @@ final class SystemRun {
 
     /** The warm-up ends at a total rate that is this multiple of one region's measured rate. */
     private static final double WARMUP_FACTOR = 12;
-
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final GeoSystem system;
     private final Wan wan;
@@ -178,7 +172,7 @@ final class SystemRun {
             try {
                 return measure(lines);
             } finally {
-                if (!writes.stop(PATIENCE) || writes.firstError() != null) {
+                if (!writes.stop(Await.TIMEOUT) || writes.firstError() != null) {
                     troubles.add(names(lines) + ": a write in the background did not succeed: " + writes.firstError());
                 }
             }
@@ -188,7 +182,7 @@ final class SystemRun {
     /** Runs all these loads in all regions at the same time. */
     private List<RegionFigures> measure(List<Line> lines) throws IOException, InterruptedException {
         List<Target> targets = new ArrayList<>();
-        ExecutorService threads = Executors.newCachedThreadPool();
+
         try {
             List<Callable<RegionFigures>> loads = new ArrayList<>();
             for (Line line : lines) {
@@ -201,16 +195,8 @@ final class SystemRun {
             if (lines.contains(Line.DEFAULT_GET)) {
                 awaitNearestHolders(lines, targets);
             }
-            List<Future<RegionFigures>> running = threads.invokeAll(loads);
-            List<RegionFigures> figures = new ArrayList<>();
-            for (Future<RegionFigures> each : running) {
-                figures.add(each.get());
-            }
-            return figures;
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(names(lines) + ": " + e.getCause().getMessage(), e);
+            return RegionFigures.measureAll(loads);
         } finally {
-            threads.shutdownNow();
             targets.forEach(Target::close);
         }
     }

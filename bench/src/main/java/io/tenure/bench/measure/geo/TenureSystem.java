@@ -20,7 +20,6 @@ import io.tenure.protocol.TenureVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -35,14 +34,12 @@ final class TenureSystem implements GeoSystem {
 
     /** The settings that every report lists. */
     static final List<String> SETTINGS = List.of(
-            "profile geo, all else as it comes unless told otherwise: synced on a majority before a write is acknowledged",
+            "profile geo, otherwise default settings except as listed; data is synced on a majority before a write is acknowledged",
             "dump.txt on",
             "one SDK client in each region, which knows all nodes");
 
     /** The setting that adapts timeouts to the measured round trips. Append true or false. */
     static final String ADAPTIVE = "adaptiveTiming: ";
-
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final String FORWARDING_CAVEAT =
             "A Redis port that forwards a read to the leader pays the round trip of the"
@@ -131,7 +128,7 @@ final class TenureSystem implements GeoSystem {
      */
     private void advertiseRelays() throws IOException {
         try (TenureClient client =
-                TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(PATIENCE))) {
+                TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT))) {
             for (int id : cluster.ids()) {
                 String region = regions.get(id);
                 String farthest = Collections.max(
@@ -152,7 +149,7 @@ final class TenureSystem implements GeoSystem {
         if (changesMembers()) {
             awaitWhole();
             advertiseRelays();
-            cluster.awaitFormat(PATIENCE);
+            cluster.awaitFormat(Await.TIMEOUT);
         }
         if (!holders.isEmpty()) {
             List<String> prefixes = fastWrites.prefixes();
@@ -184,10 +181,7 @@ final class TenureSystem implements GeoSystem {
                 && holders.stream()
                         .anyMatch(holder ->
                                 wan.matrix().roundTripMillis(region, holder) < leaderMillis - HOLDER_GAIN_MILLIS_MIN)) {
-            Await.await(
-                    PATIENCE,
-                    () -> readsWithin(client, leaderMillis) ? Boolean.TRUE : null,
-                    () -> "a read at a holder by the client in " + region);
+            Await.until(() -> readsWithin(client, leaderMillis), () -> "a read at a holder by the client in " + region);
         }
     }
 
@@ -223,12 +217,12 @@ final class TenureSystem implements GeoSystem {
 
     @Override
     public String leader() throws InterruptedException {
-        return regions.get(cluster.awaitLeader(PATIENCE).id());
+        return regions.get(cluster.awaitLeader(Await.TIMEOUT).id());
     }
 
     @Override
     public long term() throws InterruptedException {
-        return cluster.awaitLeader(PATIENCE).term();
+        return cluster.awaitLeader(Await.TIMEOUT).term();
     }
 
     @Override
@@ -236,11 +230,11 @@ final class TenureSystem implements GeoSystem {
         try (TenureClient client = connectTo(cluster.addresses())) {
             // After two faults in a row, leadership would leave this region again in the middle of the measurement.
             Await.await(
-                    PATIENCE,
+                    Await.TIMEOUT,
                     () -> hasFlappingLink(client.status()) ? null : region,
                     () -> "steady links. " + cluster.describe());
             Await.await(
-                    PATIENCE,
+                    Await.TIMEOUT,
                     () -> leaderNow()
                             .filter(region::equals)
                             .or(() -> handOver(client, region))
@@ -276,9 +270,8 @@ final class TenureSystem implements GeoSystem {
     public Target connect(String region, Line line) throws IOException, InterruptedException {
         if (line.access().client() == Line.Client.REDIS) {
             Target redis = new RedisTarget(wan.openForClients(region, region, ports.redis(regions.indexOf(region))));
-            Await.await(
-                    PATIENCE,
-                    () -> readsWithin(redis, (double) PATIENCE.toMillis()) ? Boolean.TRUE : null,
+            Await.until(
+                    () -> readsWithin(redis, (double) Await.TIMEOUT.toMillis()),
                     () -> "an answer of the Redis port in " + region + ". " + cluster.describe());
             return redis;
         }
@@ -293,9 +286,8 @@ final class TenureSystem implements GeoSystem {
 
     private TenureClient connectSdk(String region) throws IOException, InterruptedException {
         TenureClient client = connectTo(addressesFrom(region));
-        Await.await(
-                PATIENCE,
-                () -> isComplete(client.status()) ? Boolean.TRUE : null,
+        Await.until(
+                () -> isComplete(client.status()),
                 () -> "an answer of every node to clients in " + region + ". " + cluster.describe());
         return client;
     }
@@ -334,7 +326,7 @@ final class TenureSystem implements GeoSystem {
     @Override
     public void awaitWhole() throws InterruptedException {
         for (int id : cluster.ids()) {
-            cluster.awaitCaughtUp(id, PATIENCE);
+            cluster.awaitCaughtUp(id, Await.TIMEOUT);
         }
         if (!holders.isEmpty()) {
             ReadLeases.awaitGranted(cluster);

@@ -19,7 +19,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Injects and heals one fault while clients in all regions record their operations. */
 final class TimelineRun {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** The load is recorded for this long before the fault, as a baseline. */
     private static final double BEFORE_SECONDS = 2;
     /** This leaves time to connect and for JIT compilation. */
@@ -66,9 +65,7 @@ final class TimelineRun {
             pause(plan.faultSeconds());
             long end = System.nanoTime();
             for (Clients each : clients) {
-                if (!each.load.stop(PATIENCE)) {
-                    throw new IllegalStateException("operations without outcome after " + PATIENCE.toSeconds() + " s");
-                }
+                each.load.finish();
             }
             Moments moments = new Moments(begin, strike, struck, mended, end);
             List<Seen> seen = new ArrayList<>();

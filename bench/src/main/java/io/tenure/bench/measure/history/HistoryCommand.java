@@ -36,12 +36,12 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
+            "Measures reads of past revisions, and a revert.",
             "Starts a cluster, writes keys, deletes them with FLUSHDB, reads the past, and reverts the deletion while the leader is killed.",
             "Exit code 1 if one past key takes more than 2 s of the nodes' CPU time, a past export 20 s or a check 1 s per node, if they cause an election,"
                     + " if the revert takes more than 120 s, or if any result is wrong."
         })
 public final class HistoryCommand implements Callable<Integer> {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration LOCK_TTL = Duration.ofHours(1);
     private static final String PREFIX = "data/";
     private static final int VALUE_BYTES = 100;
@@ -80,11 +80,11 @@ public final class HistoryCommand implements Callable<Integer> {
         AllPorts ports = new AllPorts(plan.nodes());
         try (ProcessCluster started = new ProcessCluster(plan, ports);
                 TenureClient connected = TenureClient.connect(
-                        ClientOptions.of(started.addresses()).withTimeout(PATIENCE))) {
+                        ClientOptions.of(started.addresses()).withTimeout(Await.TIMEOUT))) {
             processes = started;
             client = connected;
             processes.startAll();
-            processes.awaitLeader(PATIENCE);
+            processes.awaitLeader(Await.TIMEOUT);
             String before = Long.toString(writeKeys());
             kv(processes.addresses(), "before", "export", PREFIX);
             measure("a consistency check of all nodes", CHECK_CPU_SECONDS_PER_NODE * plan.nodes(), "check", "check");
@@ -113,7 +113,8 @@ public final class HistoryCommand implements Callable<Integer> {
     /** Returns the last index of the reader's snapshot, or 0 if it has none. */
     private long snapshotIndex() throws IOException, InterruptedException {
         Path unfinished = processes.dataFolder(READER).resolve("snapshot.tmp");
-        Await.await(PATIENCE, () -> Files.exists(unfinished) ? null : Boolean.TRUE, () -> "the end of " + unfinished);
+        Await.await(
+                Await.TIMEOUT, () -> Files.exists(unfinished) ? null : Boolean.TRUE, () -> "the end of " + unfinished);
         Path snapshot = unfinished.resolveSibling("snapshot.txt");
         if (!Files.exists(snapshot)) {
             return 0;
@@ -136,7 +137,7 @@ public final class HistoryCommand implements Callable<Integer> {
 
     private void flush(AllPorts ports) throws IOException, InterruptedException {
         try (RespClient redis =
-                new RespClient(ports.redis(processes.awaitLeader(PATIENCE).id()))) {
+                new RespClient(ports.redis(processes.awaitLeader(Await.TIMEOUT).id()))) {
             String reply = redis.call("FLUSHDB").strip();
             report(client.count(KeyRange.all()) == 0, "FLUSHDB has deleted all keys (%s)", reply);
         }
@@ -157,7 +158,7 @@ public final class HistoryCommand implements Callable<Integer> {
     private void revert(String revision) throws IOException, InterruptedException {
         long until = client.setExpiring("lock", "second holder", LOCK_TTL).index();
         client.setAll(Map.of("corrected", "new", "added", "later"));
-        int leader = processes.awaitLeader(PATIENCE).id();
+        int leader = processes.awaitLeader(Await.TIMEOUT).id();
         try (KvProcess revert = new KvProcess(
                 processes.addresses(),
                 file("revert"),
@@ -169,7 +170,7 @@ public final class HistoryCommand implements Callable<Integer> {
                 Long.toString(until),
                 "--yes")) {
             Await.await(
-                    PATIENCE,
+                    Await.TIMEOUT,
                     () -> restored() >= keys / 10 || !revert.isRunning() ? revert : null,
                     () -> "the revert writes nothing");
             long restored = restored();
@@ -200,15 +201,15 @@ public final class HistoryCommand implements Callable<Integer> {
     private void measure(String what, int cpuSecondsMax, String output, String... arguments)
             throws IOException, InterruptedException {
         // Otherwise kv would also learn the leader's address, and might read there.
-        if (processes.awaitLeader(PATIENCE).id() != READER) {
+        if (processes.awaitLeader(Await.TIMEOUT).id() != READER) {
             client.transfer(READER);
         }
         awaitIdle();
-        long term = processes.awaitLeader(PATIENCE).term();
+        long term = processes.awaitLeader(Await.TIMEOUT).term();
         double cpuBefore = cpuSeconds();
         double seconds = kv(processes.address(READER), output, arguments);
         double cpu = cpuSeconds() - cpuBefore;
-        long elections = processes.awaitLeader(PATIENCE).term() - term;
+        long elections = processes.awaitLeader(Await.TIMEOUT).term() - term;
         report(
                 cpu <= cpuSecondsMax && elections == 0,
                 "%s: %.2f s of node CPU, %.1f s in all, %d elections",

@@ -1,10 +1,9 @@
 package io.tenure.bench.measure.history;
 
-import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.measure.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -17,19 +16,7 @@ final class KvProcess implements AutoCloseable {
     private final long startNanos = System.nanoTime();
 
     KvProcess(String addresses, Path output, String... arguments) throws IOException {
-        Path jar = ClusterPlan.nodeJarOfThisBuild()
-                .resolve("../../../client/target/kv.jar")
-                .normalize();
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-jar",
-                jar.toString(),
-                "--cluster",
-                addresses,
-                "--timeout",
-                "60s"));
+        List<String> command = Programs.kv("--cluster", addresses, "--timeout", "60s");
         command.addAll(List.of(arguments));
         errors = Path.of(output + ".errors");
         process = new ProcessBuilder(command)

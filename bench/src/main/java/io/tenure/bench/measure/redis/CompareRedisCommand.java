@@ -1,9 +1,9 @@
 package io.tenure.bench.measure.redis;
 
-import io.tenure.bench.measure.compare.CompareCommand;
+import io.tenure.bench.measure.Progress;
+import io.tenure.bench.measure.RunDirectory;
 import io.tenure.bench.measure.compare.Driver;
 import io.tenure.bench.measure.compare.Machine;
-import io.tenure.bench.measure.compare.ShutdownHooks;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.Directories;
 import io.tenure.bench.process.JvmOptions;
@@ -25,9 +25,10 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Measures SET and GET at Tenure's Redis port, on the leader and on a follower, beside Redis with appendfsync always,"
+            "Compares Tenure's Redis port with Redis.",
+            "Measures SET and GET on the leader and on a follower, and on Redis with appendfsync always,"
                     + " two replicas and WAIT: 50 connections, pipelines of 1 and 16. Writes redis.md and redis.json.",
-            "If Redis can't be run, the reason is told, and Tenure is measured alone."
+            "If Redis can't be run, only Tenure is measured, and the report says why."
         })
 public final class CompareRedisCommand implements Callable<Integer> {
     private static final int NODES = 3;
@@ -35,7 +36,7 @@ public final class CompareRedisCommand implements Callable<Integer> {
     @Option(names = "--rounds", paramLabel = "N", description = "how often everything is measured (${DEFAULT-VALUE})")
     private int rounds = 3;
 
-    @Option(names = "--seconds", paramLabel = "S", description = "each of a round's 13 windows (${DEFAULT-VALUE})")
+    @Option(names = "--seconds", paramLabel = "S", description = "seconds per measurement (${DEFAULT-VALUE})")
     private double seconds = 3;
 
     @Option(
@@ -44,10 +45,13 @@ public final class CompareRedisCommand implements Callable<Integer> {
             description = "seconds of all loads in turn before the first round, to warm the JVMs up (${DEFAULT-VALUE})")
     private double settleSeconds = 90;
 
-    @Option(names = "--warmup", paramLabel = "S", description = "seconds before each window (${DEFAULT-VALUE})")
+    @Option(
+            names = "--warmup",
+            paramLabel = "S",
+            description = "seconds of warm-up before each measurement (${DEFAULT-VALUE})")
     private double warmupSeconds = 0.3;
 
-    @Option(names = "--redis-server", paramLabel = "PROGRAM", description = "Redis itself (${DEFAULT-VALUE})")
+    @Option(names = "--redis-server", paramLabel = "PROGRAM", description = "Redis executable (${DEFAULT-VALUE})")
     private String redisServer = "redis-server";
 
     @Option(
@@ -63,7 +67,10 @@ public final class CompareRedisCommand implements Callable<Integer> {
     @Option(names = "--data", paramLabel = "DIR", description = "disk for the nodes' files (bench/target)")
     private Path data;
 
-    @Option(names = "--jvm-options", paramLabel = "OPTIONS", description = "of Tenure's nodes (${DEFAULT-VALUE})")
+    @Option(
+            names = "--jvm-options",
+            paramLabel = "OPTIONS",
+            description = "options for Tenure's nodes (${DEFAULT-VALUE})")
     private String jvmOptions = String.join(" ", JvmOptions.deployed(NODES));
 
     @Spec
@@ -80,9 +87,8 @@ public final class CompareRedisCommand implements Callable<Integer> {
         }
         Path results = Files.createDirectories(out != null ? out : root.resolve("bench/target/results"));
         Path folder = Files.createTempDirectory(disk.toAbsolutePath(), "compare-");
-        Thread tidying = new Thread(() -> CompareCommand.tidyUpQuietly(folder), "tidy-up");
-        Runtime.getRuntime().addShutdownHook(tidying);
-        try {
+        RunDirectory cleanup = new RunDirectory(folder);
+        try (cleanup) {
             List<String> options = List.of(jvmOptions.strip().split("\\s+"));
             Map<String, String> machine = Machine.describe(folder, root);
             machine.put("JVM options of nodes", JvmOptions.describe(options, NODES));
@@ -90,14 +96,11 @@ public final class CompareRedisCommand implements Callable<Integer> {
                     new ClusterPlan(NODES, node, folder, List.of("profile: lan", ClusterPlan.FORMAT_4), options);
             RedisComparison.Plan plan = new RedisComparison.Plan(
                     tenure, redisServer, replicaFsync, Driver.KEYS, rounds, settleSeconds, warmupSeconds, seconds);
-            RedisReport report = new RedisReport(plan, RedisComparison.run(plan, CompareCommand::tell), machine);
+            RedisReport report = new RedisReport(plan, RedisComparison.run(plan, Progress::print), machine);
             Files.writeString(results.resolve("redis.md"), report.markdown());
             Files.writeString(results.resolve("redis.json"), report.json());
             System.out.println(report.markdown());
             return 0;
-        } finally {
-            ShutdownHooks.remove(tidying);
-            Directories.remove(folder);
         }
     }
 

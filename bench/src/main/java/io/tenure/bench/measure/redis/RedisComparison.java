@@ -4,11 +4,11 @@ import io.tenure.bench.measure.redis.Cell.Door;
 import io.tenure.bench.measure.redis.RespLoad.Sample;
 import io.tenure.bench.measure.redis.Traffic.Verb;
 import io.tenure.bench.measure.redis.Traffic.Wait;
+import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.bench.process.ThreadState;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +21,6 @@ import java.util.function.Consumer;
 final class RedisComparison {
     static final int CONNECTIONS = 50;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int PRELOAD_PIPELINE = 16;
     private static final int PRELOAD_ATTEMPTS = 5;
 
@@ -85,7 +84,7 @@ final class RedisComparison {
         cluster.startAll();
         String version = startRedis();
         List<Door> doors = version.isEmpty() ? List.of(Door.LEADER, Door.FOLLOWER) : List.of(Door.values());
-        cluster.awaitFormat(PATIENCE);
+        cluster.awaitFormat(Await.TIMEOUT);
         preload(Door.LEADER);
         if (doors.contains(Door.REDIS)) {
             preload(Door.REDIS);
@@ -128,7 +127,7 @@ final class RedisComparison {
     private void preload(Door door) throws IOException, InterruptedException {
         Cell cell = Cell.of(door, new Traffic(Verb.SET, PRELOAD_PIPELINE, Wait.AFTER_PIPELINE));
         for (int attempt = 0; attempt < PRELOAD_ATTEMPTS; attempt++) {
-            try (RespLoad load = connect(cell, cluster.awaitLeader(PATIENCE))) {
+            try (RespLoad load = connect(cell, cluster.awaitLeader(Await.TIMEOUT))) {
                 if (load.coverAllKeys()) {
                     return;
                 }
@@ -142,14 +141,14 @@ final class RedisComparison {
         long start = System.nanoTime();
         for (int turn = 0; (System.nanoTime() - start) / 1e9 < plan.settleSeconds(); turn++) {
             Cell cell = cells.get(turn % cells.size());
-            try (RespLoad load = connect(cell, cluster.awaitLeader(PATIENCE))) {
+            try (RespLoad load = connect(cell, cluster.awaitLeader(Await.TIMEOUT))) {
                 load.measure(0, SETTLE_SLICE_SECONDS * (cell.door() == Door.REDIS ? SETTLE_SHARE_OF_REDIS : 1));
             }
         }
     }
 
     private Sample measure(Cell cell, int round) throws IOException, InterruptedException {
-        ProcessCluster.Leader leader = cluster.awaitLeader(PATIENCE);
+        ProcessCluster.Leader leader = cluster.awaitLeader(Await.TIMEOUT);
         String what = "round " + round + ", " + name(cell);
         Optional<ThreadState> networkThread = cell.door() == Door.REDIS
                 ? Optional.empty()
@@ -162,7 +161,7 @@ final class RedisComparison {
         if (sample.errors() > 0) {
             remark(what + ": " + sample.errors() + " errors, which are not counted; the first: " + sample.firstError());
         }
-        if (!cluster.awaitLeader(PATIENCE).equals(leader)) {
+        if (!cluster.awaitLeader(Await.TIMEOUT).equals(leader)) {
             remark(what + ": Tenure had an election meanwhile");
         }
         return sample;

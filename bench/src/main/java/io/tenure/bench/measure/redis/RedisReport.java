@@ -29,7 +29,7 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
             - Redis takes no further command of a connection while its WAIT is open, so a WAIT after each SET undoes a pipeline. One WAIT \
             after the pipeline covers all its SETs, and is the fairer comparison.
             - **Tenure**: three nodes, default settings, data format 4, dump.txt on. OK means synced to disk on a majority, so it is sent no WAIT, and \
-            its figure for a pipeline of SETs stands in both rows. GET is linearizable. *Leader* is the leader's `redis.port`; *follower* \
+            its figure for a pipeline of SETs appears in both rows. GET is linearizable. *Leader* is the leader's `redis.port`; *follower* \
             is that of another node, which forwards.""";
 
     static String name(Door door) {
@@ -51,7 +51,7 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
 
     String markdown() {
         Page page = new Page();
-        page.heading(1, "Beside Redis");
+        page.heading(1, "Comparison with Redis");
         page.paragraph(method());
         page.items(machine.entrySet().stream()
                 .map(fact -> fact.getKey() + ": " + fact.getValue())
@@ -122,10 +122,7 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
     private String method() {
         return String.format(
                 Locale.ROOT,
-                "Three processes of each system on one machine, loopback, the same disk. One load generator for both, which checks every"
-                        + " answer: %d connections, each of which sends a pipeline when the last is answered; %d-byte keys, %,d of them,"
-                        + " %d-byte values. Both systems stay up: after %s s of all loads in turn they take turns in windows of %s s, each"
-                        + " after %s s of warm-up. Medians and ranges, rounded to two digits, of all rounds, of which there were %d.",
+                "Each system runs three processes on the same machine and disk. One load generator serves both and verifies every reply. It has %d connections, each with one pipeline in flight. Keys have %d bytes, there are %,d of them, and values have %d bytes. After a warm-up of %s s, the systems alternate in windows of %s s, each after %s s of further warm-up. Cells show the median and range of %d rounds.",
                 RedisComparison.CONNECTIONS,
                 Driver.KEY_BYTES,
                 plan.keys(),

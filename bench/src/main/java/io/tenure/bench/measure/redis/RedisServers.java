@@ -1,27 +1,23 @@
 package io.tenure.bench.measure.redis;
 
 import io.tenure.api.redis.RespClient;
-import io.tenure.bench.measure.compare.ShutdownHooks;
+import io.tenure.bench.measure.ProcessGroup;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.NodeProcess;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A Redis primary with two replicas on free loopback ports. They end on {@link #close}, or when this JVM exits. */
 final class RedisServers implements AutoCloseable {
     private static final int SERVERS = 3;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final List<Integer> ports;
-    private final List<NodeProcess> processes = new CopyOnWriteArrayList<>();
-    private final Thread hook = new Thread(this::destroy, "kill-redis");
+    private final ProcessGroup processes = new ProcessGroup();
 
     /** The values of Redis's {@code appendfsync} setting. */
     enum Fsync {
@@ -35,7 +31,6 @@ final class RedisServers implements AutoCloseable {
 
     RedisServers() throws IOException {
         ports = FreePorts.find(SERVERS);
-        Runtime.getRuntime().addShutdownHook(hook);
     }
 
     /**
@@ -56,21 +51,20 @@ final class RedisServers implements AutoCloseable {
             if (id > 0) {
                 command.addAll(List.of("--replicaof", "127.0.0.1", Integer.toString(port())));
             }
-            NodeProcess process = new NodeProcess(command, folder.resolve("redis" + id + ".out"));
-            process.start();
-            processes.add(process);
+            processes.start(command, folder.resolve("redis" + id + ".out"));
         }
         try {
-            return Await.await(PATIENCE, this::versionIfReady, () -> "two replicas that acknowledge");
+            return Await.await(Await.TIMEOUT, this::versionIfReady, () -> "two replicas that acknowledge");
         } catch (IllegalStateException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
     private String versionIfReady() {
-        for (NodeProcess process : processes) {
+        for (int id = 0; id < SERVERS; id++) {
+            NodeProcess process = processes.get(id);
             if (!process.isRunning()) {
-                throw new IllegalStateException("a server has ended; it said: " + process.lastWords());
+                throw new IllegalStateException("a server has ended; its output: " + process.lastWords());
             }
         }
         try (RespClient client = new RespClient(port())) {
@@ -83,33 +77,13 @@ final class RedisServers implements AutoCloseable {
         }
     }
 
+    /** Returns the primary's port. */
     int port() {
         return ports.get(0);
     }
 
-    /** Also the children that write their files anew. */
-    private void destroy() {
-        for (NodeProcess process : processes) {
-            if (process.isRunning()) {
-                List<ProcessHandle> children = ProcessHandle.of(process.pid()).stream()
-                        .flatMap(ProcessHandle::children)
-                        .toList();
-                process.destroy();
-                children.forEach(ProcessHandle::destroyForcibly);
-            }
-        }
-    }
-
     @Override
     public void close() {
-        ShutdownHooks.remove(hook);
-        destroy();
-        try {
-            for (NodeProcess process : processes) {
-                process.kill();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        processes.close();
     }
 }

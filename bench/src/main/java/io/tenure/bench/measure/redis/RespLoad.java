@@ -1,5 +1,6 @@
 package io.tenure.bench.measure.redis;
 
+import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ThreadState;
 import java.io.EOFException;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +25,6 @@ import java.util.function.Consumer;
  * reply is verified. Error replies are counted separately, and any other unexpected reply throws.
  */
 final class RespLoad implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final Traffic traffic;
     private final int keys;
@@ -126,8 +125,8 @@ final class RespLoad implements AutoCloseable {
 
     private void finish() throws IOException {
         while (underWay > 0) {
-            if (select(PATIENCE.toMillis()) == 0) {
-                throw new IOException(underWay + " connections got no answer in " + PATIENCE.toSeconds() + " s");
+            if (select(Await.TIMEOUT.toMillis()) == 0) {
+                throw new IOException(underWay + " connections got no answer in " + Await.TIMEOUT.toSeconds() + " s");
             }
         }
     }
@@ -253,7 +252,7 @@ final class RespLoad implements AutoCloseable {
         }
 
         private IOException wrong(int from, int to) {
-            return new IOException("a wrong answer under " + traffic.verb() + ": " + text(from, to));
+            return new IOException("unexpected reply to " + traffic.verb() + ": " + text(from, to));
         }
 
         private String text(int from, int to) {

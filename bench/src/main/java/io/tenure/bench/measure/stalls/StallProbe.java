@@ -1,12 +1,12 @@
 package io.tenure.bench.measure.stalls;
 
+import io.tenure.bench.measure.Programs;
 import io.tenure.config.Settings;
 import io.tenure.server.ProcessResources;
 import io.tenure.server.TenureNode;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -69,21 +69,10 @@ public final class StallProbe implements Runnable {
         manifest.getMainAttributes()
                 .put(
                         Attributes.Name.CLASS_PATH,
-                        nodeJar.toAbsolutePath().toUri() + " " + ownClasses().toUri());
+                        nodeJar.toAbsolutePath().toUri() + " "
+                                + Programs.ownJar().toUri());
         Path jar = Files.createDirectories(directory).resolve("probed-node.jar");
         new JarOutputStream(Files.newOutputStream(jar), manifest).close();
         return jar;
-    }
-
-    private static Path ownClasses() throws IOException {
-        try {
-            return Path.of(StallProbe.class
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toURI());
-        } catch (URISyntaxException e) {
-            throw new IOException("cannot locate the classes of the benchmark", e);
-        }
     }
 }

@@ -1,6 +1,7 @@
 package io.tenure.bench.measure.stalls;
 
 import com.google.protobuf.ByteString;
+import io.tenure.api.redis.RespClient;
 import io.tenure.cli.migration.Source;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -8,10 +9,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
-/** A {@link Caller} on the Redis or the HTTP port. It reads responses only as far as it must to find their end. */
+/**
+ * A {@link Caller} on the Redis or the HTTP port. Unlike {@link RespClient}, it skips over responses, because a thousand
+ * connections that each decode megabytes would slow the load down.
+ */
 final class TextCaller implements Caller {
     private static final String CONTENT_LENGTH = "content-length:";
 
@@ -47,22 +53,12 @@ final class TextCaller implements Caller {
     }
 
     private static ByteString encode(List<List<ByteString>> commands) {
-        ByteString.Output bytes = ByteString.newOutput();
+        StringBuilder text = new StringBuilder();
         for (List<ByteString> command : commands) {
-            append(bytes, ByteString.copyFromUtf8("*" + command.size() + "\r\n"));
-            for (ByteString argument : command) {
-                append(
-                        bytes,
-                        ByteString.copyFromUtf8("$" + argument.size() + "\r\n")
-                                .concat(argument)
-                                .concat(ByteString.copyFromUtf8("\r\n")));
-            }
+            Stream<String> words = command.stream().map(word -> word.toString(StandardCharsets.ISO_8859_1));
+            text.append(RespClient.encode(words.toArray(String[]::new)));
         }
-        return bytes.toByteString();
-    }
-
-    private static void append(ByteString.Output target, ByteString bytes) {
-        target.write(bytes.toByteArray(), 0, bytes.size());
+        return ByteString.copyFrom(text.toString(), StandardCharsets.ISO_8859_1);
     }
 
     static Source http(String methodAndPath, ByteString body) {

@@ -22,7 +22,7 @@ final class BigDataIT {
         Shell run = Shell.run(Readme.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
         assertThat(run.exitCode()).as(run.output()).isZero();
         assertThat(run.output())
-                .containsPattern("40000 keys written .*; 0 elections, longest pause of a collector [1-9]\\d* ms")
+                .containsPattern("40000 keys written .*; 0 elections, longest GC pause [1-9]\\d* ms")
                 .containsPattern("longest write [1-9]\\d* ms")
                 .contains("; 0 writes failed, 0 of unknown outcome")
                 .containsPattern("memory for 2016 bytes .*, 2\\d{3}\\.\\d as the node counts")

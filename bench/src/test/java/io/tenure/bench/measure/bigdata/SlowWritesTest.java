@@ -26,7 +26,7 @@ final class SlowWritesTest {
             assertThat(slow.report())
                     .satisfiesExactly(
                             line -> assertThat(line).endsWith("longest write 300 ms"),
-                            line -> assertThat(line).contains("a write of 300 ms; for 120 of them"));
+                            line -> assertThat(line).contains("a write of 300 ms; disk waits during it: fsync probe 120 ms"));
         }
         assertThat(folder).isEmptyDirectory();
     }
@@ -51,7 +51,7 @@ final class SlowWritesTest {
             slow.looked(later + 200 * MILLI, later + 900 * MILLI, true, true);
             slow.ended(later, later + 300 * MILLI);
             assertThat(slow.report().get(1))
-                    .endsWith("for 50 a node's journal, for 20 the leader's; for 100 an idle thread could not run");
+                    .endsWith("any journal 50 ms, leader's journal 20 ms; machine stalled 100 ms");
         } finally {
             end.complete(null);
         }

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SnapshotWatchTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     @TempDir
     Path folder;
@@ -23,18 +22,16 @@ final class SnapshotWatchTest {
             watch.ended(before - 1000, before);
             assertThat(watch.otherwise().getTotalCount()).isEqualTo(1);
             Path file = Files.createFile(folder.resolve("snapshot.tmp"));
-            Await.await(
-                    PATIENCE,
+            Await.until(
                     () -> {
                         watch.ended(before, System.nanoTime());
-                        return watch.during().getTotalCount() > 0 ? Boolean.TRUE : null;
+                        return watch.during().getTotalCount() > 0 ;
                     },
                     () -> "the snapshot to be seen");
             assertThat(watch.snapshots()).isZero();
             Files.delete(file);
-            Await.await(
-                    PATIENCE,
-                    () -> watch.snapshots() == 1 ? Boolean.TRUE : null,
+            Await.until(
+                    () -> watch.snapshots() == 1,
                     () -> "the snapshot's end to be seen");
             long after = System.nanoTime() + 1_000_000_000;
             long count = watch.otherwise().getTotalCount();

@@ -170,6 +170,6 @@ final class DriverTest {
 
     @Test
     void whatCannotBeDoneIsSaid() throws Exception {
-        assertThat(serve("dance").get(0).get("error").asText()).isEqualTo("no such order: dance");
+        assertThat(serve("dance").get(0).get("error").asText()).isEqualTo("unknown command: dance");
     }
 }

@@ -101,7 +101,7 @@ final class ReportTest {
                 .contains("- file system: ext4")
                 .contains(
                         "- fsyncs per second of the disk, 192 bytes appended each: - by one writer, 9,000 by three at once")
-                .contains("| | Tenure | Fast | Slow | better | best other | Tenure / best | floor | Tenure x floor |")
+                .contains("| | Tenure | Fast | Slow | better | best other | Tenure / best | baseline | Tenure x baseline |")
                 .contains("| W1024 SET/s | 200,000 | 100,000 | 1,000 | more | Fast | 2.00x | 400,000 | 0.50x |")
                 .contains("| W1 p50, us | 300 | 400 | 900 | less | Fast | 0.75x | 300 | 1.00x |")
                 .contains("| W1024 SET/s | more | 2.00x | 200.00x |", "| W1 p50, us | less | 0.75x | 0.33x |")

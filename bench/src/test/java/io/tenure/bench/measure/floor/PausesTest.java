@@ -33,7 +33,7 @@ final class PausesTest {
         assertThat(pauses.share()).isBetween(0.3, 1.0);
         assertThat(pauses.p50Millis()).isGreaterThanOrEqualTo(1);
         assertThat(pauses.perSecond()).isGreaterThan(10);
-        assertThat(pauses.inWords()).contains("a core is paused").endsWith("% of the time");
+        assertThat(pauses.inWords()).contains("a busy core is paused").endsWith("% of the time");
     }
 
     @Test

@@ -127,13 +127,8 @@ final class GeoReportTest {
                         "| GET lease | b | 100/s | 20.0 |",
                         "| GET lease | c | 100/s | 1.0 |",
                         "| GET Redis port | b | 100/s | 21.0 |",
-                        "| GET Redis port | c | 100/s | 1.0 |",
-                        "| default get through the SDK: p50, ms | a | not measured | 1.50 | MISSED |",
-                        "| default get through the SDK: p50, ms | c | 1 | 1.50 | met |",
-                        "| GET through the Redis port: p99 above that of bounded reads, ms | c | 2 | 1 | MISSED |",
-                        "| kill -9 of the leader: time until writes resume, ms | all | 2,900 | 2,800 | MISSED |",
-                        "| kill -9 of the leader: failed operations | all | 18 | 0 | MISSED |")
-                .doesNotContain("p50, ms | b |", "kill -9 of a holder");
+                        "| GET Redis port | c | 100/s | 1.0 |").doesNotContain("MISSED");
+assertThat(results.goals()).map(Goal::describe).contains("MISSED  default get through the SDK: p50, ms (a): not measured, at most 1.50","met     default get through the SDK: p50, ms (c): 1, at most 1.50","MISSED  GET through the Redis port: p99 above that of bounded reads, ms (c): 2, at most 1","MISSED  kill -9 of the leader: time until writes resume, ms (all): 2,900, at most 2,800","MISSED  kill -9 of the leader: failed operations (all): 18, at most 0").noneMatch(goal -> goal.contains("p50, ms (b)") || goal.contains("kill -9 of a holder"));
         assertThat(results.goals())
                 .filteredOn(goal -> goal.name().startsWith("write"))
                 .extracting(Goal::met)

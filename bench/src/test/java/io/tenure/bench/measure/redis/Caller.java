@@ -37,7 +37,7 @@ abstract class Caller implements Callable<Void> {
                 return Outcome.FAIL;
             }
             if (text.startsWith("-")) {
-                throw new AssertionError("an error that no failure explains: " + text);
+                throw new AssertionError("unexpected error reply: " + text);
             }
             return Outcome.OK;
         }

@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three real processes with clients at the Redis port of each; the leader is killed, and then a node that forwards. */
 final class RedisFailoverIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int NODES = 3;
 
     /**
@@ -59,7 +58,7 @@ final class RedisFailoverIT {
         ports = new RedisPorts(NODES, id -> List.of("timeoutMillis: " + (id == SURVIVOR ? 25_000 : 200)));
         cluster = new ProcessCluster(ClassArchive.plan(NODES, folder, "lan"), ports);
         cluster.startAll();
-        cluster.awaitLeader(PATIENCE);
+        cluster.awaitLeader(Await.TIMEOUT);
     }
 
     @AfterEach
@@ -79,7 +78,7 @@ final class RedisFailoverIT {
         awaitSuccesses();
         cluster.start(leader);
         awaitSuccesses();
-        cluster.kill(cluster.awaitLeader(PATIENCE).id() == 1 ? 2 : 1);
+        cluster.kill(cluster.awaitLeader(Await.TIMEOUT).id() == 1 ? 2 : 1);
         awaitSuccesses();
         nodeOf.keySet().forEach(Caller::stop);
         for (Future<Void> caller : running) {
@@ -96,7 +95,7 @@ final class RedisFailoverIT {
 
     private int leaderOtherThanSurvivor() throws InterruptedException {
         while (true) {
-            int leader = cluster.awaitLeader(PATIENCE).id();
+            int leader = cluster.awaitLeader(Await.TIMEOUT).id();
             if (leader != SURVIVOR) {
                 return leader;
             }
@@ -130,12 +129,11 @@ final class RedisFailoverIT {
         Map<Caller, Long> wanted = new HashMap<>();
         nodeOf.forEach(
                 (caller, id) -> wanted.put(caller, cluster.isRunning(id) ? caller.successes() + PIPELINES_A_PHASE : 0));
-        Await.await(
-                PATIENCE,
+        Await.until(
                 () -> {
                     boolean hasAll = wanted.keySet().stream().allMatch(one -> one.successes() >= wanted.get(one));
                     boolean hasFailed = running.stream().anyMatch(Future::isDone);
-                    return (hasAll || hasFailed) ? Boolean.TRUE : null;
+                    return hasAll || hasFailed;
                 },
                 () -> "answers for all clients. " + cluster.describe());
         for (Future<Void> caller : running) {
@@ -179,10 +177,10 @@ final class RedisFailoverIT {
         long counter = Long.parseLong(client.call("GET", "counter-" + id).replace("\"", ""));
         assertThat(counter).as(what).isBetween(sums.size() + lost, sums.size() + lost + unknown);
         assertThat(sums.size() - new HashSet<>(sums).size())
-                .as("sums told twice; " + what)
+                .as("sums returned twice; " + what)
                 .isZero();
         assertThat(sums.stream().filter(sum -> sum < 1 || sum > counter))
-                .as("sums that never were; " + what)
+                .as("sums outside the counter's range; " + what)
                 .isEmpty();
         if (id == SURVIVOR) {
             assertThat(unknown).as(what).isZero();

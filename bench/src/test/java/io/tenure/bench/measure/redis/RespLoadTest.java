@@ -35,12 +35,12 @@ final class RespLoadTest {
     @Test
     void aWrongAnswerEndsTheLoad() {
         Traffic gets = new Traffic(Verb.GET, 2, Wait.NEVER);
-        assertThatThrownBy(() -> answer(SETS, "+OK\r\n+OK\r\n:0\r\n")).hasMessage("a wrong answer under SET: :0");
-        assertThatThrownBy(() -> answer(SETS, "+OK\r\n+OK\r\n:1\r\n+OK\r\n")).hasMessageContaining("wrong answer");
-        assertThatThrownBy(() -> answer(gets, value(0) + "$-1\r\n")).hasMessageContaining("wrong answer");
-        assertThatThrownBy(() -> answer(gets, value(0) + value(0))).hasMessageContaining("wrong answer");
+        assertThatThrownBy(() -> answer(SETS, "+OK\r\n+OK\r\n:0\r\n")).hasMessage("unexpected reply to SET: :0");
+        assertThatThrownBy(() -> answer(SETS, "+OK\r\n+OK\r\n:1\r\n+OK\r\n")).hasMessageContaining("unexpected reply");
+        assertThatThrownBy(() -> answer(gets, value(0) + "$-1\r\n")).hasMessageContaining("unexpected reply");
+        assertThatThrownBy(() -> answer(gets, value(0) + value(0))).hasMessageContaining("unexpected reply");
         assertThatThrownBy(() -> answer(gets, value(0) + value(1).replaceFirst("[a-z]\r", "?\r")))
-                .hasMessageContaining("wrong answer");
+                .hasMessageContaining("unexpected reply");
     }
 
     @Test

@@ -75,7 +75,7 @@ final class MatrixFile {
         Map<String, Double> options = options(words.subList(2, words.size()));
         String time = isOneWay ? "delay" : "rtt";
         if (!options.containsKey(time) || options.containsKey(isOneWay ? "rtt" : "delay")) {
-            throw wrong(isOneWay ? "one way alone takes delay=MS" : "there and back takes rtt=MS");
+            throw wrong(isOneWay ? "a one-way route takes delay=MS" : "a round trip takes rtt=MS");
         }
         LinkConditions conditions = new LinkConditions(
                 millis(isOneWay ? options.get("delay") : options.get("rtt") / 2),
@@ -124,7 +124,7 @@ final class MatrixFile {
         for (String from : regions) {
             for (String to : regions) {
                 if (!ways.containsKey(new Way(from, to))) {
-                    throw new IllegalArgumentException(file + " has no way from " + from + " to " + to);
+                    throw new IllegalArgumentException(file + " has no route from " + from + " to " + to);
                 }
             }
         }

@@ -90,14 +90,14 @@ final class MatrixTest {
             delimiter = '|',
             value = {
                 "a b           | m:1: a line takes: FROM TO rtt=MS, or: FROM > TO delay=MS, or: FROM > TO cut",
-                "a b delay=1   | m:1: there and back takes rtt=MS",
-                "a > b rtt=1   | m:1: one way alone takes delay=MS",
+                "a b delay=1   | m:1: a round trip takes rtt=MS",
+                "a > b rtt=1   | m:1: a one-way route takes delay=MS",
                 "a b cut       | m:1: 'cut' is none of rtt=, delay=, jitter=, mbit=, life=",
-                "a > b cut     | m has no way from a to a",
+                "a > b cut     | m has no route from a to a",
                 "a b rtt=x     | m:1: 'rtt=x' has no number",
                 "a b rtt=-1    | m:1: 'rtt=-1' is not in 0..1000000",
                 "a b rtt=1 c=2 | m:1: 'c=2' is none of rtt=, delay=, jitter=, mbit=, life=",
-                "a b rtt=1     | m has no way from a to a",
+                "a b rtt=1     | m has no route from a to a",
                 "#             | m names no regions"
             })
     void whatIsWrongIsSaid(String line, String complaint) {

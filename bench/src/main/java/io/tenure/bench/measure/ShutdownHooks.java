@@ -1,4 +1,4 @@
-package io.tenure.bench.measure.compare;
+package io.tenure.bench.measure;
 
 /** Removes shutdown hooks safely. */
 public final class ShutdownHooks {

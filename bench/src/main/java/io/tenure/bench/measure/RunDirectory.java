@@ -1,0 +1,27 @@
+package io.tenure.bench.measure;
+
+import io.tenure.bench.process.Directories;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** A directory that is removed on close, or when this JVM exits. */
+public final class RunDirectory implements AutoCloseable {
+    private final Path path;
+    private final Thread hook = new Thread(this::close, "remove-directory");
+
+    /** Takes ownership of a directory, which need not exist yet. */
+    public RunDirectory(Path path) {
+        this.path = path;
+        Runtime.getRuntime().addShutdownHook(hook);
+    }
+
+    @Override
+    public void close() {
+        ShutdownHooks.remove(hook);
+        try {
+            Directories.remove(path);
+        } catch (IOException e) {
+            System.err.println("could not remove " + path + ": " + e.getMessage());
+        }
+    }
+}
