@@ -5,7 +5,8 @@ provide_etcd() { provide etcd etcd-server etcd; }
 
 provide_redis() { provide redis-server redis-server; }
 
-provide() { # PROGRAM PACKAGE...: the first of the packages that can be had, unless the program is there; says why not if it can't
+# Installs the first available package unless the program exists. A failure is only reported.
+provide() { # PROGRAM PACKAGE...
   local program="$1"
   shift
   if command -v "$program" > /dev/null; then return; fi
@@ -16,13 +17,13 @@ provide() { # PROGRAM PACKAGE...: the first of the packages that can be had, unl
   local sudo=""
   if [ "$(id -u)" -ne 0 ]; then
     if ! command -v sudo > /dev/null || ! sudo -n true 2> /dev/null; then
-      echo "$me: there is no $program, and no right to install it; it is left out" >&2
+      echo "$me: there is no $program, and no permission to install it; it is left out" >&2
       return
     fi
     sudo="sudo -n"
   fi
   echo "installing $program" >&2
-  # The package would start a server of its own, which would take part of the machine.
+  # The package would start a server of its own, which would compete with the benchmark.
   local policy=/usr/sbin/policy-rc.d
   local own_policy=""
   if [ ! -e "$policy" ]; then

@@ -15,7 +15,7 @@
   <description>Other systems, as bench/compare.sh runs them beside Tenure. Part of no product; built by the profile `peers`.</description>
 
   <properties>
-    <main.class>io.tenure.peers.Peers</main.class>
+    <main.class>io.tenure.peers.PeersMain</main.class>
 
     <!-- Every version of what is compared. -->
     <aeron.version>1.51.0</aeron.version>

@@ -14,17 +14,17 @@ import io.tenure.bench.measure.BenchmarksCompareCommand;
 import io.tenure.bench.measure.DeadFollowerCommand;
 import io.tenure.bench.measure.IdleCommand;
 import io.tenure.bench.measure.RangesCommand;
-import io.tenure.bench.measure.backup.BackupCommand;
+import io.tenure.bench.measure.backup.MeasureBackupCommand;
+import io.tenure.bench.measure.baseline.EchoCommand;
 import io.tenure.bench.measure.bigdata.BigDataCommand;
 import io.tenure.bench.measure.builds.CompareBuildsCommand;
 import io.tenure.bench.measure.compare.CompareCommand;
 import io.tenure.bench.measure.compare.DriveCommand;
 import io.tenure.bench.measure.console.ConsoleCommand;
-import io.tenure.bench.measure.floor.EchoCommand;
 import io.tenure.bench.measure.geo.GeoClientCommand;
 import io.tenure.bench.measure.geo.GeoCommand;
 import io.tenure.bench.measure.geo.GeoReportCommand;
-import io.tenure.bench.measure.history.HistoryCommand;
+import io.tenure.bench.measure.history.MeasureHistoryCommand;
 import io.tenure.bench.measure.redis.CompareRedisCommand;
 import io.tenure.bench.measure.stalls.StallsCommand;
 import io.tenure.command.CommandProcess;
@@ -58,8 +58,8 @@ import picocli.CommandLine.Spec;
             SecurityCommand.class,
             FlipsCommand.class,
             BigDataCommand.class,
-            BackupCommand.class,
-            HistoryCommand.class,
+            MeasureBackupCommand.class,
+            MeasureHistoryCommand.class,
             RangesCommand.class,
             DeadFollowerCommand.class,
             ScenariosCommand.class,

@@ -1,6 +1,6 @@
 package io.tenure.peers;
 
-import io.tenure.bench.measure.compare.Contender;
+import io.tenure.bench.measure.compare.ComparedClient;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -38,18 +38,18 @@ public interface PeerSystem {
     }
 
     /** Returns the directories that the nodes and the client create outside the layout's directory. */
-    default List<Path> foldersElsewhere(Layout layout) {
+    default List<Path> extraDirectories(ClusterLayout layout) {
         return List.of();
     }
 
     /** Returns the command that starts a node as an external program, or empty if {@link #runNode} runs it. */
-    default Optional<List<String>> foreignCommand(Layout layout, int id) {
+    default Optional<List<String>> externalCommand(ClusterLayout layout, int id) {
         return Optional.empty();
     }
 
     /** Runs a node in this JVM until the process is killed. */
-    void runNode(Layout layout, int id) throws Exception;
+    void runNode(ClusterLayout layout, int id) throws Exception;
 
     /** Makes a client. */
-    Contender connect(Layout layout) throws Exception;
+    ComparedClient connect(ClusterLayout layout) throws Exception;
 }

@@ -1,11 +1,11 @@
 package io.tenure.peers;
 
-import io.tenure.bench.process.Directories;
-import io.tenure.bench.measure.Programs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.bench.measure.Programs;
+import io.tenure.bench.process.Directories;
 import io.tenure.bench.process.NodeProcess;
 import io.tenure.transport.FreePorts;
 import java.io.BufferedReader;
@@ -14,10 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,17 +26,17 @@ final class PeersIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<NodeProcess> nodes = new ArrayList<>();
 
     @ParameterizedTest
     @ValueSource(strings = {"aeron", "jraft", "jraft-quorum", "ratis", "ratis-eager", "zookeeper"})
-    void writesAndReads(String name) throws Exception {
+    void eachSystemServesWritesAndReads(String name) throws Exception {
         JsonNode plan = plan(name);
         try {
             for (JsonNode command : plan.get("nodes")) {
-                NodeProcess node = new NodeProcess(strings(command), folder.resolve("node" + nodes.size() + ".out"));
+                NodeProcess node = new NodeProcess(strings(command), directory.resolve("node" + nodes.size() + ".out"));
                 nodes.add(node);
                 node.start();
             }
@@ -55,30 +53,30 @@ final class PeersIT {
 
     private void drive(List<String> command) throws Exception {
         Process driver = new ProcessBuilder(command)
-                .redirectError(folder.resolve("driver.err").toFile())
+                .redirectError(directory.resolve("driver.err").toFile())
                 .start();
-        try (BufferedReader answers = driver.inputReader(StandardCharsets.UTF_8)) {
-            try (BufferedWriter orders = driver.outputWriter(StandardCharsets.UTF_8)) {
-                orders.write("ready 60\npreload 100\nload SET 8 0.2 0.5\nload GET 8 0.2 0.5 0 2\nleader\n");
+        try (BufferedReader responses = driver.inputReader(StandardCharsets.UTF_8)) {
+            try (BufferedWriter commands = driver.outputWriter(StandardCharsets.UTF_8)) {
+                commands.write("ready 60\npreload 100\nload SET 8 0.2 0.5\nload GET 8 0.2 0.5 0 2\nleader\n");
             }
-            List<JsonNode> said = new ArrayList<>();
-            for (String line : answers.lines().toList()) {
-                said.add(JSON.readTree(line));
+            List<JsonNode> output = new ArrayList<>();
+            for (String line : responses.lines().toList()) {
+                output.add(JSON.readTree(line));
             }
-            assertThat(said).hasSize(9).noneMatch(answer -> answer.has("error"));
-            assertThat(said.get(4).get("ops").asLong()).isPositive();
-            assertThat(said.get(4).get("errors").asLong()).isZero();
-            assertThat(said.get(7).get("ops").asLong()).isPositive();
-            assertThat(said.get(8).get("leader").asInt()).isBetween(0, Layout.NODES - 1);
+            assertThat(output).hasSize(9).noneMatch(response -> response.has("error"));
+            assertThat(output.get(4).get("ops").asLong()).isPositive();
+            assertThat(output.get(4).get("errors").asLong()).isZero();
+            assertThat(output.get(7).get("ops").asLong()).isPositive();
+            assertThat(output.get(8).get("leader").asInt()).isBetween(0, ClusterLayout.NODES - 1);
         } finally {
             driver.destroyForcibly().waitFor();
         }
     }
 
     @Test
-    void unknownSystemsAreRefusedInALine() throws Exception {
-        Path errors = folder.resolve("err");
-        Process peers = new ProcessBuilder(program("plan", "nosuch", folder.toString(), ports()))
+    void anUnknownSystemIsRejectedWithAOneLineError() throws Exception {
+        Path errors = directory.resolve("err");
+        Process peers = new ProcessBuilder(program("plan", "nosuch", directory.toString(), ports()))
                 .redirectError(errors.toFile())
                 .start();
         assertThat(peers.waitFor()).isEqualTo(1);
@@ -87,7 +85,7 @@ final class PeersIT {
 
     private JsonNode plan(String name) throws Exception {
         Process peers = new ProcessBuilder(
-                        program("plan", name, folder.toString(), ports(), "-Xmx256m", "-XX:+UseSerialGC"))
+                        program("plan", name, directory.toString(), ports(), "-Xmx256m", "-XX:+UseSerialGC"))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         JsonNode plan = JSON.readTree(peers.getInputStream());
@@ -108,6 +106,4 @@ final class PeersIT {
         array.forEach(element -> strings.add(element.asText()));
         return strings;
     }
-
-    
 }

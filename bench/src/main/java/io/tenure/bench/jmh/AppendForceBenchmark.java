@@ -25,13 +25,13 @@ import org.openjdk.jmh.annotations.TearDown;
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class AppendForceBenchmark extends Forked {
     /** The directory in which the log is created. */
-    @Param(ScratchFolder.DEFAULT)
+    @Param(ScratchDirectory.DEFAULT)
     public String folder;
 
     @Param("100")
     public int valueBytes;
 
-    private ScratchFolder scratch;
+    private ScratchDirectory scratch;
     private LogOnDisk log;
     private List<Entry> entry;
 
@@ -46,7 +46,7 @@ public class AppendForceBenchmark extends Forked {
 
     @Setup(Level.Iteration)
     public void setUp() throws IOException {
-        scratch = new ScratchFolder(folder);
+        scratch = new ScratchDirectory(folder);
         log = new LogOnDisk(scratch.path().resolve("node"), NodesInProcess.identity(0));
         entry = Writes.batch(1, valueBytes, 1);
     }
@@ -60,9 +60,9 @@ public class AppendForceBenchmark extends Forked {
     /** Appends one entry and syncs it. */
     @Benchmark
     public void oneEntry(Counts counts) {
-        long before = log.forces();
+        long before = log.fsyncs();
         log.append(entry);
         counts.appends++;
-        counts.forces += log.forces() - before;
+        counts.forces += log.fsyncs() - before;
     }
 }

@@ -50,7 +50,7 @@ public class ApplyBenchmark extends Forked {
     private final List<List<Entry>> turns = new ArrayList<>();
     private final List<Output.Ready> tickets = new ArrayList<>();
     private Inbox<Response> replies;
-    private int answers;
+    private int responses;
     private Applier applier;
     private int turn;
     private long nextIndex = 1;
@@ -85,11 +85,11 @@ public class ApplyBenchmark extends Forked {
                 new ApplyBatch(Writes.TERM, 0, true, nextIndex, null, entries, null, tickets, List.of(), List.of()));
         nextIndex += batch;
         applier.doWork();
-        answers = 0;
-        replies.drain(answer -> answers += ((WritesDone) answer).writes().size(), 1);
-        if (answers != batch) {
-            throw new IllegalStateException(answers + " answers to " + batch + " tickets");
+        responses = 0;
+        replies.drain(response -> responses += ((WritesDone) response).writes().size(), 1);
+        if (responses != batch) {
+            throw new IllegalStateException(responses + " answers to " + batch + " tickets");
         }
-        return answers;
+        return responses;
     }
 }

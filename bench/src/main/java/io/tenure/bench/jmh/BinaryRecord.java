@@ -7,8 +7,8 @@ import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
 
 /**
- * What a log would hold that nobody need read, for comparison: a chained CRC32C, then lengths, tags, key and value. Buffers lie on
- * the heap. Reusable; confined to one thread.
+ * A binary log record, as a baseline for the text format. It has a chained CRC32C, and requires heap buffers.
+ * An instance is reusable, but not thread-safe.
  *
  * <pre>
  *  0  checksum   4  CRC32C over the previous record's checksum and the rest of this one

@@ -30,7 +30,7 @@ public class CommitBenchmark extends Forked {
     private static final int OUTSTANDING = 64;
 
     /** Where the nodes keep their files. */
-    @Param(ScratchFolder.DEFAULT)
+    @Param(ScratchDirectory.DEFAULT)
     public String folder;
 
     /** The nodes' {@code threading} setting. */
@@ -41,10 +41,10 @@ public class CommitBenchmark extends Forked {
     public int valueBytes;
 
     private final List<String> keys = Writes.keys();
-    private final Semaphore places = new Semaphore(OUTSTANDING);
+    private final Semaphore permits = new Semaphore(OUTSTANDING);
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private String value;
-    private ScratchFolder scratch;
+    private ScratchDirectory scratch;
     private NodesInProcess nodes;
     private TenureClient client;
 
@@ -52,7 +52,7 @@ public class CommitBenchmark extends Forked {
     @Setup
     public void setUp() throws IOException {
         value = Writes.value(valueBytes);
-        scratch = new ScratchFolder(folder);
+        scratch = new ScratchDirectory(folder);
         nodes = new NodesInProcess(NODES, scratch.path(), threading);
         nodes.start();
         client = TenureClient.connect(nodes.clientAddresses());
@@ -62,8 +62,8 @@ public class CommitBenchmark extends Forked {
     /** Waits for the writes in flight, so that they do not affect the next iteration. */
     @TearDown(Level.Iteration)
     public void finish() throws InterruptedException {
-        places.acquire(OUTSTANDING);
-        places.release(OUTSTANDING);
+        permits.acquire(OUTSTANDING);
+        permits.release(OUTSTANDING);
         check();
     }
 
@@ -83,18 +83,18 @@ public class CommitBenchmark extends Forked {
         return client.set(key(), value);
     }
 
-    /** SETs with 64 under way at any time. */
+    /** SETs with 64 in flight at any time. */
     @Benchmark
     @BenchmarkMode(Mode.Throughput)
     @OutputTimeUnit(TimeUnit.SECONDS)
     public CompletableFuture<WriteResult> sixtyFourOutstanding() throws InterruptedException {
-        places.acquire();
+        permits.acquire();
         check();
         return client.setAsync(key(), value).whenComplete((done, error) -> {
             if (error != null) {
                 failure.compareAndSet(null, error);
             }
-            places.release();
+            permits.release();
         });
     }
 

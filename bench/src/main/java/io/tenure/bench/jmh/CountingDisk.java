@@ -7,14 +7,14 @@ import java.io.IOException;
 
 /** A real disk that counts fsyncs. Not thread-safe. */
 final class CountingDisk extends ForwardingDisk {
-    private long forces;
+    private long fsyncs;
 
     CountingDisk() {
         super(new FileDisk());
     }
 
-    long forces() {
-        return forces;
+    long fsyncs() {
+        return fsyncs;
     }
 
     @Override
@@ -29,7 +29,7 @@ final class CountingDisk extends ForwardingDisk {
 
         @Override
         public void sync() throws IOException {
-            forces++;
+            fsyncs++;
             super.sync();
         }
     }

@@ -25,7 +25,7 @@ import org.openjdk.jmh.annotations.TearDown;
 @OutputTimeUnit(TimeUnit.SECONDS)
 public class GroupCommitBenchmark extends Forked {
     /** The directory in which the log is created. */
-    @Param(ScratchFolder.DEFAULT)
+    @Param(ScratchDirectory.DEFAULT)
     public String folder;
 
     /** The number of entries per fsync. */
@@ -35,7 +35,7 @@ public class GroupCommitBenchmark extends Forked {
     @Param("100")
     public int valueBytes;
 
-    private ScratchFolder scratch;
+    private ScratchDirectory scratch;
     private LogOnDisk log;
     private List<Entry> entries;
 
@@ -50,7 +50,7 @@ public class GroupCommitBenchmark extends Forked {
 
     @Setup(Level.Iteration)
     public void setUp() throws IOException {
-        scratch = new ScratchFolder(folder);
+        scratch = new ScratchDirectory(folder);
         log = new LogOnDisk(scratch.path().resolve("node"), NodesInProcess.identity(0));
         entries = Writes.batch(batch, valueBytes, 1);
     }
@@ -64,9 +64,9 @@ public class GroupCommitBenchmark extends Forked {
     /** Appends one group and syncs it. */
     @Benchmark
     public void group(Counts counts) {
-        long before = log.forces();
+        long before = log.fsyncs();
         log.append(entries);
         counts.entries += batch;
-        counts.forces += log.forces() - before;
+        counts.forces += log.fsyncs() - before;
     }
 }

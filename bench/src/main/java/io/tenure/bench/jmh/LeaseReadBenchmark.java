@@ -62,7 +62,7 @@ public class LeaseReadBenchmark extends Forked {
     public int valueBytes;
 
     private final List<String> keys = Writes.keys();
-    private final Answer answer = new Answer();
+    private final RecordedReply response = new RecordedReply();
     private byte[][] keyBytes;
     private ClientRequest[] requests;
     private LeaseRead leaseRead;
@@ -112,7 +112,7 @@ public class LeaseReadBenchmark extends Forked {
                 new GatewayLimits(Limits.KEY_BYTES_MAX, 1 << 20, REQUESTS_MAX, REQUESTS_MAX, WINDOW),
                 Access.WITHOUT_USERS,
                 (operation, key, value) -> {});
-        client = gateway.connect(new Caller(Caller.Port.CLIENT, "benchmark", Identity.UNSECURED), answer);
+        client = gateway.connect(new Caller(Caller.Port.CLIENT, "benchmark", Identity.UNSECURED), response);
         keyBytes =
                 keys.stream().map(key -> key.getBytes(StandardCharsets.UTF_8)).toArray(byte[][]::new);
         requests = keys.stream()
@@ -137,10 +137,10 @@ public class LeaseReadBenchmark extends Forked {
     public ClientReply requestToReply() {
         gateway.onRequest(client, requests[next()]);
         gateway.onReadComplete(client);
-        if (answer.last.getOutcome() != Outcome.DONE) {
-            throw new IllegalStateException("answered " + answer.last);
+        if (response.last.getOutcome() != Outcome.DONE) {
+            throw new IllegalStateException("answered " + response.last);
         }
-        return answer.last;
+        return response.last;
     }
 
     private int next() {
@@ -149,7 +149,7 @@ public class LeaseReadBenchmark extends Forked {
     }
 
     /** A connection that keeps the last reply. */
-    private static final class Answer implements ClientConnection {
+    private static final class RecordedReply implements ClientConnection {
         private ClientReply last;
 
         @Override

@@ -17,10 +17,10 @@ final class LogOnDisk implements AutoCloseable {
     private long seq;
 
     /** Creates the journal of this node in an empty directory. */
-    LogOnDisk(Path folder, DirectoryIdentity node) {
+    LogOnDisk(Path directory, DirectoryIdentity node) {
         journal = Journal.open(
                 disk,
-                folder.toString(),
+                directory.toString(),
                 node,
                 JournalLimits.DEFAULT,
                 new SplittableRandom(1),
@@ -41,12 +41,12 @@ final class LogOnDisk implements AutoCloseable {
     }
 
     /** Records that all entries are committed, as a node does when it shuts down. */
-    void noteAllCommitted() {
+    void recordAllCommitted() {
         journal.recordCommit(journal.lastIndex());
     }
 
-    long forces() {
-        return disk.forces();
+    long fsyncs() {
+        return disk.fsyncs();
     }
 
     @Override

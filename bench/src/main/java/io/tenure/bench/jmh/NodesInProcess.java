@@ -25,7 +25,7 @@ final class NodesInProcess implements AutoCloseable {
      * @param directory the parent of the nodes' data directories
      * @param threading the nodes' {@code threading} setting
      */
-    NodesInProcess(int count, Path folder, String threading) throws IOException {
+    NodesInProcess(int count, Path directory, String threading) throws IOException {
         ports = FreePorts.find(2 * count);
         String members = IntStream.range(0, count)
                 .mapToObj(id -> "  - {id: " + id + ", peer: \"127.0.0.1:" + ports.get(id) + "\", client: \""
@@ -33,7 +33,7 @@ final class NodesInProcess implements AutoCloseable {
                 .collect(Collectors.joining());
         for (int id = 0; id < count; id++) {
             String text = "nodeId: " + id + "\nclusterId: " + CLUSTER + "\nmembers:\n" + members + "dataDir: '"
-                    + folder.toString().replace("'", "''") + "'\nthreading: " + threading + "\n";
+                    + directory.toString().replace("'", "''") + "'\nthreading: " + threading + "\n";
             settings.add(Settings.parse("node" + id + ".yaml", text));
         }
     }
@@ -44,8 +44,8 @@ final class NodesInProcess implements AutoCloseable {
     }
 
     /** Returns a node's data directory. */
-    static Path nodeFolder(Path folder, int id) {
-        return folder.resolve("logs_node_" + id);
+    static Path nodeDirectory(Path directory, int id) {
+        return directory.resolve("logs_node_" + id);
     }
 
     /** Starts all nodes, and returns once they have recovered their data and are listening. */

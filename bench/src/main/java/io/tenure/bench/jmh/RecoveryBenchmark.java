@@ -35,7 +35,7 @@ public class RecoveryBenchmark extends Forked {
     private static final int BATCH = 4_096;
 
     /** The directory in which the log is created. */
-    @Param(ScratchFolder.DEFAULT)
+    @Param(ScratchDirectory.DEFAULT)
     public String folder;
 
     /** Size of the log. */
@@ -45,24 +45,24 @@ public class RecoveryBenchmark extends Forked {
     @Param("100")
     public int valueBytes;
 
-    private ScratchFolder scratch;
-    private Path nodeFolder;
+    private ScratchDirectory scratch;
+    private Path nodeDirectory;
     private NodesInProcess node;
     private Journal journal;
 
     @Setup
     public void setUp() throws IOException {
-        scratch = new ScratchFolder(folder);
-        nodeFolder = NodesInProcess.nodeFolder(scratch.path(), 0);
+        scratch = new ScratchDirectory(folder);
+        nodeDirectory = NodesInProcess.nodeDirectory(scratch.path(), 0);
         node = new NodesInProcess(1, scratch.path(), "shared");
-        try (LogOnDisk log = new LogOnDisk(nodeFolder, NodesInProcess.identity(0))) {
+        try (LogOnDisk log = new LogOnDisk(nodeDirectory, NodesInProcess.identity(0))) {
             long bytesLeft = (long) mebibytes << 20;
             for (int first = 1; bytesLeft > 0; first += BATCH) {
                 List<Entry> entries = Writes.batch(BATCH, valueBytes, first);
                 log.append(entries);
                 bytesLeft -= entries.stream().mapToLong(Entry::length).sum();
             }
-            log.noteAllCommitted();
+            log.recordAllCommitted();
         }
     }
 
@@ -86,7 +86,7 @@ public class RecoveryBenchmark extends Forked {
     public long journal() {
         journal = Journal.open(
                 new FileDisk(),
-                nodeFolder.toString(),
+                nodeDirectory.toString(),
                 NodesInProcess.identity(0),
                 JournalLimits.DEFAULT,
                 new SplittableRandom(1),

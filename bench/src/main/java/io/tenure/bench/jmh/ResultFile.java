@@ -39,7 +39,7 @@ record ResultFile(Map<Subject, Figure> figures) {
     /**
      * The result of a measurement.
      *
-     * @param error half the width of the confidence interval, if there were enough iterations to tell
+     * @param error half the width of the confidence interval, if there were enough iterations
      * @param allocatedBytes per operation, if the GC profiler was on
      */
     record Figure(double score, OptionalDouble error, String unit, OptionalDouble allocatedBytes) {}

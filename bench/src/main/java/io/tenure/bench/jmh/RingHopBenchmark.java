@@ -70,13 +70,13 @@ public class RingHopBenchmark extends Forked {
             network = Network.open(task -> new Thread(task, "benchmark-network"), System::nanoTime, Runnable::run);
             var runner = network.newRunner(here::fail);
             wakeup.connect(runner);
-            runner.start(new Answering());
+            runner.start(new Responder());
             stop = () -> {
                 runner.stop().join();
                 network.close();
             };
         } else {
-            StageThread thread = new StageThread(new Answering(), System::nanoTime, here::fail);
+            StageThread thread = new StageThread(new Responder(), System::nanoTime, here::fail);
             wakeup.connect(thread);
             thread.start();
             stop = thread::close;
@@ -118,7 +118,7 @@ public class RingHopBenchmark extends Forked {
     }
 
     /** Replies to each request immediately. */
-    private final class Answering implements Stage, ClientRing.Handler {
+    private final class Responder implements Stage, ClientRing.Handler {
         @Override
         public int doWork() {
             ring.drain(this, BATCH);

@@ -8,20 +8,20 @@ import java.util.function.BooleanSupplier;
 
 /** Lets the benchmark thread sleep until a producer wakes it, as a node's dedicated threads do. */
 final class WaitingThread implements Wakeable {
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long TIMEOUT_SECONDS = 10;
 
-    private final Semaphore bell = new Semaphore(0);
+    private final Semaphore wakeup = new Semaphore(0);
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
 
     @Override
     public void wake() {
-        bell.release();
+        wakeup.release();
     }
 
     /** Makes the waiting thread fail. Any thread may call this. */
     void fail(Throwable cause) {
         failure.compareAndSet(null, cause);
-        bell.release();
+        wakeup.release();
     }
 
     /**
@@ -31,10 +31,10 @@ final class WaitingThread implements Wakeable {
      */
     void awaitUntil(BooleanSupplier done) throws InterruptedException {
         while (!done.getAsBoolean()) {
-            if (!bell.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("no answer in " + PATIENCE_SECONDS + " s");
+            if (!wakeup.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                throw new IllegalStateException("no answer in " + TIMEOUT_SECONDS + " s");
             }
-            bell.drainPermits();
+            wakeup.drainPermits();
             Throwable cause = failure.get();
             if (cause != null) {
                 throw new IllegalStateException("the other side failed: " + cause.getMessage(), cause);

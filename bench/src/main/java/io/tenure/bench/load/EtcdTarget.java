@@ -75,8 +75,8 @@ public final class EtcdTarget implements Target {
     @Override
     public CompletableFuture<String> get(String key) {
         return call("/v3/kv/range", JSON.createObjectNode().put("key", encode(key)), 1)
-                .thenApply(answer -> {
-                    JsonNode found = answer.path("kvs").path(0).path("value");
+                .thenApply(response -> {
+                    JsonNode found = response.path("kvs").path(0).path("value");
                     return found.isMissingNode()
                             ? null
                             : new String(Base64.getDecoder().decode(found.asText()), StandardCharsets.UTF_8);
@@ -88,46 +88,46 @@ public final class EtcdTarget implements Target {
     }
 
     /** Sends a request to the current endpoint. The first {@code attempt} is 1. */
-    public CompletableFuture<JsonNode> call(String path, ObjectNode question, int attempt) {
+    public CompletableFuture<JsonNode> call(String path, ObjectNode request, int attempt) {
         int asked = current.get();
-        return post(endpoints.get(asked % endpoints.size()), path, question).exceptionallyCompose(error -> {
+        return post(endpoints.get(asked % endpoints.size()), path, request).exceptionallyCompose(error -> {
             Throwable cause = error instanceof CompletionException ? error.getCause() : error;
             if (cause instanceof IOException) {
                 current.compareAndSet(asked, asked + 1);
             }
             return cause instanceof ConnectException && attempt < endpoints.size()
-                    ? call(path, question, attempt + 1)
+                    ? call(path, request, attempt + 1)
                     : CompletableFuture.failedFuture(cause);
         });
     }
 
-    private CompletableFuture<JsonNode> post(String endpoint, String path, ObjectNode question) {
-        CompletableFuture<JsonNode> answer = new CompletableFuture<>();
+    private CompletableFuture<JsonNode> post(String endpoint, String path, ObjectNode request) {
+        CompletableFuture<JsonNode> response = new CompletableFuture<>();
         var unused = http.execute(
                 SimpleRequestBuilder.post("http://" + endpoint + path)
-                        .setBody(question.toString(), ContentType.APPLICATION_JSON)
+                        .setBody(request.toString(), ContentType.APPLICATION_JSON)
                         .build(),
                 new FutureCallback<>() {
                     @Override
-                    public void completed(SimpleHttpResponse response) {
+                    public void completed(SimpleHttpResponse received) {
                         try {
-                            answer.complete(read(response));
+                            response.complete(read(received));
                         } catch (IOException | RuntimeException e) {
-                            answer.completeExceptionally(e);
+                            response.completeExceptionally(e);
                         }
                     }
 
                     @Override
                     public void failed(Exception e) {
-                        answer.completeExceptionally(e);
+                        response.completeExceptionally(e);
                     }
 
                     @Override
                     public void cancelled() {
-                        answer.completeExceptionally(new IOException("the client was closed"));
+                        response.completeExceptionally(new IOException("the client was closed"));
                     }
                 });
-        return answer;
+        return response;
     }
 
     private static JsonNode read(SimpleHttpResponse response) throws IOException {

@@ -33,7 +33,7 @@ public final class Load {
     private static final Duration CATCHING_UP_MAX = Duration.ofSeconds(10);
 
     private final LoadPlan plan;
-    private final Keys keys;
+    private final KeyGenerator keys;
     /** The last known revision of each key, for compare-and-set. */
     private final AtomicLongArray revisions;
 
@@ -47,13 +47,13 @@ public final class Load {
     private final LongAdder conflicts = new LongAdder();
     private final LongAdder errors = new LongAdder();
     private final LongAdder unknown = new LongAdder();
-    private final LongAdder heldUp = new LongAdder();
+    private final LongAdder delayed = new LongAdder();
     private final LongAdder notIssued = new LongAdder();
     private final AtomicReference<Throwable> firstError = new AtomicReference<>();
     private final AtomicReference<Throwable> invalid = new AtomicReference<>();
 
     private final Semaphore permits;
-    private final CountDownLatch slotsAtWork;
+    private final CountDownLatch activeSlots;
     private Thread pacer;
     /** The volatile write to {@code stopping} publishes this field. */
     private long stoppedAtNanos;
@@ -61,7 +61,7 @@ public final class Load {
     private volatile boolean stopping;
 
     /** One client of the store and its name in the history. */
-    private record Client(Target target, String name, Values values) {}
+    private record Client(Target target, String name, ValueGenerator values) {}
 
     /**
      * Prepares a load whose clients are called c1, c2 and so on.
@@ -84,16 +84,16 @@ public final class Load {
             Latencies latencies,
             Consumer<Operation> history) {
         this.plan = plan;
-        this.keys = new Keys(plan);
+        this.keys = new KeyGenerator(plan);
         this.revisions = new AtomicLongArray(plan.workload() == Workload.CAS ? plan.keys() : 0);
         this.latencies = latencies;
         this.history = history;
         for (Target target : targets) {
             String name = clientPrefix + (clients.size() + 1);
-            clients.add(new Client(target, name, new Values(name, plan)));
+            clients.add(new Client(target, name, new ValueGenerator(name, plan)));
         }
         permits = new Semaphore(plan.outstanding());
-        slotsAtWork = new CountDownLatch(plan.isOpenLoop() ? 0 : plan.outstanding());
+        activeSlots = new CountDownLatch(plan.isOpenLoop() ? 0 : plan.outstanding());
     }
 
     /**
@@ -130,17 +130,17 @@ public final class Load {
      *
      * @return whether everything that was issued has its outcome
      */
-    public boolean stop(Duration patience) throws InterruptedException {
+    public boolean stop(Duration timeout) throws InterruptedException {
         stoppedAtNanos = System.nanoTime();
         stopping = true;
         if (!plan.isOpenLoop()) {
-            return slotsAtWork.await(patience.toMillis(), TimeUnit.MILLISECONDS);
+            return activeSlots.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
         }
         LockSupport.unpark(pacer);
-        pacer.join(Math.min(patience.toMillis(), CATCHING_UP_MAX.toMillis()));
+        pacer.join(Math.min(timeout.toMillis(), CATCHING_UP_MAX.toMillis()));
         pacer.interrupt();
-        pacer.join(patience.toMillis());
-        return !pacer.isAlive() && permits.tryAcquire(plan.outstanding(), patience.toMillis(), TimeUnit.MILLISECONDS);
+        pacer.join(timeout.toMillis());
+        return !pacer.isAlive() && permits.tryAcquire(plan.outstanding(), timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Stops the load, and throws {@link IllegalStateException} if an operation never completes. */
@@ -171,8 +171,8 @@ public final class Load {
     }
 
     /** Returns the number of open-loop operations that were delayed by the limit on operations in flight. */
-    public long heldUp() {
-        return heldUp.sum();
+    public long delayed() {
+        return delayed.sum();
     }
 
     /** Returns the number of overdue operations that {@link #stop} dropped. They do not count as errors. */
@@ -216,7 +216,7 @@ public final class Load {
         if (!Thread.currentThread().isInterrupted() && permits.tryAcquire()) {
             return true;
         }
-        heldUp.increment();
+        delayed.increment();
         try {
             permits.acquire();
             return true;
@@ -244,7 +244,7 @@ public final class Load {
             }
             do {
                 if (stopping) {
-                    slotsAtWork.countDown();
+                    activeSlots.countDown();
                 } else {
                     issue(client, System.nanoTime(), succeeded -> {
                         if (succeeded) {
@@ -265,9 +265,9 @@ public final class Load {
         // A history is text, so it does not get binary values.
         String written = !write ? null : plan.isBinary() ? "" : client.values.next();
         long invoke = System.nanoTime();
-        CompletableFuture<?> future = ask(client, number, key, write, written);
-        var unused = future.whenComplete((answer, error) -> {
-            if (answer instanceof Target.Judged evaluated && !evaluated.held()) {
+        CompletableFuture<?> future = send(client, number, key, write, written);
+        var unused = future.whenComplete((response, error) -> {
+            if (response instanceof Target.ConditionalResult evaluated && !evaluated.succeeded()) {
                 conflicts.increment();
                 ended.accept(true); // A conflict needs no pause before the next operation.
                 return;
@@ -280,7 +280,7 @@ public final class Load {
             history.accept(new Operation(
                     key,
                     write ? Operation.Kind.WRITE : Operation.Kind.READ,
-                    write || plan.isBinary() ? written : (String) answer,
+                    write || plan.isBinary() ? written : (String) response,
                     invoke,
                     outcome == Operation.Outcome.UNKNOWN ? Operation.NEVER : returned,
                     outcome,
@@ -290,7 +290,7 @@ public final class Load {
     }
 
     /** Sends a write or read. An exception becomes a failed future, so that the calling slot keeps running. */
-    private CompletableFuture<?> ask(Client client, int number, String key, boolean write, String written) {
+    private CompletableFuture<?> send(Client client, int number, String key, boolean write, String written) {
         Target target = client.target;
         try {
             if (plan.isBinary()) {
@@ -306,7 +306,8 @@ public final class Load {
         }
     }
 
-    private CompletableFuture<Target.Judged> compareAndSet(Target target, int number, String key, String value) {
+    private CompletableFuture<Target.ConditionalResult> compareAndSet(
+            Target target, int number, String key, String value) {
         return target.compareAndSet(key, revisions.get(number), value).thenApply(evaluated -> {
             revisions.set(number, evaluated.revision());
             return evaluated;

@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Measures the throughput and latency of a running cluster.",
-            "A closed loop keeps --outstanding operations in flight. With --rate the loop is open: operations start on a fixed schedule, and latency counts from the scheduled time."
+            "A closed loop keeps --outstanding operations in flight. With --rate the loop is open:"
+                    + " operations start on a fixed schedule, and latency counts from the scheduled time."
         })
 public final class LoadCommand implements Callable<Integer> {
     private static final int VALUE_BYTES_DEFAULT = 100;
@@ -113,9 +114,9 @@ public final class LoadCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         LoadPlan plan = plan();
-        checkFolder("--json", json.equals("-") ? null : Path.of(json));
-        checkFolder("--chart", chart);
-        checkFolder("--history", history);
+        checkDirectory("--json", json.equals("-") ? null : Path.of(json));
+        checkDirectory("--chart", chart);
+        checkDirectory("--history", history);
         boolean isPreloaded = preload != null
                 ? preload
                 : (workload == Workload.GET || workload == Workload.MOSTLY_GET) && history == null;
@@ -142,19 +143,19 @@ public final class LoadCommand implements Callable<Integer> {
             LoadRun run = new LoadRun(plan, targets, recorded, progress());
             return report(run, run.run(warmupSeconds, seconds));
         } catch (CompletionException e) {
-            return complain("preload: " + e.getCause().getMessage());
+            return fail("preload: " + e.getCause().getMessage());
         } catch (IllegalStateException e) {
-            return complain(e.getMessage());
+            return fail(e.getMessage());
         } finally {
             targets.forEach(Target::close);
         }
     }
 
     /** Checks an output directory in advance, so that the results are not lost after the run. */
-    private void checkFolder(String option, Path file) {
-        Path folder = file == null ? null : file.toAbsolutePath().getParent();
-        if (folder != null && !Files.isDirectory(folder)) {
-            throw usage(option + ": there is no directory " + folder);
+    private void checkDirectory(String option, Path file) {
+        Path directory = file == null ? null : file.toAbsolutePath().getParent();
+        if (directory != null && !Files.isDirectory(directory)) {
+            throw usage(option + ": there is no directory " + directory);
         }
     }
 
@@ -188,7 +189,7 @@ public final class LoadCommand implements Callable<Integer> {
         if (run.firstError() != null) {
             System.err.println("first failure: " + run.firstError().getMessage());
         }
-        run.reproaches().forEach(System.err::println);
+        run.warnings().forEach(System.err::println);
         if (json.equals("-")) {
             System.out.println(report.toJson());
         } else {
@@ -198,10 +199,9 @@ public final class LoadCommand implements Callable<Integer> {
             LoadChart.write(chart, report, run.intervals());
         }
         if (run.invalid() != null) {
-            return complain(
-                    "the cluster refuses such operations: " + run.invalid().getMessage());
+            return fail("the cluster refuses such operations: " + run.invalid().getMessage());
         }
-        return report.latencies().getTotalCount() == 0 ? complain("no operation succeeded") : 0;
+        return report.latencies().getTotalCount() == 0 ? fail("no operation succeeded") : 0;
     }
 
     private static Consumer<String> progress() {
@@ -214,7 +214,7 @@ public final class LoadCommand implements Callable<Integer> {
         };
     }
 
-    private static int complain(String message) {
+    private static int fail(String message) {
         System.err.println("load: " + message);
         return 1;
     }

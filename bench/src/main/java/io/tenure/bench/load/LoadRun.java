@@ -55,10 +55,10 @@ public final class LoadRun {
         load = new Load(plan, targets, latencies, sink);
         load.learnRevisions();
         load.start();
-        pass("warm-up", warmupSeconds);
+        runPhase("warm-up", warmupSeconds);
         latencies.open();
         onOpen.run();
-        List<Double> intervals = pass("measuring", seconds);
+        List<Double> intervals = runPhase("measuring", seconds);
         latencies.close();
         onClose.run();
         load.finish();
@@ -92,29 +92,29 @@ public final class LoadRun {
     }
 
     /** Returns warnings about conflicts, and about operations that started late or never. */
-    List<String> reproaches() {
-        List<String> reproaches = new ArrayList<>();
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
         if (load.conflicts() > 0) {
-            reproaches.add(String.format(
+            warnings.add(String.format(
                     Locale.ROOT,
                     "%,d writes had a conflict and do not count; %,d succeeded, including the warm-up",
                     load.conflicts(),
                     load.done()));
         }
-        if (load.heldUp() > 0) {
-            reproaches.add(String.format(
+        if (load.delayed() > 0) {
+            warnings.add(String.format(
                     Locale.ROOT,
                     "%,d operations began late: %,d were in flight, which is all that --outstanding allows",
-                    load.heldUp(),
+                    load.delayed(),
                     plan.outstanding()));
         }
         if (load.notIssued() > 0) {
-            reproaches.add(String.format(
+            warnings.add(String.format(
                     Locale.ROOT,
                     "%,d operations could not begin before the end; they count as errors",
                     load.notIssued()));
         }
-        return reproaches;
+        return warnings;
     }
 
     /** Returns the first error that rejected a request as invalid, or null. */
@@ -123,7 +123,7 @@ public final class LoadRun {
     }
 
     /** Lets the load run for this long, and returns the throughput of each second. */
-    private List<Double> pass(String phase, double seconds) throws IOException, InterruptedException {
+    private List<Double> runPhase(String phase, double seconds) throws IOException, InterruptedException {
         List<Double> intervals = new ArrayList<>();
         long start = System.nanoTime();
         long end = start + (long) (seconds * 1e9);

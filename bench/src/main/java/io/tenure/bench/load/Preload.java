@@ -29,8 +29,8 @@ public final class Preload {
     /** Writes every key once, and passes the start time of each completed write to {@code ended}, on any thread. */
     public static void run(LoadPlan plan, List<? extends Target> targets, LongConsumer ended)
             throws InterruptedException {
-        Keys keys = new Keys(plan);
-        Values values = new Values("preload", plan);
+        KeyGenerator keys = new KeyGenerator(plan);
+        ValueGenerator values = new ValueGenerator("preload", plan);
         int fitting = OUTSTANDING_BYTES_MAX / Math.max(1, plan.valueBytes());
         each(
                 plan.keys(),
@@ -58,7 +58,7 @@ public final class Preload {
             permits.acquire();
             long invokeNanos = System.nanoTime();
             CompletableFuture<?> written = write.apply(i);
-            var unused = written.whenComplete((answer, error) -> {
+            var unused = written.whenComplete((response, error) -> {
                 if (error != null) {
                     failure.compareAndSet(null, error);
                 }

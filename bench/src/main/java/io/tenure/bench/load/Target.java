@@ -35,15 +35,15 @@ public interface Target extends AutoCloseable {
      *
      * @param revision the key's current revision according to the response, or 0 if the key is absent
      */
-    record Judged(boolean held, long revision) {}
+    record ConditionalResult(boolean succeeded, long revision) {}
 
     /** Writes if the key has this revision, where 0 means absent. This operation is optional. */
-    default CompletableFuture<Judged> compareAndSet(String key, long revision, String value) {
+    default CompletableFuture<ConditionalResult> compareAndSet(String key, long revision, String value) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("this store has no compare-and-set"));
     }
 
     /** Adds 1 to a counter, unless its value is not a number. This operation is optional. */
-    default CompletableFuture<Judged> increment(String key) {
+    default CompletableFuture<ConditionalResult> increment(String key) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("this store has no counters"));
     }
 

@@ -78,17 +78,17 @@ public class TenureTarget implements Target {
     }
 
     @Override
-    public CompletableFuture<Judged> compareAndSet(String key, long revision, String value) {
-        return client.setAsync(key, value, Condition.hasRevision(key, revision)).thenApply(TenureTarget::judged);
+    public CompletableFuture<ConditionalResult> compareAndSet(String key, long revision, String value) {
+        return client.setAsync(key, value, Condition.hasRevision(key, revision)).thenApply(TenureTarget::toResult);
     }
 
     @Override
-    public CompletableFuture<Judged> increment(String key) {
-        return client.addAsync(key, 1).thenApply(TenureTarget::judged);
+    public CompletableFuture<ConditionalResult> increment(String key) {
+        return client.addAsync(key, 1).thenApply(TenureTarget::toResult);
     }
 
-    private static Judged judged(WriteResult result) {
-        return new Judged(
+    private static ConditionalResult toResult(WriteResult result) {
+        return new ConditionalResult(
                 result.held(),
                 result.conflict().isPresent() ? result.conflict().get().found().revision() : result.revision());
     }

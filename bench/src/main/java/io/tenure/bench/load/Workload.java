@@ -20,7 +20,7 @@ public enum Workload {
     }
 
     /** Decides whether an operation is a write, given a uniform random number in [0, 1). */
-    boolean isWrite(double dice) {
-        return dice < writes;
+    boolean isWrite(double uniform) {
+        return uniform < writes;
     }
 }

@@ -24,8 +24,8 @@ final class Zipf {
     }
 
     /** Maps a uniform random number in [0, 1) to a number of this distribution. */
-    int pick(double dice) {
-        int at = Arrays.binarySearch(cumulated, dice);
+    int pick(double uniform) {
+        int at = Arrays.binarySearch(cumulated, uniform);
         // A value exactly on a boundary belongs to the higher number.
         return Math.min(cumulated.length - 1, at >= 0 ? at + 1 : -at - 1);
     }

@@ -32,7 +32,8 @@ import picocli.CommandLine.Option;
         description = {
             "Measures the leader's memory and disk use while a follower is down.",
             "Starts a cluster, kills a follower, writes at full speed, and then restarts the follower.",
-            "Exit code 1 if memory grew by more than --grow-max from the second fifth of the time to the last, if logs and"
+            "Exit code 1 if memory grew by more than --grow-max from the second fifth of the time to the"
+                    + " last, if logs and"
                     + " snapshots took more than three times the data plus --margin, or the follower did not catch up."
         })
 public final class DeadFollowerCommand implements Callable<Integer> {
@@ -83,13 +84,13 @@ public final class DeadFollowerCommand implements Callable<Integer> {
         ClusterPlan clusterPlan = cluster.plan("deadfollower", SETTINGS, JVM_OPTIONS);
         ProcessOptions.warnIfInMemory(clusterPlan);
         LoadPlan plan = new LoadPlan(Workload.SET, outstanding, 0, keys, "k", valueBytes, false);
-        boolean isGood;
+        boolean passed;
         try (ProcessCluster processes = new ProcessCluster(clusterPlan)) {
             processes.startAll();
-            isGood = measure(processes, plan);
+            passed = measure(processes, plan);
         }
         cluster.deleteIfTemporary(clusterPlan.folder());
-        return isGood ? 0 : 1;
+        return passed ? 0 : 1;
     }
 
     private boolean measure(ProcessCluster processes, LoadPlan plan) throws IOException, InterruptedException {
@@ -109,7 +110,7 @@ public final class DeadFollowerCommand implements Callable<Integer> {
         processes.start(dead);
         processes.awaitCaughtUp(dead, Await.TIMEOUT);
         System.out.printf(Locale.ROOT, "the dead follower had caught up %.1f s after its start%n", secondsSince(begin));
-        return judge(samples);
+        return evaluate(samples);
     }
 
     private List<Sample> sample(ProcessCluster processes, Load load) throws IOException, InterruptedException {
@@ -121,12 +122,12 @@ public final class DeadFollowerCommand implements Callable<Integer> {
             long due = begin + (long) (i * every * 1e9);
             Await.pause(Duration.ofNanos(Math.max(0, due - System.nanoTime())));
             int leader = processes.awaitLeader(Await.TIMEOUT).id();
-            Path folder = processes.dataFolder(leader);
+            Path directory = processes.dataFolder(leader);
             Sample sample = new Sample(
                     secondsSince(begin),
                     Footprint.residentBytes(processes.pid(leader)),
-                    Footprint.logBytes(folder),
-                    Footprint.snapshotBytes(folder),
+                    Footprint.logBytes(directory),
+                    Footprint.snapshotBytes(directory),
                     load.done());
             Sample before = samples.isEmpty() ? new Sample(0, 0, 0, 0, 0) : samples.get(samples.size() - 1);
             System.out.printf(
@@ -143,7 +144,7 @@ public final class DeadFollowerCommand implements Callable<Integer> {
         return samples;
     }
 
-    private boolean judge(List<Sample> samples) {
+    private boolean evaluate(List<Sample> samples) {
         int part = samples.size() / PARTS;
         double early = residentMib(samples.subList(part, 2 * part));
         double late = residentMib(samples.subList(samples.size() - part, samples.size()));

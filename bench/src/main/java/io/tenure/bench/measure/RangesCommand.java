@@ -1,7 +1,7 @@
 package io.tenure.bench.measure;
 
 import io.tenure.bench.load.KeyDistribution;
-import io.tenure.bench.load.Keys;
+import io.tenure.bench.load.KeyGenerator;
 import io.tenure.bench.load.LoadPlan;
 import io.tenure.bench.load.Workload;
 import io.tenure.bench.process.Await;
@@ -52,19 +52,19 @@ import picocli.CommandLine.Option;
         })
 public final class RangesCommand implements Callable<Integer> {
     /** With millions of keys, a single step can exceed the usual timeout. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static final String PREFIX = "key-";
     private static final int KEY_BYTES = 16;
     private static final int VALUE_BYTES = 100;
     private static final int OUTSTANDING = 10_000;
-    private static final int HEAP_BYTES_A_KEY = 440;
+    private static final int HEAP_BYTES_PER_KEY = 440;
     private static final int PAGE_KEYS = 100;
     private static final int CALM_RATE = 2000;
     /** Each watcher's prefix omits the last two digits of a key, so it covers this many keys. */
     private static final int WATCHED_KEYS = 100;
     /** A conservative write rate, used to choose a TTL that outlasts the writing of all keys. */
-    private static final int KEYS_A_MILLI = 100;
+    private static final int KEYS_PER_MILLI = 100;
 
     private enum Part {
         PAGES,
@@ -106,7 +106,7 @@ public final class RangesCommand implements Callable<Integer> {
     /**
      * The names are created once, because new ones cause GC pauses of 100 ms here, which would look like write latency.
      */
-    private Keys names;
+    private KeyGenerator names;
 
     private TenureClient writer;
     private TenureClient reader;
@@ -123,7 +123,7 @@ public final class RangesCommand implements Callable<Integer> {
                     "--watchers, --rate, --seconds and --rounds must be greater than 0, and --keys at least "
                             + WATCHED_KEYS + " for each watcher");
         }
-        long heapMib = 192 + (((long) keys * HEAP_BYTES_A_KEY) >> 20);
+        long heapMib = 192 + (((long) keys * HEAP_BYTES_PER_KEY) >> 20);
         List<String> options = new ArrayList<>(JvmOptions.deployed(1));
         options.addAll(List.of("-Xms" + heapMib + "m", "-Xmx" + heapMib + "m"));
         ClusterPlan plan = cluster.plan("ranges", List.of(), options);
@@ -134,8 +134,8 @@ public final class RangesCommand implements Callable<Integer> {
             writer = writing;
             reader = reading;
             processes.startAll();
-            processes.awaitLeader(PATIENCE);
-            names = new Keys(plan());
+            processes.awaitLeader(TIMEOUT);
+            names = new KeyGenerator(plan());
             String value = "v".repeat(VALUE_BYTES);
             setAll(keys, i -> Step.set(names.name(i), value));
             for (int round = -warmupRounds; round < rounds; round++) {
@@ -146,8 +146,8 @@ public final class RangesCommand implements Callable<Integer> {
                     switch (part) {
                         case PAGES -> measurePages();
                         case SCANS ->
-                            measureFullScans(processes.pid(
-                                    processes.awaitLeader(PATIENCE).id()));
+                            measureFullScans(
+                                    processes.pid(processes.awaitLeader(TIMEOUT).id()));
                         case WATCHERS -> measureWatchers();
                         case EXPIRY -> measureExpiry();
                     }
@@ -177,7 +177,7 @@ public final class RangesCommand implements Callable<Integer> {
                 Workload.SET, OUTSTANDING, 0, keys, KeyDistribution.UNIFORM, PREFIX, KEY_BYTES, VALUE_BYTES, false);
     }
 
-    private void note(String name, double figure) {
+    private void record(String name, double figure) {
         figures.computeIfAbsent(name, unused -> new ArrayList<>()).add(Math.round(figure * 100) / 100.0);
     }
 
@@ -192,14 +192,14 @@ public final class RangesCommand implements Callable<Integer> {
             reader.scan(Scan.of(KeyRange.from(names.name(names.pick()))).withLimit(PAGE_KEYS));
             nanos.recordValue(System.nanoTime() - begin);
         }
-        note("scan of 100 keys at the client, p50 ms", nanos.getValueAtPercentile(50) / 1e6);
+        record("scan of 100 keys at the client, p50 ms", nanos.getValueAtPercentile(50) / 1e6);
     }
 
     /** Writes at a fixed rate until {@code end} completes. Each value starts with the time at which it was due. */
     private void write(String name, int among, int opsPerSecond, CompletableFuture<?> end) throws InterruptedException {
         String rest = " ".repeat(VALUE_BYTES - Long.toString(System.nanoTime()).length());
         long begin = System.nanoTime();
-        Semaphore room = new Semaphore(OUTSTANDING);
+        Semaphore permits = new Semaphore(OUTSTANDING);
         LongAdder done = new LongAdder();
         setNanos.reset();
         for (long sent = 0; !end.isDone(); sent++) {
@@ -207,18 +207,18 @@ public final class RangesCommand implements Callable<Integer> {
             if (due - System.nanoTime() > 0) {
                 Await.pause(Duration.ofNanos(Math.max(due - System.nanoTime(), 500_000)));
             }
-            room.acquire();
+            permits.acquire();
             var unused = writer.setAsync(names.name(ThreadLocalRandom.current().nextInt(among)), due + rest)
                     .whenComplete((result, failure) -> {
                         setNanos.recordValue(System.nanoTime() - due);
                         done.add(failure == null ? 1 : 0);
-                        room.release();
+                        permits.release();
                     });
         }
-        room.acquire(OUTSTANDING);
+        permits.acquire(OUTSTANDING);
         end.join();
-        note(name + ", SET/s", done.sum() * 1e9 / (System.nanoTime() - begin));
-        note(name + ", SET p99 ms", p99Millis(setNanos));
+        record(name + ", SET/s", done.sum() * 1e9 / (System.nanoTime() - begin));
+        record(name + ", SET p99 ms", p99Millis(setNanos));
     }
 
     private CompletableFuture<Void> timeUp() {
@@ -242,8 +242,8 @@ public final class RangesCommand implements Callable<Integer> {
         if (scanned.join() != keys) {
             throw new IllegalStateException("a scan finds " + scanned.join() + " of " + keys + " keys");
         }
-        note("scan of all, s", (System.nanoTime() - begin) / 1e9);
-        note("scan of all, MiB more resident", (Footprint.residentBytes(leaderPid) - resident) / (double) (1 << 20));
+        record("scan of all, s", (System.nanoTime() - begin) / 1e9);
+        record("scan of all, MiB more resident", (Footprint.residentBytes(leaderPid) - resident) / (double) (1 << 20));
     }
 
     private void measureWatchers() throws InterruptedException {
@@ -263,7 +263,7 @@ public final class RangesCommand implements Callable<Integer> {
         write("watchers", watchers * WATCHED_KEYS, rate, timeUp());
         last.complete(reader.watch(KeyRange.all()).position());
         ends.forEach(CompletableFuture::join);
-        note("watchers, event p99 ms", p99Millis(eventNanos));
+        record("watchers, event p99 ms", p99Millis(eventNanos));
     }
 
     private static void follow(
@@ -287,20 +287,20 @@ public final class RangesCommand implements Callable<Integer> {
 
     private void measureExpiry() throws InterruptedException {
         int count = keys / 10;
-        long due = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(1000L + count / KEYS_A_MILLI);
+        long due = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(1000L + count / KEYS_PER_MILLI);
         setAll(
                 count,
                 i -> Step.set("brief-" + i, "v").expiringIn(Duration.ofNanos(Math.max(1, due - System.nanoTime()))));
-        note("expiry, keys with a TTL", (double) reader.count(KeyRange.prefix("brief-")));
+        record("expiry, keys with a TTL", (double) reader.count(KeyRange.prefix("brief-")));
         Await.pause(Duration.ofNanos(due - System.nanoTime()));
         write("expiry", keys, CALM_RATE, CompletableFuture.runAsync(this::awaitExpired));
-        note("expiry, s until all are gone", (System.nanoTime() - due) / 1e9);
+        record("expiry, s until all are gone", (System.nanoTime() - due) / 1e9);
     }
 
     private void awaitExpired() {
         try {
             Await.await(
-                    PATIENCE,
+                    TIMEOUT,
                     () -> reader.count(KeyRange.prefix("brief-")) == 0 ? Boolean.TRUE : null,
                     () -> "the expiry of all keys");
         } catch (InterruptedException e) {

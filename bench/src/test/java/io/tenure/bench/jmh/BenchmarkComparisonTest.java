@@ -17,10 +17,10 @@ final class BenchmarkComparisonTest {
             + " {\"score\": 1.0, \"scoreError\": \"NaN\", \"scoreUnit\": \"ns/op\"}}";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void theTableTellsWhatHasChanged() throws Exception {
+    void theTableShowsRatiosAndMarksSignificantChanges() throws Exception {
         assertThat(ResultComparison.markdown(resource("before.json"), resource("after.json")))
                 .isEqualTo("""
                         | benchmark | parameters | before | after | unit | better | after / before | bytes/op before | bytes/op after |
@@ -36,7 +36,7 @@ final class BenchmarkComparisonTest {
     }
 
     @Test
-    void otherUnitsHaveNoRatio() throws Exception {
+    void scoresWithDifferentUnitsGetNoRatio() throws Exception {
         assertThat(ResultComparison.markdown(
                         file("a.json", "[" + RESULT + "]"),
                         file("b.json", "[" + RESULT.replace("ns/op", "us/op") + "]")))
@@ -55,19 +55,19 @@ final class BenchmarkComparisonTest {
                 "[{\"benchmark\": \"B.b\"}]   # result 1 has no scoreUnit",
                 "[{\"benchmark\": \"B.b\", \"primaryMetric\": {\"score\": \"NaN\", \"scoreUnit\": \"s\"}}] # result 1 has no score",
             })
-    void aFileThatHoldsNoResultsIsNamed(String content, String complaint) throws Exception {
+    void theErrorForAMalformedResultFileNamesTheFile(String content, String message) throws Exception {
         Path good = file("good.json", "[" + RESULT + "]");
         Path bad = file("bad.json", content);
         for (Path[] order : new Path[][] {{bad, good}, {good, bad}}) {
             assertThatThrownBy(() -> ResultComparison.markdown(order[0], order[1]))
                     .isInstanceOf(IOException.class)
                     .hasMessageStartingWith(bad.toString())
-                    .hasMessageContaining(complaint);
+                    .hasMessageContaining(message);
         }
     }
 
     @Test
-    void filesMustHaveSomethingInCommon() throws Exception {
+    void disjointDuplicateOrMissingResultsAreRejected() throws Exception {
         Path one = file("one.json", "[" + RESULT + "]");
         Path other = file("other.json", "[" + RESULT.replace("B.b", "B.c") + "]");
         assertThatThrownBy(() -> ResultComparison.markdown(one, other))
@@ -75,18 +75,18 @@ final class BenchmarkComparisonTest {
         Path twice = file("twice.json", "[" + RESULT + "," + RESULT + "]");
         assertThatThrownBy(() -> ResultComparison.markdown(twice, one))
                 .hasMessage(twice + ": result 2 is about B.b with the same parameters as one before");
-        assertThatThrownBy(() -> ResultComparison.markdown(folder.resolve("none"), one))
-                .hasMessage("there is no file " + folder.resolve("none"));
+        assertThatThrownBy(() -> ResultComparison.markdown(directory.resolve("none"), one))
+                .hasMessage("there is no file " + directory.resolve("none"));
     }
 
     private Path file(String name, String content) throws IOException {
-        return Files.writeString(folder.resolve(name), content);
+        return Files.writeString(directory.resolve(name), content);
     }
 
     private Path resource(String name) throws IOException {
         try (InputStream content = BenchmarkComparisonTest.class.getResourceAsStream(name)) {
             assertThat(content).as(name).isNotNull();
-            Path file = folder.resolve(name);
+            Path file = directory.resolve(name);
             Files.copy(content, file);
             return file;
         }

@@ -55,15 +55,15 @@ final class BenchmarksTest {
     }
 
     @Test
-    void aFolderInMemoryIsRefused() throws Exception {
+    void aDirectoryOnTmpfsIsRejected() throws Exception {
         Path memory = Path.of("/dev/shm");
         assumeTrue(
                 Files.isDirectory(memory) && Directories.isMemory(Directories.fileSystem(memory)), "no /dev/shm here");
-        assertThatThrownBy(() -> new ScratchFolder(memory.toString()))
+        assertThatThrownBy(() -> new ScratchDirectory(memory.toString()))
                 .hasMessageStartingWith("/dev/shm is on tmpfs: an fsync costs nothing there")
                 .hasMessageEndingWith("-p folder=DIR")
                 .hasNoCause();
-        assertThatThrownBy(() -> new ScratchFolder("no/such")).hasMessage("there is no directory no/such");
+        assertThatThrownBy(() -> new ScratchDirectory("no/such")).hasMessage("there is no directory no/such");
     }
 
     private static List<String> benchmarkClasses() throws Exception {

@@ -17,10 +17,10 @@ final class FakeTarget implements Target {
     private final Map<String, String> map = new ConcurrentHashMap<>();
     private final long delayMicros;
     final AtomicInteger binaryWrites = new AtomicInteger();
-    final AtomicInteger underWay = new AtomicInteger();
-    final AtomicInteger underWayMost = new AtomicInteger();
+    final AtomicInteger inFlight = new AtomicInteger();
+    final AtomicInteger inFlightMax = new AtomicInteger();
     /** The number of upcoming requests that complete synchronously. */
-    final AtomicInteger atOnce = new AtomicInteger();
+    final AtomicInteger synchronousReplies = new AtomicInteger();
 
     volatile Supplier<RuntimeException> failing = () -> null;
 
@@ -40,7 +40,7 @@ final class FakeTarget implements Target {
 
     @Override
     public CompletableFuture<?> set(String key, String value) {
-        return answer(() -> map.put(key, value));
+        return respond(() -> map.put(key, value));
     }
 
     @Override
@@ -56,27 +56,27 @@ final class FakeTarget implements Target {
 
     @Override
     public CompletableFuture<String> get(String key) {
-        return answer(() -> map.get(key));
+        return respond(() -> map.get(key));
     }
 
-    private CompletableFuture<String> answer(Supplier<String> operation) {
+    private CompletableFuture<String> respond(Supplier<String> operation) {
         RuntimeException failure = failing.get();
         if (failure != null) {
             return CompletableFuture.failedFuture(failure);
         }
-        if (atOnce.get() > 0 && atOnce.decrementAndGet() >= 0) {
+        if (synchronousReplies.get() > 0 && synchronousReplies.decrementAndGet() >= 0) {
             return CompletableFuture.completedFuture(operation.get());
         }
-        underWayMost.accumulateAndGet(underWay.incrementAndGet(), Math::max);
-        CompletableFuture<String> answer = new CompletableFuture<>();
+        inFlightMax.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
+        CompletableFuture<String> response = new CompletableFuture<>();
         var unused = thread.schedule(
                 () -> {
-                    underWay.decrementAndGet();
-                    answer.complete(operation.get());
+                    inFlight.decrementAndGet();
+                    response.complete(operation.get());
                 },
                 delayMicros,
                 TimeUnit.MICROSECONDS);
-        return answer;
+        return response;
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.tenure.bench.load;
 
-import io.tenure.bench.process.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.Bench;
+import io.tenure.bench.process.Await;
 import io.tenure.history.History;
 import io.tenure.history.HistoryFile;
 import io.tenure.history.Linearizability;
@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +31,7 @@ final class LoadTest {
     private final List<FakeTarget> targets = new ArrayList<>();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @AfterEach
     void close() {
@@ -40,12 +39,12 @@ final class LoadTest {
     }
 
     @Test
-    void closedLoopKeepsItsOperationsUnderWay() throws Exception {
+    void aClosedLoopKeepsThePlannedOperationsInFlight() throws Exception {
         FakeTarget target = target(200);
         LoadReport report = run(closed(Workload.MIXED, 8), 0.1, 0.4);
 
-        assertThat(target.underWayMost.get()).isEqualTo(8);
-        assertThat(target.underWay.get()).isZero();
+        assertThat(target.inFlightMax.get()).isEqualTo(8);
+        assertThat(target.inFlight.get()).isZero();
         assertThat(report.latencies().getTotalCount()).isGreaterThan(100);
         assertThat(report.latencies().getMinValue()).isGreaterThanOrEqualTo(199_000);
         assertThat(report.errors()).isZero();
@@ -56,8 +55,8 @@ final class LoadTest {
     }
 
     @Test
-    void answersAtOnceDoNotGrowTheStack() throws Exception {
-        target(100).atOnce.set(100_000);
+    void synchronousResponsesDoNotOverflowTheStack() throws Exception {
+        target(100).synchronousReplies.set(100_000);
         Load load = new Load(closed(Workload.SET, 1), targets, new Latencies(), operation -> {});
         load.start();
         await(() -> load.done() > 100_000);
@@ -65,7 +64,7 @@ final class LoadTest {
     }
 
     @Test
-    void openLoopSeesAStallInEveryOperationThatItHit() throws Exception {
+    void anOpenLoopAddsAStallToTheLatencyOfEveryDelayedOperation() throws Exception {
         FakeTarget target = target(100);
         LoadPlan plan = new LoadPlan(Workload.GET, 4, 500, 10, "k", 1, false);
         Latencies latencies = new Latencies();
@@ -79,14 +78,14 @@ final class LoadTest {
         latencies.collect();
 
         // About 200 of the 400 operations were due during the stall, although only 4 could be in flight.
-        assertThat(target.underWayMost.get()).isEqualTo(4);
+        assertThat(target.inFlightMax.get()).isEqualTo(4);
         long late = latencies.total().getCountBetweenValues(100_000_000, Long.MAX_VALUE);
         assertThat(late).isGreaterThanOrEqualTo(130L);
         assertThat(latencies.total().getMaxValue()).isGreaterThan(350_000_000);
     }
 
     @Test
-    void openLoopSeesAStallThatOutlastsTheWindow() throws Exception {
+    void anOpenLoopRecordsAStallThatOutlastsTheWindow() throws Exception {
         target(100).stall(1_500);
         LoadReport report = run(new LoadPlan(Workload.GET, 4, 500, 10, "k", 1, false), 0, 0.3);
 
@@ -97,7 +96,7 @@ final class LoadTest {
     }
 
     @Test
-    void whatAnOpenLoopCanNotIssueAnyMoreCountsByItsWait() throws Exception {
+    void operationsDroppedOnStopRecordTheirWaitAsLatency() throws Exception {
         target(100).stall(5_000);
         Latencies latencies = new Latencies();
         LoadPlan plan = new LoadPlan(Workload.GET, 4, 500, 10, "k", 1, false);
@@ -115,7 +114,7 @@ final class LoadTest {
     }
 
     @Test
-    void openLoopKeepsItsPace() throws Exception {
+    void anOpenLoopIssuesAtThePlannedRate() throws Exception {
         target(100);
         LoadPlan onePerMillisecond = new LoadPlan(Workload.MIXED, 64, 1000, 10, "k", 10, false);
         Load load = new Load(onePerMillisecond, targets, new Latencies(), operation -> {});
@@ -133,7 +132,7 @@ final class LoadTest {
     }
 
     @Test
-    void failuresAreCountedAndPaced() throws Exception {
+    void eachFailureIsCountedAndFollowedByAPause() throws Exception {
         FakeTarget target = target(100);
         target.failing = () -> new IllegalStateException("UNKNOWN");
         LoadReport report = run(closed(Workload.SET, 2), 0, 0.3);
@@ -148,7 +147,7 @@ final class LoadTest {
     }
 
     @Test
-    void aClientThatThrowsIsAskedAgain() throws Exception {
+    void theLoadContinuesAfterAClientThrows() throws Exception {
         FakeTarget target = target(100);
         target.failing = () -> {
             throw new IllegalStateException("NOT_DONE");
@@ -158,7 +157,7 @@ final class LoadTest {
     }
 
     @Test
-    void aRefusedKindOfRequestEndsTheRun() throws Exception {
+    void anInvalidRequestEndsTheRunEarly() throws Exception {
         target(100).failing = () -> new IllegalStateException("INVALID");
         LoadRun run = new LoadRun(closed(Workload.SET, 1), targets, null, line -> {});
         long start = System.nanoTime();
@@ -170,7 +169,7 @@ final class LoadTest {
     @Test
     void historyHoldsEveryOperationWithUniqueValues() throws Exception {
         target(50);
-        Path file = folder.resolve("history.jsonl");
+        Path file = directory.resolve("history.jsonl");
         LoadPlan plan = new LoadPlan(Workload.MIXED, 8, 0, 4, "h-k", 0, true);
         try (HistoryWriter history = new HistoryWriter(file)) {
             new LoadRun(plan, targets, history, line -> {}).run(0.1, 0.3);
@@ -190,9 +189,9 @@ final class LoadTest {
     }
 
     @Test
-    void unknownWritesNeverReturnInTheHistory() throws Exception {
+    void writesWithAnUnknownOutcomeHaveNoReturnTimeInTheHistory() throws Exception {
         target(50).failing = () -> new IllegalStateException("UNKNOWN");
-        Path file = folder.resolve("history.jsonl");
+        Path file = directory.resolve("history.jsonl");
         try (HistoryWriter history = new HistoryWriter(file)) {
             new LoadRun(new LoadPlan(Workload.SET, 1, 0, 1, "k", 0, true), targets, history, line -> {}).run(0, 0.05);
         }
@@ -235,7 +234,7 @@ final class LoadTest {
         target(100);
         LoadRun run = new LoadRun(closed(Workload.MIXED, 2), targets, null, line -> {});
         LoadReport report = run.run(0, 1.2);
-        Path file = folder.resolve("chart.png");
+        Path file = directory.resolve("chart.png");
         LoadChart.write(file, report, run.intervals());
         assertThat(Files.readAllBytes(file)).startsWith(0x89, 'P', 'N', 'G').hasSizeGreaterThan(1000);
     }
@@ -254,10 +253,10 @@ final class LoadTest {
     }
 
     @Test
-    void valuesHaveTheirLength() {
-        Values plain = new Values("c1", new LoadPlan(Workload.SET, 1, 0, 1, "k", 100, false));
+    void valuesHaveThePlannedLength() {
+        ValueGenerator plain = new ValueGenerator("c1", new LoadPlan(Workload.SET, 1, 0, 1, "k", 100, false));
         assertThat(plain.next()).hasSize(100).matches("[a-zA-Z0-9]+");
-        Values unique = new Values("c1", new LoadPlan(Workload.SET, 1, 0, 1, "k", 10, true));
+        ValueGenerator unique = new ValueGenerator("c1", new LoadPlan(Workload.SET, 1, 0, 1, "k", 10, true));
         assertThat(unique.next()).isEqualTo("c1-1......");
         assertThat(unique.next()).isEqualTo("c1-2......");
     }
@@ -282,5 +281,7 @@ final class LoadTest {
         }
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException { Await.until(condition, () -> "progress of the load"); }
+    private static void await(BooleanSupplier condition) throws InterruptedException {
+        Await.until(condition, () -> "progress of the load");
+    }
 }

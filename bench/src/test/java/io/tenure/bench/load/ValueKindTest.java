@@ -34,7 +34,7 @@ class ValueKindTest {
     }
 
     @Test
-    void aPlanRefusesAKindThatItWouldNotWrite() {
+    void aPlanRejectsAValueKindThatItsWorkloadCannotUse() {
         assertThatThrownBy(() -> new LoadPlan(Workload.SET, 1, 0, 1, "k", 9, true).withValueKind(ValueKind.JSON))
                 .hasMessageContaining("history");
         assertThatThrownBy(() -> new LoadPlan(Workload.CAS, 1, 0, 1, "k", 9, false).withValueKind(ValueKind.BINARY))

@@ -8,8 +8,8 @@ import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import io.tenure.bench.measure.compare.Line;
-import io.tenure.peers.Layout;
+import io.tenure.bench.measure.compare.LoadSpec;
+import io.tenure.peers.ClusterLayout;
 import java.io.File;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +19,7 @@ import org.agrona.concurrent.NoOpLock;
 /** One node: media driver, archive, consensus module and the map, in one JVM. */
 final class AeronNode {
     /** This sync level covers a file's data, but not its metadata. */
-    private static final int FORCE_DATA = 1;
+    private static final int SYNC_DATA = 1;
 
     private static final String MTU = "8k";
     private static final long HEARTBEAT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -28,13 +28,13 @@ final class AeronNode {
     private AeronNode() {}
 
     /** Runs the node until the process is killed. */
-    static void run(Layout layout, int id) throws InterruptedException {
-        String driver = AeronPeer.driverFolder(layout, "node" + id).toString();
-        File folder = layout.nodeFolder(id).toFile();
-        File archiveFolder = new File(folder, "archive");
-        File clusterFolder = new File(folder, "cluster");
-        MarkFiles.awaitInactive(driver, archiveFolder, clusterFolder);
-        String anyPort = "aeron:udp?endpoint=" + Layout.HOST + ":0";
+    static void run(ClusterLayout layout, int id) throws InterruptedException {
+        String driver = AeronPeer.driverDirectory(layout, "node" + id).toString();
+        File directory = layout.nodeDirectory(id).toFile();
+        File archiveDirectory = new File(directory, "archive");
+        File clusterDirectory = new File(directory, "cluster");
+        AeronMarkFiles.awaitInactive(driver, archiveDirectory, clusterDirectory);
+        String anyPort = "aeron:udp?endpoint=" + ClusterLayout.HOST + ":0";
         String local = "aeron:ipc?term-length=64k";
         ErrorHandler errors = error -> System.err.println("node " + id + ": " + error);
 
@@ -48,15 +48,15 @@ final class AeronNode {
         AeronArchive.Context toOthers = new AeronArchive.Context().controlResponseChannel(anyPort);
         Archive.Context archive = new Archive.Context()
                 .aeronDirectoryName(driver)
-                .archiveDir(archiveFolder)
+                .archiveDir(archiveDirectory)
                 .controlChannel("aeron:udp?endpoint=" + layout.address(id, 4))
                 .archiveClientContext(toOthers)
                 .localControlChannel(local)
                 .replicationChannel(anyPort)
                 .recordingEventsEnabled(false)
                 .threadingMode(ArchiveThreadingMode.SHARED)
-                .fileSyncLevel(FORCE_DATA)
-                .catalogFileSyncLevel(FORCE_DATA)
+                .fileSyncLevel(SYNC_DATA)
+                .catalogFileSyncLevel(SYNC_DATA)
                 .errorHandler(errors);
         AeronArchive.Context toOwn = new AeronArchive.Context()
                 .lock(NoOpLock.INSTANCE)
@@ -67,21 +67,21 @@ final class AeronNode {
                 .aeronDirectoryName(driver)
                 .clusterMemberId(id)
                 .clusterMembers(members(layout))
-                .clusterDir(clusterFolder)
-                .maxConcurrentSessions(2 * Line.M64.clients())
+                .clusterDir(clusterDirectory)
+                .maxConcurrentSessions(2 * LoadSpec.M64.clients())
                 .ingressChannel("aeron:udp?mtu=" + MTU)
                 .egressChannel("aeron:udp?term-length=1m|mtu=" + MTU)
                 .logChannel("aeron:udp?term-length=64m|mtu=" + MTU)
                 .replicationChannel(anyPort)
                 .archiveContext(toOwn.clone())
-                .fileSyncLevel(FORCE_DATA)
+                .fileSyncLevel(SYNC_DATA)
                 .leaderHeartbeatTimeoutNs(HEARTBEAT_TIMEOUT_NANOS)
                 .leaderHeartbeatIntervalNs(HEARTBEAT_INTERVAL_NANOS)
                 .errorHandler(errors);
         ClusteredServiceContainer.Context service = new ClusteredServiceContainer.Context()
                 .aeronDirectoryName(driver)
                 .archiveContext(toOwn.clone())
-                .clusterDir(clusterFolder)
+                .clusterDir(clusterDirectory)
                 .clusteredService(new MapService())
                 .errorHandler(errors);
 
@@ -92,9 +92,9 @@ final class AeronNode {
     }
 
     /** Returns the ingress, consensus, log, catch-up and archive addresses of all members. */
-    private static String members(Layout layout) {
+    private static String members(ClusterLayout layout) {
         StringBuilder members = new StringBuilder();
-        for (int id = 0; id < Layout.NODES; id++) {
+        for (int id = 0; id < ClusterLayout.NODES; id++) {
             members.append(id);
             for (int port = 0; port < 5; port++) {
                 members.append(',').append(layout.address(id, port));
@@ -105,9 +105,9 @@ final class AeronNode {
     }
 
     /** Returns the client addresses of all nodes. */
-    static String ingressEndpoints(Layout layout) {
+    static String ingressEndpoints(ClusterLayout layout) {
         StringBuilder endpoints = new StringBuilder();
-        for (int id = 0; id < Layout.NODES; id++) {
+        for (int id = 0; id < ClusterLayout.NODES; id++) {
             endpoints.append(id == 0 ? "" : ",").append(id).append('=').append(layout.address(id, 0));
         }
         return endpoints.toString();

@@ -1,7 +1,7 @@
 package io.tenure.peers.aeron;
 
-import io.tenure.bench.measure.compare.Contender;
-import io.tenure.peers.Layout;
+import io.tenure.bench.measure.compare.ComparedClient;
+import io.tenure.peers.ClusterLayout;
 import io.tenure.peers.PeerSystem;
 import io.tenure.peers.Versions;
 import java.nio.file.Files;
@@ -29,7 +29,8 @@ public final class AeronPeer implements PeerSystem {
                 "threading mode SHARED for media driver and archive, as its documentation recommends for few cores",
                 "default idle strategies (backoff)",
                 "mtu=8k",
-                "leader heartbeat timeout 1 s instead of 10 s, so that a killed leader is replaced as soon as elsewhere",
+                "leader heartbeat timeout 1 s instead of 10 s, so that a killed leader is replaced as soon"
+                        + " as elsewhere",
                 "reads go through the log",
                 "one client session");
     }
@@ -40,38 +41,39 @@ public final class AeronPeer implements PeerSystem {
                 "Its default is fileSyncLevel=0, which syncs nothing.",
                 "Its buffers are files in shared memory, of which resident memory counts what was touched.",
                 "No snapshot is taken.",
-                "Its socket buffers and receiver window have their default sizes, which may limit it with large values.",
+                "Its socket buffers and receiver window have their default sizes, which may limit it with"
+                        + " large values.",
                 "Its threads poll, four in each node; they alone can saturate two cores.");
     }
 
     /** Returns the directory for a media driver's buffers, in shared memory if the machine has it. */
-    static Path driverFolder(Layout layout, String who) {
-        Path base = Files.isDirectory(SHARED_MEMORY) ? SHARED_MEMORY : layout.folder();
+    static Path driverDirectory(ClusterLayout layout, String who) {
+        Path base = Files.isDirectory(SHARED_MEMORY) ? SHARED_MEMORY : layout.directory();
         return base.resolve("tenure-compare-aeron-" + layout.port(0, 0) + "-" + who);
     }
 
     @Override
-    public List<Path> foldersElsewhere(Layout layout) {
-        List<Path> folders = new ArrayList<>();
-        for (int id = 0; id < Layout.NODES; id++) {
-            folders.add(driverFolder(layout, "node" + id));
+    public List<Path> extraDirectories(ClusterLayout layout) {
+        List<Path> directories = new ArrayList<>();
+        for (int id = 0; id < ClusterLayout.NODES; id++) {
+            directories.add(driverDirectory(layout, "node" + id));
         }
-        folders.add(driverFolder(layout, "client"));
-        return folders;
+        directories.add(driverDirectory(layout, "client"));
+        return directories;
     }
 
     @Override
     public int restartSeconds() {
-        return RESTART_SECONDS + MarkFiles.ACTIVE_SECONDS;
+        return RESTART_SECONDS + AeronMarkFiles.ACTIVE_SECONDS;
     }
 
     @Override
-    public void runNode(Layout layout, int id) throws Exception {
+    public void runNode(ClusterLayout layout, int id) throws Exception {
         AeronNode.run(layout, id);
     }
 
     @Override
-    public Contender connect(Layout layout) {
-        return new AeronContender(layout);
+    public ComparedClient connect(ClusterLayout layout) {
+        return new AeronClient(layout);
     }
 }

@@ -7,8 +7,8 @@ import io.aeron.cluster.client.EgressListener;
 import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.Header;
 import io.tenure.bench.load.Target;
-import io.tenure.peers.KeyValue;
-import io.tenure.peers.Layout;
+import io.tenure.peers.ClusterLayout;
+import io.tenure.peers.MapRequest;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,16 +19,16 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One session of Aeron's client. Any thread may submit requests, but only the thread of {@link AeronContender} calls
+ * One session of Aeron's client. Any thread may submit requests, but only the thread of {@link AeronClient} calls
  * Aeron.
  */
 final class AeronSession implements Target, EgressListener {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final int SENDS_A_TURN_MAX = 64;
+    private static final int SENDS_PER_POLL_MAX = 64;
 
-    private final Layout layout;
+    private final ClusterLayout layout;
     private final Aeron aeron;
     private final ConcurrentLinkedQueue<Request> waiting = new ConcurrentLinkedQueue<>();
     private volatile boolean closing;
@@ -44,31 +44,30 @@ final class AeronSession implements Target, EgressListener {
     private long keepAliveAtNanos;
 
     /** A pending request. The first eight bytes are reserved for its ID. */
-    private record Request(UnsafeBuffer bytes, CompletableFuture<byte[]> answer, long deadlineNanos) {}
+    private record Request(UnsafeBuffer bytes, CompletableFuture<byte[]> response, long deadlineNanos) {}
 
-    AeronSession(Layout layout, Aeron aeron) {
+    AeronSession(ClusterLayout layout, Aeron aeron) {
         this.layout = layout;
         this.aeron = aeron;
     }
 
     @Override
     public CompletableFuture<?> set(String key, String value) {
-        return ask(KeyValue.set(key, value));
+        return submit(MapRequest.set(key, value));
     }
 
     @Override
     public CompletableFuture<String> get(String key) {
-        return ask(KeyValue.get(key)).thenApply(KeyValue::value);
+        return submit(MapRequest.get(key)).thenApply(MapRequest::value);
     }
 
-    private CompletableFuture<byte[]> ask(byte[] request) {
+    private CompletableFuture<byte[]> submit(byte[] request) {
         UnsafeBuffer bytes = new UnsafeBuffer(new byte[Long.BYTES + request.length]);
         bytes.putBytes(Long.BYTES, request);
-        CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        waiting.add(new Request(bytes, answer, System.nanoTime() + TIMEOUT_NANOS));
-        return answer;
+        CompletableFuture<byte[]> response = new CompletableFuture<>();
+        waiting.add(new Request(bytes, response, System.nanoTime() + TIMEOUT_NANOS));
+        return response;
     }
-
 
     /** Polls the session, and returns the amount of work done. */
     int work() {
@@ -98,7 +97,7 @@ final class AeronSession implements Target, EgressListener {
                 .ownsAeronClient(false)
                 .ingressEndpoints(AeronNode.ingressEndpoints(layout))
                 .ingressChannel("aeron:udp?term-length=4m|mtu=8k")
-                .egressChannel("aeron:udp?endpoint=" + Layout.HOST + ":0")
+                .egressChannel("aeron:udp?endpoint=" + ClusterLayout.HOST + ":0")
                 .messageTimeoutNs(CONNECT_NANOS)
                 .egressListener(this));
         leader = cluster.leaderMemberId();
@@ -116,7 +115,7 @@ final class AeronSession implements Target, EgressListener {
 
     private int turn() {
         int work = 0;
-        while (work < SENDS_A_TURN_MAX && send()) {
+        while (work < SENDS_PER_POLL_MAX && send()) {
             work++;
         }
         work += cluster.pollEgress();
@@ -154,7 +153,7 @@ final class AeronSession implements Target, EgressListener {
         sent.values().removeIf(request -> {
             boolean isLate = now - request.deadlineNanos() >= 0;
             if (isLate) {
-                request.answer().completeExceptionally(new IOException("no answer in time"));
+                request.response().completeExceptionally(new IOException("no answer in time"));
             }
             return isLate;
         });
@@ -166,23 +165,23 @@ final class AeronSession implements Target, EgressListener {
                 oldest != null && (closing || now - oldest.deadlineNanos() >= 0);
                 oldest = waiting.peek()) {
             waiting.remove();
-            oldest.answer().completeExceptionally(new IOException("no session in time"));
+            oldest.response().completeExceptionally(new IOException("no session in time"));
         }
     }
 
     private void failSent(IOException reason) {
         Map<Long, Request> lost = new HashMap<>(sent);
         sent.clear();
-        lost.values().forEach(request -> request.answer().completeExceptionally(reason));
+        lost.values().forEach(request -> request.response().completeExceptionally(reason));
     }
 
     @Override
     public void onMessage(long sessionId, long timestamp, DirectBuffer buffer, int offset, int length, Header header) {
         Request request = sent.remove(buffer.getLong(offset));
         if (request != null) {
-            byte[] answer = new byte[length - Long.BYTES];
-            buffer.getBytes(offset + Long.BYTES, answer);
-            request.answer().complete(answer);
+            byte[] response = new byte[length - Long.BYTES];
+            buffer.getBytes(offset + Long.BYTES, response);
+            request.response().complete(response);
         }
     }
 
@@ -192,7 +191,6 @@ final class AeronSession implements Target, EgressListener {
         leader = leaderId;
         failSent(new IOException("the leader has changed"));
     }
-
 
     int leader() {
         return leader;

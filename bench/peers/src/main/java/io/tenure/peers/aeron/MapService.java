@@ -8,7 +8,7 @@ import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.logbuffer.Header;
-import io.tenure.peers.KeyValue;
+import io.tenure.peers.MapRequest;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,11 +17,11 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * The replicated map. A request is an eight-byte ID and a {@link KeyValue}. A response is the same ID and the result.
+ * The replicated map. A request is an eight-byte ID and a {@link MapRequest}. A response is the same ID and the result.
  */
 final class MapService implements ClusteredService {
     private final Map<String, String> map = new HashMap<>();
-    private final ExpandableArrayBuffer answer = new ExpandableArrayBuffer();
+    private final ExpandableArrayBuffer response = new ExpandableArrayBuffer();
     private IdleStrategy idle;
 
     @Override
@@ -34,12 +34,12 @@ final class MapService implements ClusteredService {
             ClientSession session, long timestamp, DirectBuffer buffer, int offset, int length, Header header) {
         byte[] request = new byte[length - Long.BYTES];
         buffer.getBytes(offset + Long.BYTES, request);
-        byte[] result = KeyValue.decode(ByteBuffer.wrap(request)).applyTo(map);
+        byte[] result = MapRequest.decode(ByteBuffer.wrap(request)).applyTo(map);
         if (session == null) {
             return;
         }
-        answer.putLong(0, buffer.getLong(offset));
-        answer.putBytes(Long.BYTES, result);
+        response.putLong(0, buffer.getLong(offset));
+        response.putBytes(Long.BYTES, result);
         send(session, Long.BYTES + result.length);
     }
 
@@ -47,7 +47,7 @@ final class MapService implements ClusteredService {
     private void send(ClientSession session, int length) {
         idle.reset();
         while (true) {
-            long sent = session.offer(answer, 0, length);
+            long sent = session.offer(response, 0, length);
             if (sent != Publication.BACK_PRESSURED && sent != Publication.ADMIN_ACTION) {
                 return;
             }

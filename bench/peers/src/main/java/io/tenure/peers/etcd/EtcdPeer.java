@@ -1,12 +1,10 @@
 package io.tenure.peers.etcd;
 
 import io.tenure.bench.measure.Programs;
-import io.tenure.bench.measure.compare.Contender;
-import io.tenure.peers.Layout;
+import io.tenure.bench.measure.compare.ComparedClient;
+import io.tenure.peers.ClusterLayout;
 import io.tenure.peers.PeerSystem;
 import io.tenure.peers.Versions;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -32,17 +30,15 @@ public final class EtcdPeer implements PeerSystem {
                 : Optional.of("etcd is not installed; it is in the package etcd-server");
     }
 
-    
-
     @Override
     public List<String> settings() {
         return List.of(
                 "default settings: fsync on, heartbeat 100 ms, election 1000 ms, a snapshot every 100,000 entries",
                 "linearizable range, its default",
                 "a quota of 8 GiB instead of 2 GiB, which the old versions of large values would fill",
-                EtcdContender.CLIENTS + " clients, connected to the first leader",
+                EtcdClient.CLIENTS + " clients, connected to the first leader",
                 "for the failover, one client of all nodes, whose writes time out after "
-                        + EtcdContender.FAILOVER_TIMEOUT_MILLIS + " ms");
+                        + EtcdClient.FAILOVER_TIMEOUT_MILLIS + " ms");
     }
 
     @Override
@@ -54,8 +50,8 @@ public final class EtcdPeer implements PeerSystem {
     }
 
     @Override
-    public Optional<List<String>> foreignCommand(Layout layout, int id) {
-        String members = IntStream.range(0, Layout.NODES)
+    public Optional<List<String>> externalCommand(ClusterLayout layout, int id) {
+        String members = IntStream.range(0, ClusterLayout.NODES)
                 .mapToObj(member -> "n" + member + "=http://" + layout.address(member, 1))
                 .collect(Collectors.joining(","));
         String client = "http://" + layout.address(id, 0);
@@ -63,7 +59,7 @@ public final class EtcdPeer implements PeerSystem {
         return Optional.of(List.of(
                 PROGRAM,
                 "--name=n" + id,
-                "--data-dir=" + layout.nodeFolder(id),
+                "--data-dir=" + layout.nodeDirectory(id),
                 "--listen-client-urls=" + client,
                 "--advertise-client-urls=" + client,
                 "--listen-peer-urls=" + peer,
@@ -76,12 +72,12 @@ public final class EtcdPeer implements PeerSystem {
     }
 
     @Override
-    public void runNode(Layout layout, int id) {
+    public void runNode(ClusterLayout layout, int id) {
         throw new IllegalArgumentException("etcd is a program of its own");
     }
 
     @Override
-    public Contender connect(Layout layout) {
-        return new EtcdContender(layout, EtcdContender.CLIENTS, -1);
+    public ComparedClient connect(ClusterLayout layout) {
+        return new EtcdClient(layout, EtcdClient.CLIENTS, -1);
     }
 }

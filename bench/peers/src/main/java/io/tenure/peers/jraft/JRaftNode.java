@@ -17,8 +17,8 @@ import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcServer;
-import io.tenure.peers.KeyValue;
-import io.tenure.peers.Layout;
+import io.tenure.peers.ClusterLayout;
+import io.tenure.peers.MapRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -35,14 +35,14 @@ final class JRaftNode {
     private final Map<String, String> map = new ConcurrentHashMap<>();
     private final Node node;
 
-    JRaftNode(Layout layout, int id, ReadOnlyOption reads) throws IOException {
+    JRaftNode(ClusterLayout layout, int id, ReadOnlyOption reads) throws IOException {
         KvSerializer.register();
         Configuration members = new Configuration();
-        for (int member = 0; member < Layout.NODES; member++) {
-            members.addPeer(new PeerId(Layout.HOST, layout.port(member, 0)));
+        for (int member = 0; member < ClusterLayout.NODES; member++) {
+            members.addPeer(new PeerId(ClusterLayout.HOST, layout.port(member, 0)));
         }
-        PeerId self = new PeerId(Layout.HOST, layout.port(id, 0));
-        Path folder = Files.createDirectories(layout.nodeFolder(id));
+        PeerId self = new PeerId(ClusterLayout.HOST, layout.port(id, 0));
+        Path directory = Files.createDirectories(layout.nodeDirectory(id));
 
         RaftOptions raft = new RaftOptions();
         raft.setSync(true);
@@ -52,8 +52,8 @@ final class JRaftNode {
         options.setInitialConf(members);
         options.setElectionTimeoutMs(ELECTION_TIMEOUT_MILLIS);
         options.setFsm(new StateMachine());
-        options.setLogUri(folder.resolve("log").toString());
-        options.setRaftMetaUri(folder.resolve("meta").toString());
+        options.setLogUri(directory.resolve("log").toString());
+        options.setRaftMetaUri(directory.resolve("meta").toString());
         options.setDisableCli(true);
         options.setRaftOptions(raft);
 
@@ -73,10 +73,10 @@ final class JRaftNode {
         @Override
         public void handleRequest(RpcContext context, KvMessage request) {
             if (!node.isLeader(false)) {
-                context.sendResponse(Answers.notLeader(leaderPort()));
+                context.sendResponse(JRaftResponses.notLeader(leaderPort()));
                 return;
             }
-            KeyValue asked = KeyValue.decode(ByteBuffer.wrap(request.bytes));
+            MapRequest asked = MapRequest.decode(ByteBuffer.wrap(request.bytes));
             if (asked.isSet()) {
                 node.apply(new Task(ByteBuffer.wrap(request.bytes), new Write(asked, context)));
             } else {
@@ -101,16 +101,16 @@ final class JRaftNode {
     private void refuse(RpcContext context, Status status) {
         context.sendResponse(
                 status.getRaftError() == com.alipay.sofa.jraft.error.RaftError.EPERM
-                        ? Answers.notLeader(leaderPort())
-                        : Answers.failed(status.toString()));
+                        ? JRaftResponses.notLeader(leaderPort())
+                        : JRaftResponses.failed(status.toString()));
     }
 
     /** Responds to a write once it has committed or failed. */
     private final class Write implements Closure {
-        private final KeyValue asked;
+        private final MapRequest asked;
         private final RpcContext context;
 
-        Write(KeyValue asked, RpcContext context) {
+        Write(MapRequest asked, RpcContext context) {
             this.asked = asked;
             this.context = context;
         }
@@ -118,7 +118,7 @@ final class JRaftNode {
         @Override
         public void run(Status status) {
             if (status.isOk()) {
-                context.sendResponse(Answers.done(asked.applyTo(map)));
+                context.sendResponse(JRaftResponses.done(asked.applyTo(map)));
             } else {
                 refuse(context, status);
             }
@@ -127,10 +127,10 @@ final class JRaftNode {
 
     /** Responds to a read once its read index is confirmed. */
     private final class Read extends ReadIndexClosure {
-        private final KeyValue asked;
+        private final MapRequest asked;
         private final RpcContext context;
 
-        Read(KeyValue asked, RpcContext context) {
+        Read(MapRequest asked, RpcContext context) {
             this.asked = asked;
             this.context = context;
         }
@@ -138,7 +138,7 @@ final class JRaftNode {
         @Override
         public void run(Status status, long index, byte[] requestContext) {
             if (status.isOk()) {
-                context.sendResponse(Answers.done(asked.applyTo(map)));
+                context.sendResponse(JRaftResponses.done(asked.applyTo(map)));
             } else {
                 refuse(context, status);
             }
@@ -153,7 +153,7 @@ final class JRaftNode {
                 if (done != null) {
                     done.run(Status.OK());
                 } else {
-                    KeyValue.decode(entries.getData()).applyTo(map);
+                    MapRequest.decode(entries.getData()).applyTo(map);
                 }
                 entries.next();
             }

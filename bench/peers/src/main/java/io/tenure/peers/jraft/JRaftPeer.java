@@ -1,8 +1,8 @@
 package io.tenure.peers.jraft;
 
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
-import io.tenure.bench.measure.compare.Contender;
-import io.tenure.peers.Layout;
+import io.tenure.bench.measure.compare.ComparedClient;
+import io.tenure.peers.ClusterLayout;
 import io.tenure.peers.PeerSystem;
 import io.tenure.peers.Versions;
 import java.util.List;
@@ -56,14 +56,14 @@ public final class JRaftPeer implements PeerSystem {
     }
 
     @Override
-    public void runNode(Layout layout, int id) throws Exception {
+    public void runNode(ClusterLayout layout, int id) throws Exception {
         var unused =
                 new JRaftNode(layout, id, byLease ? ReadOnlyOption.ReadOnlyLeaseBased : ReadOnlyOption.ReadOnlySafe);
         new CountDownLatch(1).await();
     }
 
     @Override
-    public Contender connect(Layout layout) {
-        return new JRaftContender(layout);
+    public ComparedClient connect(ClusterLayout layout) {
+        return new JRaftClient(layout);
     }
 }

@@ -1,7 +1,7 @@
 package io.tenure.peers.ratis;
 
-import io.tenure.peers.KeyValue;
-import io.tenure.peers.Layout;
+import io.tenure.peers.ClusterLayout;
+import io.tenure.peers.MapRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -28,11 +28,11 @@ final class RatisNode {
     private RatisNode() {}
 
     /** Runs the node until the process is killed. */
-    static void run(Layout layout, int id, boolean isEager) throws IOException, InterruptedException {
+    static void run(ClusterLayout layout, int id, boolean isEager) throws IOException, InterruptedException {
         RaftProperties properties = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(
-                properties, List.of(layout.nodeFolder(id).toFile()));
-        GrpcConfigKeys.Server.setHost(properties, Layout.HOST);
+                properties, List.of(layout.nodeDirectory(id).toFile()));
+        GrpcConfigKeys.Server.setHost(properties, ClusterLayout.HOST);
         GrpcConfigKeys.Server.setPort(properties, layout.port(id, 0));
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, true);
@@ -59,7 +59,7 @@ final class RatisNode {
         @Override
         public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
             LogEntryProto entry = transaction.getLogEntry();
-            KeyValue.decode(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer())
+            MapRequest.decode(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer())
                     .applyTo(map);
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             return CompletableFuture.completedFuture(DONE);
@@ -67,7 +67,7 @@ final class RatisNode {
 
         @Override
         public CompletableFuture<Message> query(Message request) {
-            KeyValue asked = KeyValue.decode(request.getContent().asReadOnlyByteBuffer());
+            MapRequest asked = MapRequest.decode(request.getContent().asReadOnlyByteBuffer());
             return CompletableFuture.completedFuture(Message.valueOf(ByteString.copyFrom(asked.applyTo(map))));
         }
     }

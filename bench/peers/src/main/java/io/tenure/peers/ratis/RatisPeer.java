@@ -1,7 +1,7 @@
 package io.tenure.peers.ratis;
 
-import io.tenure.bench.measure.compare.Contender;
-import io.tenure.peers.Layout;
+import io.tenure.bench.measure.compare.ComparedClient;
+import io.tenure.peers.ClusterLayout;
 import io.tenure.peers.PeerSystem;
 import io.tenure.peers.Versions;
 import java.nio.charset.StandardCharsets;
@@ -59,9 +59,9 @@ public final class RatisPeer implements PeerSystem {
     }
 
     /** The members, the same for nodes and clients. */
-    static RaftGroup group(Layout layout) {
+    static RaftGroup group(ClusterLayout layout) {
         List<RaftPeer> members = new ArrayList<>();
-        for (int id = 0; id < Layout.NODES; id++) {
+        for (int id = 0; id < ClusterLayout.NODES; id++) {
             members.add(RaftPeer.newBuilder()
                     .setId(name(id))
                     .setAddress(layout.address(id, 0))
@@ -76,12 +76,12 @@ public final class RatisPeer implements PeerSystem {
     }
 
     @Override
-    public void runNode(Layout layout, int id) throws Exception {
+    public void runNode(ClusterLayout layout, int id) throws Exception {
         RatisNode.run(layout, id, isEager);
     }
 
     @Override
-    public Contender connect(Layout layout) {
-        return new RatisContender(group(layout));
+    public ComparedClient connect(ClusterLayout layout) {
+        return new RatisClient(group(layout));
     }
 }

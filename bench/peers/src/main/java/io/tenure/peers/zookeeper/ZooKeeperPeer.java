@@ -1,7 +1,7 @@
 package io.tenure.peers.zookeeper;
 
-import io.tenure.bench.measure.compare.Contender;
-import io.tenure.peers.Layout;
+import io.tenure.bench.measure.compare.ComparedClient;
+import io.tenure.peers.ClusterLayout;
 import io.tenure.peers.PeerSystem;
 import io.tenure.peers.Versions;
 import java.io.IOException;
@@ -28,8 +28,9 @@ public final class ZooKeeperPeer implements PeerSystem {
                 "forceSync=yes, its default",
                 "tickTime=2000, initLimit=10, syncLimit=5, as in its sample settings",
                 "globalOutstandingLimit=10000, so that 1,024 requests are not throttled",
-                "its asynchronous client, " + ZooKeeperContender.SESSIONS + " sessions spread over the nodes",
-                "a key is a node of the tree; SET is setData, the first time create; GET is sync and getData, pipelined");
+                "its asynchronous client, " + ZooKeeperClient.SESSIONS + " sessions spread over the nodes",
+                "a key is a node of the tree; SET is setData, the first time create; GET is sync and"
+                        + " getData, pipelined");
     }
 
     @Override
@@ -45,30 +46,30 @@ public final class ZooKeeperPeer implements PeerSystem {
     }
 
     @Override
-    public void runNode(Layout layout, int id) throws IOException {
-        Path folder = Files.createDirectories(layout.nodeFolder(id));
-        Files.writeString(folder.resolve("myid"), Integer.toString(id + 1));
+    public void runNode(ClusterLayout layout, int id) throws IOException {
+        Path directory = Files.createDirectories(layout.nodeDirectory(id));
+        Files.writeString(directory.resolve("myid"), Integer.toString(id + 1));
         List<String> lines = new ArrayList<>(List.of(
                 "tickTime=2000",
                 "initLimit=10",
                 "syncLimit=5",
-                "dataDir=" + folder,
+                "dataDir=" + directory,
                 "clientPort=" + layout.port(id, 0),
-                "clientPortAddress=" + Layout.HOST,
+                "clientPortAddress=" + ClusterLayout.HOST,
                 "maxClientCnxns=0",
                 "admin.enableServer=false",
                 "4lw.commands.whitelist=srvr"));
-        for (int member = 0; member < Layout.NODES; member++) {
-            lines.add("server." + (member + 1) + "=" + Layout.HOST + ":" + layout.port(member, 1) + ":"
+        for (int member = 0; member < ClusterLayout.NODES; member++) {
+            lines.add("server." + (member + 1) + "=" + ClusterLayout.HOST + ":" + layout.port(member, 1) + ":"
                     + layout.port(member, 2));
         }
-        Path settings = folder.resolve("zoo.cfg");
+        Path settings = directory.resolve("zoo.cfg");
         Files.write(settings, lines);
         QuorumPeerMain.main(new String[] {settings.toString()});
     }
 
     @Override
-    public Contender connect(Layout layout) throws IOException {
-        return new ZooKeeperContender(layout, ZooKeeperContender.SESSIONS);
+    public ComparedClient connect(ClusterLayout layout) throws IOException {
+        return new ZooKeeperClient(layout, ZooKeeperClient.SESSIONS);
     }
 }

@@ -39,8 +39,8 @@ final class Geography {
     }
 
     private void link(int id, String region, String otherPlace, String otherRegion) {
-        net.setUsual(ChaosEnvironment.place(id), otherPlace, matrix.way(region, otherRegion));
-        net.setUsual(otherPlace, ChaosEnvironment.place(id), matrix.way(otherRegion, region));
+        net.setUsual(ChaosEnvironment.place(id), otherPlace, matrix.route(region, otherRegion));
+        net.setUsual(otherPlace, ChaosEnvironment.place(id), matrix.route(otherRegion, region));
     }
 
     /** The address at which the clients of a region reach a node. */

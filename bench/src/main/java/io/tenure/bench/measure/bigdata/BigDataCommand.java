@@ -1,7 +1,7 @@
 package io.tenure.bench.measure.bigdata;
 
 import io.tenure.bench.load.KeyDistribution;
-import io.tenure.bench.load.Keys;
+import io.tenure.bench.load.KeyGenerator;
 import io.tenure.bench.load.Latencies;
 import io.tenure.bench.load.Load;
 import io.tenure.bench.load.LoadPlan;
@@ -10,7 +10,7 @@ import io.tenure.bench.load.LoadRun;
 import io.tenure.bench.load.Preload;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.load.TenureTarget;
-import io.tenure.bench.load.Values;
+import io.tenure.bench.load.ValueGenerator;
 import io.tenure.bench.load.VaryingSizes;
 import io.tenure.bench.load.Workload;
 import io.tenure.bench.process.Await;
@@ -48,13 +48,16 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Measures a cluster with millions of keys.",
-            "Fills a new cluster, then overwrites keys at a fixed rate with values of 50 to 150%% of the size. Reports elections, GC pauses, the slowest writes, the effect of snapshots, the memory per key, and the recovery time of a restarted and of a wiped node. Finally replaces every second key.",
-            "Exit code 1 if there was an election, if a write failed, or if snapshots raise the 99th percentile by more than"
-                    + " 50 ms."
+            "Fills a new cluster, then overwrites keys at a fixed rate with values of 50 to 150%% of the"
+                    + " size. Reports elections, GC pauses, the slowest writes, the effect of snapshots, the memory"
+                    + " per key, and the recovery time of a restarted and of a wiped node. Finally replaces every"
+                    + " second key.",
+            "Exit code 1 if there was an election, if a write failed, or if snapshots raise the 99th"
+                    + " percentile by more than" + " 50 ms."
         })
 public final class BigDataCommand implements Callable<Integer> {
     /** With millions of keys, a single step can exceed the usual timeout. */
-    private static final Duration PATIENCE = Duration.ofMinutes(30);
+    private static final Duration TIMEOUT = Duration.ofMinutes(30);
     /** A node that is compacting its memory frees slabs at much shorter intervals than this. */
     private static final Duration CLEANING_STEP = Duration.ofMillis(500);
 
@@ -74,7 +77,7 @@ public final class BigDataCommand implements Callable<Integer> {
      * A node's memory overhead per key. Data may fill only part of the heap, because a snapshot retains overwritten
      * values.
      */
-    private static final int BESIDE_BYTES = 62;
+    private static final int KEY_OVERHEAD_BYTES = 62;
 
     private static final double SLACK = 1.2;
     private static final double DATA_SHARE = 0.5;
@@ -136,23 +139,23 @@ public final class BigDataCommand implements Callable<Integer> {
         }
         ClusterPlan clusterPlan = GcPauses.withGcLog(cluster.plan("bigdata", SETTINGS, jvmOptions()));
         ProcessOptions.warnIfInMemory(clusterPlan);
-        boolean isGood;
+        boolean passed;
         List<TenureTarget> targets = new ArrayList<>();
         try (ProcessCluster processes = new ProcessCluster(clusterPlan)) {
             GcPauses pauses = new GcPauses(clusterPlan.folder());
             processes.startAll();
-            processes.awaitLeader(PATIENCE);
+            processes.awaitLeader(TIMEOUT);
             for (int i = 0; i < CLIENTS; i++) {
                 targets.add(TenureTarget.connect(processes.addresses()));
                 // Connect and open the session before any write is timed.
                 targets.get(i).set(KEY_PREFIX, "").join();
             }
-            isGood = fill(processes, targets, pauses, clusterPlan.folder());
+            passed = fill(processes, targets, pauses, clusterPlan.folder());
             if (speedSeconds > 0) {
-                isGood &= measureSpeed(Workload.SET, OUTSTANDING_OF_SET, targets);
-                isGood &= measureSpeed(Workload.GET, OUTSTANDING_OF_GET, targets);
+                passed &= measureSpeed(Workload.SET, OUTSTANDING_OF_SET, targets);
+                passed &= measureSpeed(Workload.GET, OUTSTANDING_OF_GET, targets);
             }
-            isGood &= overwrite(processes, targets, pauses, clusterPlan.folder());
+            passed &= overwrite(processes, targets, pauses, clusterPlan.folder());
             measureMemory(processes);
             measureRestart(processes, targets);
             measureWiped(processes, targets);
@@ -163,17 +166,17 @@ public final class BigDataCommand implements Callable<Integer> {
                         id,
                         Footprint.residentBytes(processes.pid(id)) / MIB);
             }
-            isGood &= replaceHalf(processes, targets, clusterPlan.folder());
+            passed &= replaceHalf(processes, targets, clusterPlan.folder());
         } finally {
             targets.forEach(Target::close);
         }
         cluster.deleteIfTemporary(clusterPlan.folder());
-        return isGood ? 0 : 1;
+        return passed ? 0 : 1;
     }
 
     /** Returns the options for a node on a dedicated machine, with a heap that fits the data. */
     private List<String> jvmOptions() {
-        double dataMib = SLACK * keys * (KEY_BYTES + valueBytes + BESIDE_BYTES) / MIB;
+        double dataMib = SLACK * keys * (KEY_BYTES + valueBytes + KEY_OVERHEAD_BYTES) / MIB;
         long heapMib = Math.max(HEAP_MIB_MIN, Math.round(dataMib / DATA_SHARE) + WINDOW_MIB);
         List<String> options = new ArrayList<>(JvmOptions.deployed(1));
         options.addAll(List.of("-Xms" + heapMib + "m", "-Xmx" + heapMib + "m"));
@@ -197,12 +200,12 @@ public final class BigDataCommand implements Callable<Integer> {
                 false);
     }
 
-    private boolean fill(ProcessCluster processes, List<TenureTarget> targets, GcPauses pauses, Path folder)
+    private boolean fill(ProcessCluster processes, List<TenureTarget> targets, GcPauses pauses, Path directory)
             throws IOException, InterruptedException {
-        long termBefore = processes.awaitLeader(PATIENCE).term();
+        long termBefore = processes.awaitLeader(TIMEOUT).term();
         long begin = System.nanoTime();
         List<String> slowest;
-        try (SlowWrites slow = slowWrites(processes, folder)) {
+        try (SlowWrites slow = slowWrites(processes, directory)) {
             Preload.run(plan(OUTSTANDING_OF_FILLING, 0), targets, invoke -> slow.ended(invoke, System.nanoTime()));
             slowest = slow.report();
         }
@@ -210,7 +213,7 @@ public final class BigDataCommand implements Callable<Integer> {
         if (rate == 0) {
             rate = keys / took / 2;
         }
-        long elections = processes.awaitLeader(PATIENCE).term() - termBefore;
+        long elections = processes.awaitLeader(TIMEOUT).term() - termBefore;
         System.out.printf(
                 Locale.ROOT,
                 "%d keys written in %.1f s, %.0f/s; %d elections, longest GC pause %.0f ms%n",
@@ -233,16 +236,17 @@ public final class BigDataCommand implements Callable<Integer> {
     }
 
     /** Overwrites keys at a fixed rate while the nodes take snapshots. */
-    private boolean overwrite(ProcessCluster processes, List<TenureTarget> targets, GcPauses pauses, Path folder)
+    private boolean overwrite(ProcessCluster processes, List<TenureTarget> targets, GcPauses pauses, Path directory)
             throws IOException, InterruptedException {
-        List<Path> folders = processes.ids().stream().map(processes::dataFolder).toList();
-        long termBefore = processes.awaitLeader(PATIENCE).term();
+        List<Path> directories =
+                processes.ids().stream().map(processes::dataFolder).toList();
+        long termBefore = processes.awaitLeader(TIMEOUT).term();
         int spread = valueBytes / 2;
         List<VaryingSizes> varying = targets.stream()
                 .map(target -> new VaryingSizes(target, valueBytes - spread))
                 .toList();
-        try (SnapshotWatch watch = new SnapshotWatch(folders);
-                SlowWrites slow = slowWrites(processes, folder)) {
+        try (SnapshotWatch watch = new SnapshotWatch(directories);
+                SlowWrites slow = slowWrites(processes, directory)) {
             Load load = new Load(
                     plan(Workload.SET, OUTSTANDING, rate, valueBytes + spread), varying, new Latencies(), operation -> {
                         long returned = Math.min(operation.returned(), System.nanoTime());
@@ -253,8 +257,8 @@ public final class BigDataCommand implements Callable<Integer> {
             load.start();
             Await.pause(Duration.ofSeconds(seconds));
             double took = secondsSince(begin);
-            load.stop(PATIENCE);
-            long elections = processes.awaitLeader(PATIENCE).term() - termBefore;
+            load.stop(TIMEOUT);
+            long elections = processes.awaitLeader(TIMEOUT).term() - termBefore;
             System.out.printf(
                     Locale.ROOT,
                     "%.0f writes/s for %.0f s, %d snapshots of %d MiB; %d elections, longest GC pause so far"
@@ -262,7 +266,7 @@ public final class BigDataCommand implements Callable<Integer> {
                     load.done() / took,
                     took,
                     watch.snapshots(),
-                    Footprint.snapshotBytes(folders.get(0)) / MIB,
+                    Footprint.snapshotBytes(directories.get(0)) / MIB,
                     elections,
                     pauses.longestMillis(),
                     load.errors(),
@@ -270,24 +274,24 @@ public final class BigDataCommand implements Callable<Integer> {
             print("without a snapshot", watch.otherwise());
             print("during a snapshot", watch.during());
             slow.report().forEach(System.out::println);
-            return elections == 0 && load.errors() + load.unknown() == 0 && isLittle(watch);
+            return elections == 0 && load.errors() + load.unknown() == 0 && isSnapshotCostAcceptable(watch);
         }
     }
 
-    private static boolean isLittle(SnapshotWatch watch) {
+    private static boolean isSnapshotCostAcceptable(SnapshotWatch watch) {
         if (Math.min(watch.during().getTotalCount(), watch.otherwise().getTotalCount()) < COMPARED_MIN) {
             System.out.println("too few writes to measure the effect of snapshots");
             return true;
         }
         double raise = p99Millis(watch.during()) - p99Millis(watch.otherwise());
-        boolean isLittle = raise <= RAISE_MILLIS_MAX;
+        boolean isSnapshotCostAcceptable = raise <= RAISE_MILLIS_MAX;
         System.out.printf(
                 Locale.ROOT,
                 "a snapshot raises p99 by %.1f ms; at most %.0f: %s%n",
                 raise,
                 RAISE_MILLIS_MAX,
-                isLittle ? "good" : "TOO MUCH");
-        return isLittle;
+                isSnapshotCostAcceptable ? "good" : "TOO MUCH");
+        return isSnapshotCostAcceptable;
     }
 
     private static void print(String what, Histogram latencies) {
@@ -308,16 +312,16 @@ public final class BigDataCommand implements Callable<Integer> {
 
     /** Returns the node's heldBytes metric, once its snapshot has finished and the retained memory is freed. */
     private static long heldBytes(ProcessCluster processes, int node) throws InterruptedException {
-        processes.awaitCaughtUp(node, PATIENCE);
+        processes.awaitCaughtUp(node, TIMEOUT);
         Path written = processes.dataFolder(node).resolve("snapshot.tmp");
         long held = 0;
         long before;
         do {
             before = held;
-            Await.await(PATIENCE, () -> Files.exists(written) ? null : Boolean.TRUE, () -> "the end of " + written);
+            Await.await(TIMEOUT, () -> Files.exists(written) ? null : Boolean.TRUE, () -> "the end of " + written);
             Await.pause(CLEANING_STEP);
             held = NamedNumbers.of(
-                            Await.await(PATIENCE, () -> processes.report(node).orElse(null), processes::describe))
+                            Await.await(TIMEOUT, () -> processes.report(node).orElse(null), processes::describe))
                     .getOrDefault("heldBytes", 0L);
         } while (held != before);
         return held;
@@ -331,7 +335,8 @@ public final class BigDataCommand implements Callable<Integer> {
                 .orElseThrow(() -> new IOException("the JVM of node " + follower + " can't be asked for its heap"))) {
             System.out.printf(
                     Locale.ROOT,
-                    "memory for %d bytes of key and value: %.1f bytes of the heap in all, %.1f as the node counts its table%n",
+                    "memory for %d bytes of key and value: %.1f bytes of the heap in all, %.1f as the node"
+                            + " counts its table%n",
                     KEY_BYTES + valueBytes,
                     (double) heap.liveBytes() / keys,
                     (double) held / keys);
@@ -339,7 +344,7 @@ public final class BigDataCommand implements Callable<Integer> {
     }
 
     private static int follower(ProcessCluster processes) throws InterruptedException {
-        return (processes.awaitLeader(PATIENCE).id() + 1) % processes.ids().size();
+        return (processes.awaitLeader(TIMEOUT).id() + 1) % processes.ids().size();
     }
 
     /** Writes until a node's log reaches the size given by {@code --log}. */
@@ -348,40 +353,40 @@ public final class BigDataCommand implements Callable<Integer> {
         processes.changeSettings(SETTINGS_WITHOUT_COMPACTION);
         processes.terminate(node);
         processes.start(node);
-        processes.awaitCaughtUp(node, PATIENCE);
+        processes.awaitCaughtUp(node, TIMEOUT);
         Load load = new Load(plan(OUTSTANDING_OF_FILLING, 0), targets, new Latencies(), operation -> {});
         load.start();
         while (Footprint.logTextBytes(processes.dataFolder(node)) < logMib * MIB) {
             Await.pause(Duration.ofMillis(100));
         }
-        load.stop(PATIENCE);
+        load.stop(TIMEOUT);
     }
 
     private void measureRestart(ProcessCluster processes, List<TenureTarget> targets)
             throws IOException, InterruptedException {
         int follower = follower(processes);
-        Path folder = processes.dataFolder(follower);
-        if (Footprint.logTextBytes(folder) < logMib * MIB) {
+        Path directory = processes.dataFolder(follower);
+        if (Footprint.logTextBytes(directory) < logMib * MIB) {
             growLog(processes, targets, follower);
         }
-        processes.awaitEqual(PATIENCE);
+        processes.awaitEqual(TIMEOUT);
         processes.terminate(follower);
         long begin = System.nanoTime();
         processes.start(follower);
         Await.await(
-                PATIENCE,
+                TIMEOUT,
                 () -> processes.report(follower).isPresent() ? Boolean.TRUE : null,
                 () -> "an answer of node " + follower + ". " + processes.describe());
-        double answers = secondsSince(begin);
-        processes.awaitCaughtUp(follower, PATIENCE);
+        double respondsAfter = secondsSince(begin);
+        processes.awaitCaughtUp(follower, TIMEOUT);
         double back = secondsSince(begin);
         System.out.printf(
                 Locale.ROOT,
-                "restart with a snapshot of %d MiB and %d MiB of log: answers after %.1f s, has caught up after %.1f s, and %.1f s"
-                        + " of CPU time%n",
-                Footprint.snapshotBytes(folder) / MIB,
-                Footprint.logTextBytes(folder) / MIB,
-                answers,
+                "restart with a snapshot of %d MiB and %d MiB of log: answers after %.1f s, has caught up"
+                        + " after %.1f s, and %.1f s" + " of CPU time%n",
+                Footprint.snapshotBytes(directory) / MIB,
+                Footprint.logTextBytes(directory) / MIB,
+                respondsAfter,
                 back,
                 processes.cpuTime(follower).toMillis() / 1e3);
     }
@@ -399,31 +404,31 @@ public final class BigDataCommand implements Callable<Integer> {
         }
         long begin = System.nanoTime();
         processes.start(follower);
-        processes.awaitCaughtUp(follower, PATIENCE);
+        processes.awaitCaughtUp(follower, TIMEOUT);
         System.out.printf(
                 Locale.ROOT,
                 "a wiped node has caught up after %.1f s, under %.0f writes/s%n",
                 secondsSince(begin),
                 wipedRate);
-        load.stop(PATIENCE);
+        load.stop(TIMEOUT);
     }
 
     /**
      * Replaces every second key. No memory slab becomes empty that way, so the node must compact them to reclaim
      * memory.
      */
-    private boolean replaceHalf(ProcessCluster processes, List<TenureTarget> targets, Path folder)
+    private boolean replaceHalf(ProcessCluster processes, List<TenureTarget> targets, Path directory)
             throws IOException, InterruptedException {
-        ProcessCluster.Leader leader = processes.awaitLeader(PATIENCE);
+        ProcessCluster.Leader leader = processes.awaitLeader(TIMEOUT);
         LoadPlan plan = plan(OUTSTANDING_OF_FILLING, 0);
-        Keys names = new Keys(plan);
-        Values values = new Values("others", plan);
+        KeyGenerator names = new KeyGenerator(plan);
+        ValueGenerator values = new ValueGenerator("others", plan);
         AtomicLong missing = new AtomicLong();
         long before = heldBytes(processes, leader.id());
         writeHalf(
                 "keys deleted",
                 processes,
-                folder,
+                directory,
                 i -> targets.get(i % CLIENTS)
                         .delete(names.name(2 * i))
                         .thenAccept(wasThere -> missing.addAndGet(wasThere ? 0 : 1)));
@@ -431,10 +436,10 @@ public final class BigDataCommand implements Callable<Integer> {
         writeHalf(
                 "other keys set",
                 processes,
-                folder,
+                directory,
                 i -> targets.get(i % CLIENTS).set(names.name(keys + i), values.next()));
         long after = heldBytes(processes, leader.id());
-        long elections = processes.awaitLeader(PATIENCE).term() - leader.term();
+        long elections = processes.awaitLeader(TIMEOUT).term() - leader.term();
         System.out.printf(
                 Locale.ROOT,
                 "heldBytes of the leader: %d before, %d after the deletions, %d at the end; %d elections, %d keys were"
@@ -447,11 +452,12 @@ public final class BigDataCommand implements Callable<Integer> {
         return elections == 0 && missing.get() == 0;
     }
 
-    private void writeHalf(String what, ProcessCluster processes, Path folder, IntFunction<CompletableFuture<?>> write)
+    private void writeHalf(
+            String what, ProcessCluster processes, Path directory, IntFunction<CompletableFuture<?>> write)
             throws IOException, InterruptedException {
         int half = keys / 2;
         long begin = System.nanoTime();
-        try (SlowWrites slow = slowWrites(processes, folder)) {
+        try (SlowWrites slow = slowWrites(processes, directory)) {
             Preload.each(half, write, invoke -> slow.ended(invoke, System.nanoTime()));
             double took = secondsSince(begin);
             System.out.printf(Locale.ROOT, "%d %s in %.1f s, %.0f/s%n", half, what, took, half / took);
@@ -459,14 +465,14 @@ public final class BigDataCommand implements Callable<Integer> {
         }
     }
 
-    private static SlowWrites slowWrites(ProcessCluster processes, Path folder)
+    private static SlowWrites slowWrites(ProcessCluster processes, Path directory)
             throws IOException, InterruptedException {
-        int leader = processes.awaitLeader(PATIENCE).id();
+        int leader = processes.awaitLeader(TIMEOUT).id();
         List<Long> pids = processes.ids().stream()
                 .sorted(Comparator.comparing(id -> id != leader))
                 .map(processes::pid)
                 .toList();
-        return new SlowWrites(folder, pids);
+        return new SlowWrites(directory, pids);
     }
 
     private static double secondsSince(long nanos) {

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.bigdata;
 
-import io.tenure.bench.measure.floor.Forces;
+import io.tenure.bench.measure.baseline.FsyncBaseline;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ThreadState;
 import java.io.IOException;
@@ -32,8 +32,8 @@ final class SlowWrites implements AutoCloseable {
     private static final Duration SLOW_WRITE = Duration.ofMillis(250);
     private static final Duration STEP = Duration.ofMillis(20);
 
-    private static final Duration LOOK = Duration.ofMillis(10);
-    private static final Duration LATE_LOOK = Duration.ofMillis(50);
+    private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(10);
+    private static final Duration LATE_SAMPLE = Duration.ofMillis(50);
 
     private record Span(long fromNanos, long toNanos) {
         long nanos() {
@@ -48,24 +48,24 @@ final class SlowWrites implements AutoCloseable {
     private final long beginNanos = System.nanoTime();
     private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
     private final Map<Long, Span> slowestBySecond = new ConcurrentSkipListMap<>();
-    private final Queue<Span> slowForces = new ConcurrentLinkedQueue<>();
+    private final Queue<Span> slowFsyncs = new ConcurrentLinkedQueue<>();
     private final Queue<Span> leaderWaits = new ConcurrentLinkedQueue<>();
     private final Queue<Span> journalWaits = new ConcurrentLinkedQueue<>();
-    private final Queue<Span> lateLooks = new ConcurrentLinkedQueue<>();
+    private final Queue<Span> lateSamples = new ConcurrentLinkedQueue<>();
     private final List<FutureTask<Void>> probes;
     private final boolean seesJournal;
     private volatile boolean stopping;
 
     /** Starts the probes. {@code pids} lists the nodes' processes, with the leader first. */
-    SlowWrites(Path folder, List<Long> pids) throws IOException {
+    SlowWrites(Path directory, List<Long> pids) throws IOException {
         List<ThreadState> journals = new ArrayList<>();
         for (long pid : pids) {
             ThreadState.of(pid, "tenure-journal").ifPresent(journals::add);
         }
         seesJournal = journals.size() == pids.size();
         probes = List.of(
-                start("disk-probe", () -> force(folder.resolve("probe"))),
-                start("journal-probe", () -> seesJournal ? look(journals) : null));
+                start("disk-probe", () -> probeDisk(directory.resolve("probe"))),
+                start("journal-probe", () -> seesJournal ? sampleJournals(journals) : null));
     }
 
     private static FutureTask<Void> start(String name, Callable<Void> work) {
@@ -76,25 +76,25 @@ final class SlowWrites implements AutoCloseable {
         return task;
     }
 
-    private Void look(List<ThreadState> journals) throws IOException, InterruptedException {
+    private Void sampleJournals(List<ThreadState> journals) throws IOException, InterruptedException {
         while (!stopping) {
             long from = System.nanoTime();
-            Await.pause(LOOK);
+            Await.pause(SAMPLE_INTERVAL);
             boolean leaderWaits = journals.get(0).waitsForDisk();
             boolean followerWaits = false;
             for (ThreadState journal : journals.subList(1, journals.size())) {
                 followerWaits |= journal.waitsForDisk();
             }
-            looked(from, System.nanoTime(), leaderWaits, followerWaits);
+            sampled(from, System.nanoTime(), leaderWaits, followerWaits);
         }
         return null;
     }
 
     /** Records the interval since the previous sample, and which journals were waiting at its end. */
-    void looked(long fromNanos, long toNanos, boolean leaderWaited, boolean followerWaited) {
+    void sampled(long fromNanos, long toNanos, boolean leaderWaited, boolean followerWaited) {
         Span span = new Span(fromNanos, toNanos);
-        if (span.nanos() > LATE_LOOK.toNanos()) {
-            lateLooks.add(span);
+        if (span.nanos() > LATE_SAMPLE.toNanos()) {
+            lateSamples.add(span);
             return;
         }
         if (leaderWaited) {
@@ -105,23 +105,23 @@ final class SlowWrites implements AutoCloseable {
         }
     }
 
-    private Void force(Path path) throws IOException, InterruptedException {
+    private Void probeDisk(Path path) throws IOException, InterruptedException {
         try (FileChannel file = FileChannel.open(
                 path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
             while (!stopping) {
                 long from = System.nanoTime();
-                file.write(ByteBuffer.allocate(Forces.RECORD_BYTES));
+                file.write(ByteBuffer.allocate(FsyncBaseline.RECORD_BYTES));
                 file.force(false);
-                forced(from, System.nanoTime());
+                synced(from, System.nanoTime());
                 Await.pause(STEP);
             }
         }
         return null;
     }
 
-    void forced(long fromNanos, long toNanos) {
+    void synced(long fromNanos, long toNanos) {
         if (toNanos - fromNanos > STEP.toNanos()) {
-            slowForces.add(new Span(fromNanos, toNanos));
+            slowFsyncs.add(new Span(fromNanos, toNanos));
         }
     }
 
@@ -150,7 +150,7 @@ final class SlowWrites implements AutoCloseable {
                 "  after %d s, a write of %.0f ms; disk waits during it: fsync probe %.0f ms%s",
                 second,
                 write.nanos() / 1e6,
-                sharedMillis(write, slowForces),
+                sharedMillis(write, slowFsyncs),
                 seesJournal ? journalsDuring(write) : "")));
         return lines;
     }
@@ -161,7 +161,7 @@ final class SlowWrites implements AutoCloseable {
                 ", any journal %.0f ms, leader's journal %.0f ms; machine stalled %.0f ms",
                 sharedMillis(write, journalWaits),
                 sharedMillis(write, leaderWaits),
-                sharedMillis(write, lateLooks));
+                sharedMillis(write, lateSamples));
     }
 
     private static double sharedMillis(Span write, Queue<Span> waits) {

@@ -18,7 +18,7 @@ final class SnapshotWatch implements AutoCloseable {
     private static final long LATENCY_NANOS_MAX = 60_000_000_000L;
     private static final int DIGITS = 3;
 
-    private final List<Path> folders;
+    private final List<Path> directories;
     private final Thread thread = new Thread(this::watch, "snapshot-watch");
     private final Histogram during = new ConcurrentHistogram(LATENCY_NANOS_MAX, DIGITS);
     private final Histogram otherwise = new ConcurrentHistogram(LATENCY_NANOS_MAX, DIGITS);
@@ -27,8 +27,8 @@ final class SnapshotWatch implements AutoCloseable {
     private volatile long lastSeenNanos;
     private final AtomicInteger snapshots = new AtomicInteger();
 
-    SnapshotWatch(List<Path> folders) {
-        this.folders = folders;
+    SnapshotWatch(List<Path> directories) {
+        this.directories = directories;
         thread.setDaemon(true);
         thread.start();
     }
@@ -36,7 +36,8 @@ final class SnapshotWatch implements AutoCloseable {
     private void watch() {
         try {
             while (!stopping) {
-                boolean found = folders.stream().anyMatch(folder -> Files.exists(folder.resolve("snapshot.tmp")));
+                boolean found =
+                        directories.stream().anyMatch(directory -> Files.exists(directory.resolve("snapshot.tmp")));
                 if (found) {
                     lastSeenNanos = System.nanoTime();
                     seen = true;

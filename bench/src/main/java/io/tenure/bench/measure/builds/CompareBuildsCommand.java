@@ -29,7 +29,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Compares the speed of this build with another build.",
             "It starts three nodes of each with the same JVM options, warms them"
-                    + " up, and measures them alternately with the same load generator. A difference of up to 5%% counts"
+                    + " up, and measures them alternately with the same load generator. A difference of up to"
+                    + " 5%% counts"
                     + " as equal.",
             "The exit code is 1 if this build is worse in any figure, and 2 if the comparison could not run."
         },
@@ -126,13 +127,13 @@ public final class CompareBuildsCommand implements Callable<Integer> {
             throw processes.usageError("the cost is measured with each build's own SDK, but "
                     + CostMeter.sdkJarOf(nodeJar) + " is missing; build it with: mvn package -DskipTests");
         }
-        Path folder = plan.folder().resolve(name);
-        if (Files.exists(folder)) {
-            throw processes.usageError(folder + " exists already; name another directory with --data");
+        Path directory = plan.folder().resolve(name);
+        if (Files.exists(directory)) {
+            throw processes.usageError(directory + " exists already; name another directory with --data");
         }
         List<String> settings = new ArrayList<>(plan.settings());
         settings.addAll(ownSettings);
-        return new MeasuredCluster(new ClusterPlan(NODES, nodeJar, folder, settings, plan.jvmOptions()));
+        return new MeasuredCluster(new ClusterPlan(NODES, nodeJar, directory, settings, plan.jvmOptions()));
     }
 
     private List<FigureResult> compare(MeasuredCluster baseline, MeasuredCluster current)

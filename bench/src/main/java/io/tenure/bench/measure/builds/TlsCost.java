@@ -45,7 +45,7 @@ public final class TlsCost {
                 for (int number = 0; number < rounds; number++) {
                     measured.add(CompareBuildsCommand.round(number, figure, ROUND_SECONDS, plain, secured));
                 }
-                missed.addAll(judge(figure, measured, progress));
+                missed.addAll(evaluate(figure, measured, progress));
             }
             return missed;
         }
@@ -58,7 +58,7 @@ public final class TlsCost {
     }
 
     /** Reports the medians of a figure, and returns its goal if that was missed. The baseline of a round is plaintext. */
-    static List<String> judge(Figure figure, List<Round> rounds, Consumer<String> progress) {
+    static List<String> evaluate(Figure figure, List<Round> rounds, Consumer<String> progress) {
         double plain = Median.of(rounds.stream().mapToDouble(Round::baseline).toArray())
                 .orElseThrow();
         double secured =

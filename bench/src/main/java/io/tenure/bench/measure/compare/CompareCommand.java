@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Compares Tenure with etcd and other replicated stores.",
-            "Each system runs three nodes with the same loads and durability, in interleaved rounds. Writes compare.md, compare.json and compare.png after each round.",
+            "Each system runs three nodes with the same loads and durability, in interleaved rounds. Writes"
+                    + " compare.md, compare.json and compare.png after each round.",
             "A system that cannot run is skipped, and the report says why.",
             "Redis has a comparison of its own: bench/compare.sh --redis --help."
         })
@@ -46,9 +47,8 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--steady-seconds",
             paramLabel = "S",
-            description =
-                    "window of O2000, O12000 and O50000 (three times --seconds). In a short window, one snapshot or full"
-                            + " collection more or less decides p99")
+            description = "window of O2000, O12000 and O50000 (three times --seconds). In a short window, one"
+                    + " snapshot or full" + " collection more or less decides p99")
     private Double steadySeconds;
 
     @Option(
@@ -67,9 +67,9 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--systems",
             paramLabel = "A,B,...",
             split = ",",
-            description =
-                    "tenure, tenure-plain, tenure-tls, aeron, jraft, etcd, ratis, ratis-eager, zookeeper (the default); also jraft-quorum, tenure-dedicated,"
-                            + " tenure-before. A system that is listed twice runs twice per round")
+            description = "tenure, tenure-plain, tenure-tls, aeron, jraft, etcd, ratis, ratis-eager, zookeeper"
+                    + " (the default); also jraft-quorum, tenure-dedicated,"
+                    + " tenure-before. A system that is listed twice runs twice per round")
     private List<String> systems = Systems.ALL;
 
     @Option(
@@ -82,11 +82,12 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--workloads",
             paramLabel = "A,B,...",
             split = ",",
-            description = "any of ${COMPLETION-CANDIDATES} (all)")
-    private List<Line> lines = List.of(Line.values());
+            description = "any of ${COMPLETION-CANDIDATES} (all). W: SET, R: GET, C: compare-and-set,"
+                    + " M: many clients, O: a fixed rate, W_ and R_: large values")
+    private List<LoadSpec> workloads = List.of(LoadSpec.values());
 
     @Option(names = "--no-floors", description = "leave out the echo servers, which show what the machine allows")
-    private boolean skipsFloors;
+    private boolean skipsBaselines;
 
     @Option(names = "--kills", paramLabel = "N", description = "leaders to kill per round (${DEFAULT-VALUE})")
     private int kills = 2;
@@ -103,8 +104,8 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--jvm-options",
             paramLabel = "OPTIONS",
-            description =
-                    "options for all JVMs, except the nodes of tenure-plain. Without it, Tenure's nodes have the options of bin/tenure, and all others have ${DEFAULT-VALUE}")
+            description = "options for all JVMs, except the nodes of tenure-plain. Without it, Tenure's nodes"
+                    + " have the options of bin/tenure, and all others have ${DEFAULT-VALUE}")
     private String jvmOptions = JVM_OPTIONS;
 
     @Spec
@@ -120,12 +121,12 @@ public final class CompareCommand implements Callable<Integer> {
             throw new IOException("node.jar or bench.jar is missing; build them with: mvn package -DskipTests");
         }
         Path disk = data != null ? data : bench.getParent();
-        refuseMemory(disk);
-        Path folder = Files.createTempDirectory(disk.toAbsolutePath(), "compare-");
-        RunDirectory cleanup = new RunDirectory(folder);
+        requireDisk(disk);
+        Path directory = Files.createTempDirectory(disk.toAbsolutePath(), "compare-");
+        RunDirectory cleanup = new RunDirectory(directory);
         try (cleanup) {
             List<String> options = List.of(jvmOptions.strip().split("\\s+"));
-            Map<String, String> machine = Machine.describe(folder, root);
+            Map<String, String> machine = Machine.describe(directory, root);
             machine.put(
                     "JVM options of the clients, and of the nodes of other systems",
                     String.join(" ", options) + "; further options are listed with each system's settings");
@@ -138,9 +139,9 @@ public final class CompareCommand implements Callable<Integer> {
                     preload,
                     kills,
                     allSystems(),
-                    lines,
-                    !skipsFloors,
-                    folder);
+                    workloads,
+                    !skipsBaselines,
+                    directory);
             Systems programs = new Systems(
                     node,
                     before == null ? null : before.toAbsolutePath(),
@@ -149,7 +150,7 @@ public final class CompareCommand implements Callable<Integer> {
                     options,
                     tenureOptions());
             Path to = out != null ? out : root.resolve("bench/target/results");
-            Results results = new Comparison(plan, programs, Progress::print)
+            ComparisonResults results = new Comparison(plan, programs, Progress::print)
                     .run((done, soFar) -> write(to, soFar, plan.withRounds(done), machine));
             System.out.println(Files.readString(to.resolve("compare.md")));
             return results.samples().isEmpty() ? 1 : 0;
@@ -188,20 +189,21 @@ public final class CompareCommand implements Callable<Integer> {
         }
     }
 
-    private void refuseMemory(Path disk) throws IOException {
+    private void requireDisk(Path disk) throws IOException {
         String wrong = Directories.diskProblem(disk, "--data");
         if (!wrong.isEmpty()) {
             throw usage(wrong);
         }
     }
 
-    private static void write(Path folder, Results results, ComparisonPlan plan, Map<String, String> machine)
+    private static void write(
+            Path directory, ComparisonResults results, ComparisonPlan plan, Map<String, String> machine)
             throws IOException {
-        Files.createDirectories(folder);
+        Files.createDirectories(directory);
         String page = MarkdownReport.of(results, plan, machine, "compare.png");
-        Files.writeString(folder.resolve("compare.md"), page);
-        Files.writeString(folder.resolve("compare.json"), JsonReport.of(results, plan, machine));
-        ComparisonChart.write(folder.resolve("compare.png"), results);
+        Files.writeString(directory.resolve("compare.md"), page);
+        Files.writeString(directory.resolve("compare.json"), JsonReport.of(results, plan, machine));
+        ComparisonChart.write(directory.resolve("compare.png"), results);
     }
 
     private ParameterException usage(String message) {

@@ -2,7 +2,7 @@ package io.tenure.bench.measure.compare;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tenure.bench.load.Workload;
-import io.tenure.bench.measure.floor.Forces;
+import io.tenure.bench.measure.baseline.FsyncBaseline;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.Directories;
 import java.io.IOException;
@@ -20,24 +20,24 @@ import java.util.function.Consumer;
  * thread-safe.
  */
 final class Comparison {
-    /** The key of the ratio between the throughputs of {@link Line#M64} and {@link Line#W64} in one round. */
+    /** The key of the ratio between the throughputs of {@link LoadSpec#M64} and {@link LoadSpec#W64} in one round. */
     static final String BY_ONE_CLIENT = "by_one_client";
 
     /** An echo server needs only a short JIT warm-up. */
-    static final int FLOOR_SETTLE_SECONDS_MAX = 20;
+    static final int BASELINE_SETTLE_SECONDS_MAX = 20;
 
     private static final int READY_SECONDS = 60;
-    private static final double FORCE_SECONDS = 1;
-    private static final Duration ORDER_PATIENCE = Duration.ofMinutes(3);
-    private static final Duration PRELOAD_PATIENCE = Duration.ofMinutes(10);
+    private static final double FSYNC_SECONDS = 1;
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration PRELOAD_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration BEFORE_KILL = Duration.ofSeconds(2);
     private static final Duration AFTER_KILL = Duration.ofSeconds(6);
-    private static final Duration LEADER_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(30);
 
     private final ComparisonPlan plan;
     private final Systems systems;
     private final Consumer<String> progress;
-    private final Results results = new Results();
+    private final ComparisonResults results = new ComparisonResults();
 
     Comparison(ComparisonPlan plan, Systems systems, Consumer<String> progress) {
         this.plan = plan;
@@ -47,28 +47,28 @@ final class Comparison {
 
     /** Receives the results so far after each round. */
     interface RoundListener {
-        void onRoundsDone(int rounds, Results results) throws IOException;
+        void onRoundsDone(int rounds, ComparisonResults results) throws IOException;
     }
 
-    Results run(RoundListener listener) throws IOException, InterruptedException {
+    ComparisonResults run(RoundListener listener) throws IOException, InterruptedException {
         for (int round = 1; round <= plan.rounds(); round++) {
             for (int writers : new int[] {1, 3}) {
-                Forces forces = Forces.measure(plan.folder(), writers, FORCE_SECONDS);
-                results.add(forces);
+                FsyncBaseline fsyncs = FsyncBaseline.measure(plan.directory(), writers, FSYNC_SECONDS);
+                results.add(fsyncs);
                 progress.accept(String.format(
                         Locale.ROOT,
                         "round %d: %d writers sync %,.0f times/s together, p50 %,.0f us",
                         round,
                         writers,
-                        forces.perSecond(),
-                        forces.p50Micros()));
+                        fsyncs.perSecond(),
+                        fsyncs.p50Micros()));
             }
             for (String name : plan.order(round)) {
-                if (plan.lines().contains(Line.COLD1024) && Systems.runs(name, Line.COLD1024)) {
-                    run(name, round, List.of(Line.COLD1024));
+                if (plan.specs().contains(LoadSpec.COLD1024) && Systems.runs(name, LoadSpec.COLD1024)) {
+                    run(name, round, List.of(LoadSpec.COLD1024));
                 }
-                List<Line> others = plan.lines().stream()
-                        .filter(line -> line != Line.COLD1024)
+                List<LoadSpec> others = plan.specs().stream()
+                        .filter(spec -> spec != LoadSpec.COLD1024)
                         .toList();
                 if (!others.isEmpty()) {
                     run(name, round, others);
@@ -80,46 +80,46 @@ final class Comparison {
     }
 
     /** Starts a new cluster and measures these loads on it. */
-    private void run(String name, int round, List<Line> lines) throws IOException, InterruptedException {
-        Path folder = plan.folder().resolve(name + "-" + round);
+    private void run(String name, int round, List<LoadSpec> specs) throws IOException, InterruptedException {
+        Path directory = plan.directory().resolve(name + "-" + round);
         progress.accept("round " + round + ": " + name);
         try {
-            Systems.Made made = systems.make(name, folder);
-            results.add(made.info());
-            try (Contestant contestant = made.contestant()) {
-                contestant.startAll();
-                measure(name, round, lines, contestant, folder);
+            Systems.Prepared prepared = systems.make(name, directory);
+            results.add(prepared.info());
+            try (ComparedCluster cluster = prepared.cluster()) {
+                cluster.startAll();
+                measure(name, round, specs, cluster, directory);
             }
         } catch (IOException | IllegalStateException e) {
-            trouble(new Results.Trouble(name, round, null, reasonOf(e)));
+            failure(new ComparisonResults.Failure(name, round, null, reasonOf(e)));
         } finally {
-            Directories.remove(folder);
+            Directories.remove(directory);
         }
     }
 
-    private void measure(String name, int round, List<Line> lines, Contestant contestant, Path folder)
+    private void measure(String name, int round, List<LoadSpec> specs, ComparedCluster cluster, Path directory)
             throws IOException, InterruptedException {
-        try (DriverProcess driver = new DriverProcess(contestant.driverCommand(), folder.resolve("driver.err"))) {
+        try (DriverProcess driver = new DriverProcess(cluster.driverCommand(), directory.resolve("driver.err"))) {
             try {
-                driver.order("ready " + READY_SECONDS, ORDER_PATIENCE);
-                if (lines.get(0) == Line.COLD || lines.get(0) == Line.COLD1024) {
-                    measure(name, round, lines.get(0), contestant, driver);
-                    if (lines.size() == 1) {
+                driver.execute("ready " + READY_SECONDS, COMMAND_TIMEOUT);
+                if (specs.get(0) == LoadSpec.COLD || specs.get(0) == LoadSpec.COLD1024) {
+                    measure(name, round, specs.get(0), cluster, driver);
+                    if (specs.size() == 1) {
                         return;
                     }
                 }
-                contestant.awaitSettings();
-                driver.order("preload " + plan.preload(), PRELOAD_PATIENCE);
-                driver.order(
+                cluster.awaitSettings();
+                driver.execute("preload " + plan.preload(), PRELOAD_TIMEOUT);
+                driver.execute(
                         "settle " + settleSeconds(name) + " "
-                                + (plan.lines().contains(Line.M64) ? Line.M64.clients() : 1),
-                        PRELOAD_PATIENCE);
+                                + (plan.specs().contains(LoadSpec.M64) ? LoadSpec.M64.clients() : 1),
+                        PRELOAD_TIMEOUT);
             } catch (DriverProcess.RefusedException e) {
-                throw new IOException("did not start: " + e.getMessage() + "; " + contestant.lastWords(), e);
+                throw new IOException("did not start: " + e.getMessage() + "; " + cluster.lastWords(), e);
             }
-            for (Line line : lines) {
-                if (line != Line.COLD && Systems.runs(name, line)) {
-                    measure(name, round, line, contestant, driver);
+            for (LoadSpec spec : specs) {
+                if (spec != LoadSpec.COLD && Systems.runs(name, spec)) {
+                    measure(name, round, spec, cluster, driver);
                 }
                 if (!driver.isRunning()) {
                     return;
@@ -128,27 +128,29 @@ final class Comparison {
         }
     }
 
-    private void measure(String name, int round, Line line, Contestant contestant, DriverProcess driver)
+    private void measure(String name, int round, LoadSpec spec, ComparedCluster cluster, DriverProcess driver)
             throws InterruptedException {
         try {
-            if (!line.isLoad()) {
+            if (!spec.isLoad()) {
                 for (int kill = 0; kill < plan.kills(); kill++) {
-                    add(new Results.Sample(
-                            name, round, line, kill(name, round, contestant, driver, kill == plan.kills() - 1)));
+                    add(new ComparisonResults.Sample(
+                            name, round, spec, kill(name, round, cluster, driver, kill == plan.kills() - 1)));
                 }
-            } else if (line.opsPerSecond() > 0 && line.opsPerSecond() > fullRate(name)) {
-                trouble(new Results.Trouble(
-                        name, round, line, "skipped, because the rate exceeds the throughput of W1024"));
+            } else if (spec.opsPerSecond() > 0 && spec.opsPerSecond() > fullRate(name)) {
+                failure(new ComparisonResults.Failure(
+                        name, round, spec, "skipped, because the rate exceeds the throughput of W1024"));
             } else {
-                add(new Results.Sample(name, round, line, load(name, round, line, contestant, driver)));
+                add(new ComparisonResults.Sample(name, round, spec, load(name, round, spec, cluster, driver)));
             }
         } catch (IOException | IllegalStateException e) {
-            trouble(new Results.Trouble(name, round, line, reasonOf(e)));
+            failure(new ComparisonResults.Failure(name, round, spec, reasonOf(e)));
         }
     }
 
     private double settleSeconds(String name) {
-        return Systems.isFloor(name) ? Math.min(FLOOR_SETTLE_SECONDS_MAX, plan.settleSeconds()) : plan.settleSeconds();
+        return Systems.isBaseline(name)
+                ? Math.min(BASELINE_SETTLE_SECONDS_MAX, plan.settleSeconds())
+                : plan.settleSeconds();
     }
 
     /**
@@ -156,73 +158,74 @@ final class Comparison {
      * window.
      */
     private double fullRate(String name) {
-        return results.median(name, Line.W1024, "ops_s").orElse(Double.POSITIVE_INFINITY);
+        return results.median(name, LoadSpec.W1024, "ops_s").orElse(Double.POSITIVE_INFINITY);
     }
 
-    private Map<String, Double> load(String name, int round, Line line, Contestant contestant, DriverProcess driver)
+    private Map<String, Double> load(
+            String name, int round, LoadSpec spec, ComparedCluster cluster, DriverProcess driver)
             throws IOException, InterruptedException {
-        double warmupSeconds = plan.warmupSeconds(line);
-        double seconds = plan.windowSeconds(line);
-        String order = loadOrder(line, warmupSeconds, seconds);
+        double warmupSeconds = plan.warmupSeconds(spec);
+        double seconds = plan.windowSeconds(spec);
+        String command = loadCommand(spec, warmupSeconds, seconds);
         // Compare-and-set first tries every key.
-        Duration beside = line.workload() == Workload.CAS ? PRELOAD_PATIENCE : ORDER_PATIENCE;
-        Duration patience = beside.plusMillis((long) (1000 * (warmupSeconds + seconds)));
-        try (NodeMeter meter = new NodeMeter(contestant)) {
-            JsonNode answer = driver.order(order, patience, event -> {
+        Duration allowance = spec.workload() == Workload.CAS ? PRELOAD_TIMEOUT : COMMAND_TIMEOUT;
+        Duration timeout = allowance.plusMillis((long) (1000 * (warmupSeconds + seconds)));
+        try (NodeMeter meter = new NodeMeter(cluster)) {
+            JsonNode response = driver.execute(command, timeout, event -> {
                 if (event.equals("open")) {
                     meter.begin();
                 } else {
                     meter.end();
                 }
             });
-            Map<String, Double> figures = figures(answer);
+            Map<String, Double> figures = figures(response);
             meter.report(figures);
             figures.put("p99_by_p50", figures.get("p99_us") / figures.get("p50_us"));
             figures.put("p999_by_p99", figures.get("p999_us") / figures.get("p99_us"));
-            if (line == Line.M64) {
-                results.latest(name, round, Line.W64, "ops_s")
+            if (spec == LoadSpec.M64) {
+                results.latest(name, round, LoadSpec.W64, "ops_s")
                         .ifPresent(ofOne -> figures.put(BY_ONE_CLIENT, figures.get("ops_s") / ofOne));
             }
-            tellOfFailures(name, round, line, answer);
+            recordFailures(name, round, spec, response);
             return figures;
         }
     }
 
-    private static String loadOrder(Line line, double warmupSeconds, double seconds) {
-        return "load " + line.workload() + " " + line.outstanding() + " " + warmupSeconds + " " + seconds + " "
-                + line.opsPerSecond() + " " + line.clients() + " " + line.payload();
+    private static String loadCommand(LoadSpec spec, double warmupSeconds, double seconds) {
+        return "load " + spec.workload() + " " + spec.outstanding() + " " + warmupSeconds + " " + seconds + " "
+                + spec.opsPerSecond() + " " + spec.clients() + " " + spec.payload();
     }
 
     /** Kills the leader under load, and restarts it unless this is the last kill. */
     private Map<String, Double> kill(
-            String name, int round, Contestant contestant, DriverProcess driver, boolean isLast)
+            String name, int round, ComparedCluster cluster, DriverProcess driver, boolean isLast)
             throws IOException, InterruptedException {
-        driver.order("outage-begin " + Line.FAILOVER.outstanding(), ORDER_PATIENCE);
+        driver.execute("outage-begin " + LoadSpec.FAILOVER.outstanding(), COMMAND_TIMEOUT);
         Await.pause(BEFORE_KILL);
-        int leader = awaitLeader(contestant, driver);
-        driver.order("outage-reset", ORDER_PATIENCE);
-        contestant.node(leader).kill();
+        int leader = awaitLeader(cluster, driver);
+        driver.execute("outage-reset", COMMAND_TIMEOUT);
+        cluster.node(leader).kill();
         try {
             Await.pause(AFTER_KILL);
-            JsonNode answer = driver.order("outage-end", ORDER_PATIENCE);
-            tellOfFailures(name, round, Line.FAILOVER, answer);
-            return figures(answer);
+            JsonNode response = driver.execute("outage-end", COMMAND_TIMEOUT);
+            recordFailures(name, round, LoadSpec.FAILOVER, response);
+            return figures(response);
         } finally {
             if (!isLast) {
-                contestant.restart(leader);
-                Await.pause(contestant.restartTime());
+                cluster.restart(leader);
+                Await.pause(cluster.restartTime());
             }
         }
     }
 
-    private static int awaitLeader(Contestant contestant, DriverProcess driver)
+    private static int awaitLeader(ComparedCluster cluster, DriverProcess driver)
             throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + LEADER_PATIENCE.toNanos();
+        long deadline = System.nanoTime() + LEADER_TIMEOUT.toNanos();
         while (true) {
-            OptionalInt known = contestant.leader();
+            OptionalInt known = cluster.leader();
             int leader = known.isPresent()
                     ? known.getAsInt()
-                    : driver.order("leader", ORDER_PATIENCE).get("leader").asInt();
+                    : driver.execute("leader", COMMAND_TIMEOUT).get("leader").asInt();
             if (leader >= 0) {
                 return leader;
             }
@@ -233,9 +236,9 @@ final class Comparison {
         }
     }
 
-    private static Map<String, Double> figures(JsonNode answer) {
+    private static Map<String, Double> figures(JsonNode response) {
         Map<String, Double> figures = new LinkedHashMap<>();
-        answer.properties().forEach(field -> {
+        response.properties().forEach(field -> {
             if (field.getValue().isNumber()) {
                 figures.put(field.getKey(), field.getValue().asDouble());
             }
@@ -243,20 +246,20 @@ final class Comparison {
         return figures;
     }
 
-    private void tellOfFailures(String name, int round, Line line, JsonNode answer) {
-        long failed = answer.get("errors").asLong();
-        long unknown = answer.get("unknown").asLong();
+    private void recordFailures(String name, int round, LoadSpec spec, JsonNode response) {
+        long failed = response.get("errors").asLong();
+        long unknown = response.get("unknown").asLong();
         if (failed + unknown > 0) {
-            String first = answer.path("first_error").asText("not reported");
-            trouble(new Results.Trouble(
+            String first = response.path("first_error").asText("not reported");
+            failure(new ComparisonResults.Failure(
                     name,
                     round,
-                    line,
+                    spec,
                     failed + " operations failed and " + unknown + " had no known outcome; the first: " + first));
         }
     }
 
-    private void add(Results.Sample sample) {
+    private void add(ComparisonResults.Sample sample) {
         results.add(sample);
         Map<String, Double> figures = sample.figures();
         progress.accept(String.format(
@@ -264,8 +267,8 @@ final class Comparison {
                 "round %d: %s %s: %s",
                 sample.round(),
                 sample.system(),
-                sample.line(),
-                sample.line().isLoad()
+                sample.spec(),
+                sample.spec().isLoad()
                         ? String.format(
                                 Locale.ROOT,
                                 "%,.0f/s, p50 %,.0f us, p99 %,.0f us, p99.9 %,.0f us, CPU %.2f s per 100k, %,.0f MiB,"
@@ -281,15 +284,15 @@ final class Comparison {
                         : String.format(Locale.ROOT, "longest gap %,.0f ms", figures.get("gap_ms"))));
     }
 
-    private void trouble(Results.Trouble trouble) {
-        results.add(trouble);
-        progress.accept("round " + trouble.round() + ": " + trouble.system()
-                + (trouble.line() == null ? "" : " " + trouble.line()) + ": " + trouble.reason());
+    private void failure(ComparisonResults.Failure failure) {
+        results.add(failure);
+        progress.accept("round " + failure.round() + ": " + failure.system()
+                + (failure.spec() == null ? "" : " " + failure.spec()) + ": " + failure.reason());
     }
 
     /** Returns the error's message without the path of the run's temporary directory. */
     private String reasonOf(Exception error) {
         String message = error.getMessage() == null ? error.toString() : error.getMessage();
-        return message.replace(plan.folder().toString(), "DIR");
+        return message.replace(plan.directory().toString(), "DIR");
     }
 }

@@ -39,7 +39,7 @@ final class ComparisonChart {
      * @return whether there was anything to draw
      * @throws IOException if the file can't be written, or this machine can't draw (no fonts, say)
      */
-    static boolean write(Path file, Results results) throws IOException {
+    static boolean write(Path file, ComparisonResults results) throws IOException {
         System.setProperty("java.awt.headless", "true");
         List<CategoryChart> charts = new ArrayList<>();
         try {
@@ -54,8 +54,8 @@ final class ComparisonChart {
             // The chart library requires a full grid.
             int columns = charts.size() % COLUMNS == 0 ? COLUMNS : 1;
             try (OutputStream out = Files.newOutputStream(file)) {
-                int lines = charts.size() / columns;
-                BitmapEncoder.saveBitmap(charts, lines, columns, out, BitmapEncoder.BitmapFormat.PNG);
+                int specs = charts.size() / columns;
+                BitmapEncoder.saveBitmap(charts, specs, columns, out, BitmapEncoder.BitmapFormat.PNG);
             }
             return true;
         } catch (LinkageError | InternalError e) {
@@ -63,7 +63,7 @@ final class ComparisonChart {
         }
     }
 
-    private static void addIfMeasured(List<CategoryChart> charts, Row row, Results results) {
+    private static void addIfMeasured(List<CategoryChart> charts, Row row, ComparisonResults results) {
         List<String> names = new ArrayList<>();
         List<Double> values = new ArrayList<>();
         for (SystemInfo system : results.systems()) {

@@ -30,10 +30,10 @@ record ComparisonPlan(
         int preload,
         int kills,
         List<String> systems,
-        List<Line> lines,
-        boolean measuresFloors,
-        Path folder) {
-    /** Window of {@link Line#COLD}. */
+        List<LoadSpec> specs,
+        boolean measuresBaselines,
+        Path directory) {
+    /** Window of {@link LoadSpec#COLD}. */
     static final int COLD_SECONDS = 20;
 
     private static final int COLD1024_WINDOW_SECONDS = 10;
@@ -41,8 +41,8 @@ record ComparisonPlan(
     ComparisonPlan {
         systems = List.copyOf(systems);
         // The loads are sorted because some use the results of earlier ones.
-        lines = lines.stream()
-                .flatMap(line -> Stream.of(line, line.ofOtherSystems()))
+        specs = specs.stream()
+                .flatMap(spec -> Stream.of(spec, spec.ofOtherSystems()))
                 .distinct()
                 .sorted()
                 .toList();
@@ -57,29 +57,29 @@ record ComparisonPlan(
         if (round % 2 == 0) {
             Collections.reverse(names);
         }
-        if (measuresFloors) {
-            names.addAll(0, List.of(Systems.ECHO, Systems.FORCING_ECHO));
+        if (measuresBaselines) {
+            names.addAll(0, List.of(Systems.ECHO, Systems.SYNCING_ECHO));
         }
-        names.removeIf(name -> lines.stream().noneMatch(line -> Systems.runs(name, line)));
+        names.removeIf(name -> specs.stream().noneMatch(spec -> Systems.runs(name, spec)));
         return names;
     }
 
     /** How long a load is measured. */
-    double windowSeconds(Line line) {
-        return switch (line) {
+    double windowSeconds(LoadSpec spec) {
+        return switch (spec) {
             case COLD -> COLD_SECONDS;
             case COLD1024 -> COLD1024_WINDOW_SECONDS;
-            default -> line.opsPerSecond() > 0 ? steadySeconds : seconds;
+            default -> spec.opsPerSecond() > 0 ? steadySeconds : seconds;
         };
     }
 
     /** How long a load runs before its window. */
-    double warmupSeconds(Line line) {
-        return switch (line) {
+    double warmupSeconds(LoadSpec spec) {
+        return switch (spec) {
             case COLD -> 0;
             case COLD1024 -> COLD_SECONDS - COLD1024_WINDOW_SECONDS / 2.0;
             // The compilers have seen only small values so far.
-            default -> line.hasLargeValues() && line.workload() == Workload.SET ? 2 * warmupSeconds : warmupSeconds;
+            default -> spec.hasLargeValues() && spec.workload() == Workload.SET ? 2 * warmupSeconds : warmupSeconds;
         };
     }
 
@@ -93,8 +93,8 @@ record ComparisonPlan(
                 preload,
                 kills,
                 systems,
-                lines,
-                measuresFloors,
-                folder);
+                specs,
+                measuresBaselines,
+                directory);
     }
 }

@@ -22,18 +22,19 @@ public final class DriveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        try (Contender contender = new TenureContender(cluster);
-                BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
-            new Driver(contender, orders, System.out).serve();
+        try (ComparedClient client = new SdkClient(cluster);
+                BufferedReader commands =
+                        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+            new Driver(client, commands, System.out).serve();
         }
         return 0;
     }
 
     /** This client never reports a leader, because the comparison asks Tenure's nodes directly. */
-    private static final class TenureContender extends TenureTarget implements Contender {
+    private static final class SdkClient extends TenureTarget implements ComparedClient {
         private final String addresses;
 
-        TenureContender(String addresses) {
+        SdkClient(String addresses) {
             super(addresses);
             this.addresses = addresses;
         }

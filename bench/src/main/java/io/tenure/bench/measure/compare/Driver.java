@@ -44,9 +44,9 @@ public final class Driver {
     private static final Duration ATTEMPT = Duration.ofSeconds(5);
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(100);
 
-    private final Contender contender;
-    private final BufferedReader orders;
-    private final PrintStream answers;
+    private final ComparedClient client;
+    private final BufferedReader commands;
+    private final PrintStream responses;
 
     /** The large values that were last written to all their keys. */
     private Payload preloaded;
@@ -55,24 +55,24 @@ public final class Driver {
     private final Outage outage = new Outage();
 
     /** The caller remains responsible for closing the client. */
-    public Driver(Contender contender, BufferedReader orders, PrintStream answers) {
-        this.contender = contender;
-        this.orders = orders;
-        this.answers = answers;
+    public Driver(ComparedClient client, BufferedReader commands, PrintStream responses) {
+        this.client = client;
+        this.commands = commands;
+        this.responses = responses;
     }
 
     /** Executes commands until the input ends. */
     public void serve() throws IOException, InterruptedException {
-        for (String order = orders.readLine(); order != null; order = orders.readLine()) {
-            ObjectNode answer;
+        for (String command = commands.readLine(); command != null; command = commands.readLine()) {
+            ObjectNode response;
             try {
-                answer = carryOut(order.strip().split(" "));
+                response = execute(command.strip().split(" "));
             } catch (CompletionException | ExecutionException e) {
-                answer = failure(e.getCause());
+                response = failure(e.getCause());
             } catch (IllegalStateException | IOException | TimeoutException e) {
-                answer = failure(e);
+                response = failure(e);
             }
-            say(answer);
+            print(response);
         }
     }
 
@@ -82,26 +82,27 @@ public final class Driver {
     }
 
     private void announce(String event) {
-        say(JSON.createObjectNode().put("event", event));
+        print(JSON.createObjectNode().put("event", event));
     }
 
-    private void say(ObjectNode answer) {
-        answers.println(answer);
-        answers.flush();
+    private void print(ObjectNode response) {
+        responses.println(response);
+        responses.flush();
     }
 
-    private ObjectNode carryOut(String[] order)
+    private ObjectNode execute(String[] command)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
-        return switch (order[0]) {
-            case "ready" -> ready(Duration.ofSeconds(Long.parseLong(order[1])));
-            case "preload" -> preload(Integer.parseInt(order[1]));
-            case "settle" -> settle(Double.parseDouble(order[1]), order.length > 2 ? Integer.parseInt(order[2]) : 1);
-            case "load" -> load(order);
-            case "outage-begin" -> beginOutage(Integer.parseInt(order[1]));
+        return switch (command[0]) {
+            case "ready" -> ready(Duration.ofSeconds(Long.parseLong(command[1])));
+            case "preload" -> preload(Integer.parseInt(command[1]));
+            case "settle" ->
+                settle(Double.parseDouble(command[1]), command.length > 2 ? Integer.parseInt(command[2]) : 1);
+            case "load" -> load(command);
+            case "outage-begin" -> beginOutage(Integer.parseInt(command[1]));
             case "outage-reset" -> resetOutage();
             case "outage-end" -> endOutage();
-            case "leader" -> JSON.createObjectNode().put("leader", contender.leader());
-            default -> throw new IllegalStateException("unknown command: " + String.join(" ", order));
+            case "leader" -> JSON.createObjectNode().put("leader", client.leader());
+            default -> throw new IllegalStateException("unknown command: " + String.join(" ", command));
         };
     }
 
@@ -109,16 +110,16 @@ public final class Driver {
         return Payload.SMALL.plan(workload, outstanding, 0);
     }
 
-    private ObjectNode ready(Duration patience) throws InterruptedException, ExecutionException, TimeoutException {
+    private ObjectNode ready(Duration timeout) throws InterruptedException, ExecutionException, TimeoutException {
         long start = System.nanoTime();
-        awaitReady(contender, patience);
+        awaitReady(client, timeout);
         return JSON.createObjectNode().put("millis", (System.nanoTime() - start) / 1_000_000);
     }
 
     /** Waits until the client can write a key and read it back. */
-    private static void awaitReady(Target client, Duration patience)
+    private static void awaitReady(Target client, Duration timeout)
             throws InterruptedException, ExecutionException, TimeoutException {
-        long deadline = System.nanoTime() + patience.toNanos();
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
             try {
                 client.set("ready", "yes").get(ATTEMPT.toMillis(), TimeUnit.MILLISECONDS);
@@ -139,7 +140,7 @@ public final class Driver {
     private ObjectNode preload(int keys) throws InterruptedException {
         LoadPlan plan = Payload.SMALL.plan(Workload.SET, 1, 0, Math.min(keys, KEYS));
         long start = System.nanoTime();
-        Preload.run(plan, List.of(contender));
+        Preload.run(plan, List.of(client));
         return JSON.createObjectNode().put("millis", (System.nanoTime() - start) / 1_000_000);
     }
 
@@ -155,23 +156,23 @@ public final class Driver {
         try {
             connect(clients, others);
             if (!others.isEmpty()) {
-                done += keepBusy(Line.M64, others, manySeconds);
+                done += keepBusy(LoadSpec.M64, others, manySeconds);
             }
         } finally {
             others.forEach(Target::close);
         }
-        List<Line> lines = List.of(Line.W1024, Line.W1, Line.W64, Line.W1);
-        int turns = lines.size() * (int) Math.ceil(seconds / SETTLE_CYCLE_SECONDS);
+        List<LoadSpec> specs = List.of(LoadSpec.W1024, LoadSpec.W1, LoadSpec.W64, LoadSpec.W1);
+        int turns = specs.size() * (int) Math.ceil(seconds / SETTLE_CYCLE_SECONDS);
         for (int turn = 0; turn < turns; turn++) {
-            done += keepBusy(lines.get(turn % lines.size()), List.of(contender), (seconds - manySeconds) / turns);
+            done += keepBusy(specs.get(turn % specs.size()), List.of(client), (seconds - manySeconds) / turns);
         }
         return JSON.createObjectNode().put("ops", done);
     }
 
     /** Returns how many operations were done. */
-    private static long keepBusy(Line line, List<Target> clients, double seconds)
+    private static long keepBusy(LoadSpec spec, List<Target> clients, double seconds)
             throws IOException, InterruptedException {
-        LoadRun run = new LoadRun(plan(line.workload(), line.outstanding()), clients);
+        LoadRun run = new LoadRun(plan(spec.workload(), spec.outstanding()), clients);
         run.run(0, seconds);
         return run.load().done();
     }
@@ -180,28 +181,28 @@ public final class Driver {
     private void connect(int clients, List<Target> others)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         while (clients > 1 && others.size() < clients) {
-            others.add(contender.connectAnother());
+            others.add(client.connectAnother());
             awaitReady(others.get(others.size() - 1), Await.TIMEOUT);
         }
     }
 
-    private ObjectNode load(String[] order)
+    private ObjectNode load(String[] command)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
-        double opsPerSecond = order.length > 5 ? Double.parseDouble(order[5]) : 0;
-        int clients = order.length > 6 ? Integer.parseInt(order[6]) : 1;
-        Payload payload = order.length > 7 ? Payload.valueOf(order[7]) : Payload.SMALL;
+        double opsPerSecond = command.length > 5 ? Double.parseDouble(command[5]) : 0;
+        int clients = command.length > 6 ? Integer.parseInt(command[6]) : 1;
+        Payload payload = command.length > 7 ? Payload.valueOf(command[7]) : Payload.SMALL;
         if (payload != Payload.SMALL && payload != preloaded) {
-            Preload.run(payload.plan(Workload.SET, 1, 0), List.of(contender));
+            Preload.run(payload.plan(Workload.SET, 1, 0), List.of(client));
             preloaded = payload;
         }
         List<Target> others = new ArrayList<>();
         try {
             connect(clients, others);
             return load(
-                    payload.plan(Workload.valueOf(order[1]), Integer.parseInt(order[2]), opsPerSecond),
-                    others.isEmpty() ? List.of(contender) : others,
-                    Double.parseDouble(order[3]),
-                    Double.parseDouble(order[4]));
+                    payload.plan(Workload.valueOf(command[1]), Integer.parseInt(command[2]), opsPerSecond),
+                    others.isEmpty() ? List.of(client) : others,
+                    Double.parseDouble(command[3]),
+                    Double.parseDouble(command[4]));
         } finally {
             others.forEach(Target::close);
         }
@@ -217,7 +218,7 @@ public final class Driver {
             String cause = load.firstError() == null ? "" : "; the first failure: " + load.firstError();
             throw new IllegalStateException("no operation succeeded" + cause);
         }
-        ObjectNode answer = JSON.createObjectNode()
+        ObjectNode response = JSON.createObjectNode()
                 .put("ops", Math.round(report.opsPerSecond() * report.seconds()))
                 .put("ops_s", report.opsPerSecond())
                 .put("p50_us", all.getValueAtPercentile(50) / 1e3)
@@ -227,18 +228,17 @@ public final class Driver {
                 .put("conflicts", load.conflicts())
                 .put("errors", load.errors())
                 .put("unknown", load.unknown());
-        return withFirstError(answer, load);
+        return withFirstError(response, load);
     }
 
-    private static ObjectNode withFirstError(ObjectNode answer, Load load) {
+    private static ObjectNode withFirstError(ObjectNode response, Load load) {
         return load.firstError() == null
-                ? answer
-                : answer.put("first_error", load.firstError().toString());
+                ? response
+                : response.put("first_error", load.firstError().toString());
     }
 
     private ObjectNode beginOutage(int outstanding) {
-        outageLoad =
-                new Load(plan(Workload.SET, outstanding), List.of(contender), new Latencies(), this::countForOutage);
+        outageLoad = new Load(plan(Workload.SET, outstanding), List.of(client), new Latencies(), this::countForOutage);
         outageLoad.start();
         return JSON.createObjectNode();
     }
@@ -260,10 +260,10 @@ public final class Driver {
         Await.until(() -> outage.successes() > before, () -> "writes that succeed again");
         long gapNanos = outage.longestNanos();
         outageLoad.finish();
-        ObjectNode answer = JSON.createObjectNode()
+        ObjectNode response = JSON.createObjectNode()
                 .put("gap_ms", gapNanos / 1e6)
                 .put("errors", outageLoad.errors())
                 .put("unknown", outageLoad.unknown());
-        return withFirstError(answer, outageLoad);
+        return withFirstError(response, outageLoad);
     }
 }

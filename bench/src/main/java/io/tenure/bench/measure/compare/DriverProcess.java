@@ -24,8 +24,8 @@ final class DriverProcess implements AutoCloseable {
     private static final int LAST_CHARS = 1500;
 
     private final Process process;
-    private final BufferedWriter orders;
-    private final BufferedReader answers;
+    private final BufferedWriter commands;
+    private final BufferedReader responses;
     private final Path errors;
     private final Thread hook;
     private final ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor(work -> {
@@ -50,12 +50,12 @@ final class DriverProcess implements AutoCloseable {
                 .start();
         hook = new Thread(process::destroyForcibly, "kill-driver");
         Runtime.getRuntime().addShutdownHook(hook);
-        orders = process.outputWriter(StandardCharsets.UTF_8);
-        answers = process.inputReader(StandardCharsets.UTF_8);
+        commands = process.outputWriter(StandardCharsets.UTF_8);
+        responses = process.inputReader(StandardCharsets.UTF_8);
     }
 
-    JsonNode order(String order, Duration patience) throws IOException {
-        return order(order, patience, event -> {});
+    JsonNode execute(String command, Duration timeout) throws IOException {
+        return execute(command, timeout, event -> {});
     }
 
     /**
@@ -65,10 +65,10 @@ final class DriverProcess implements AutoCloseable {
      * @param onEvent receives the events that precede the response
      * @throws RefusedException if the command failed or the process has exited
      */
-    JsonNode order(String order, Duration patience, Consumer<String> onEvent) throws IOException {
-        Future<?> limit = watch.schedule(process::destroyForcibly, patience.toMillis(), TimeUnit.MILLISECONDS);
+    JsonNode execute(String command, Duration timeout, Consumer<String> onEvent) throws IOException {
+        Future<?> limit = watch.schedule(process::destroyForcibly, timeout.toMillis(), TimeUnit.MILLISECONDS);
         try {
-            return exchange(order, onEvent);
+            return exchange(command, onEvent);
         } finally {
             limit.cancel(false);
         }
@@ -78,24 +78,24 @@ final class DriverProcess implements AutoCloseable {
         return process.isAlive();
     }
 
-    private JsonNode exchange(String order, Consumer<String> onEvent) throws IOException {
+    private JsonNode exchange(String command, Consumer<String> onEvent) throws IOException {
         try {
-            orders.write(order + "\n");
-            orders.flush();
+            commands.write(command + "\n");
+            commands.flush();
         } catch (IOException e) {
             throw new RefusedException("the client has ended, or did not answer in time; its output: " + lastWords());
         }
-        for (String line = answers.readLine(); line != null; line = answers.readLine()) {
+        for (String line = responses.readLine(); line != null; line = responses.readLine()) {
             if (!line.startsWith("{")) {
                 continue; // Some libraries print to standard output.
             }
-            JsonNode answer = JSON.readTree(line);
-            if (answer.has("event")) {
-                onEvent.accept(answer.get("event").asText());
-            } else if (answer.has("error")) {
-                throw new RefusedException(answer.get("error").asText());
+            JsonNode response = JSON.readTree(line);
+            if (response.has("event")) {
+                onEvent.accept(response.get("event").asText());
+            } else if (response.has("error")) {
+                throw new RefusedException(response.get("error").asText());
             } else {
-                return answer;
+                return response;
             }
         }
         throw new RefusedException("the client has ended, or did not answer in time; its output: " + lastWords());
@@ -111,8 +111,8 @@ final class DriverProcess implements AutoCloseable {
     public void close() throws IOException {
         ShutdownHooks.remove(hook);
         watch.shutdownNow();
-        try (answers) {
-            orders.close();
+        try (responses) {
+            commands.close();
             if (!process.waitFor(END_SECONDS_MAX, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
             }

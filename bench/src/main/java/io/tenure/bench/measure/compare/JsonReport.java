@@ -3,7 +3,7 @@ package io.tenure.bench.measure.compare;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tenure.bench.measure.floor.Forces;
+import io.tenure.bench.measure.baseline.FsyncBaseline;
 import java.io.IOException;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -14,7 +14,7 @@ final class JsonReport {
 
     private JsonReport() {}
 
-    static String of(Results results, ComparisonPlan plan, Map<String, String> machine) throws IOException {
+    static String of(ComparisonResults results, ComparisonPlan plan, Map<String, String> machine) throws IOException {
         ObjectNode root = JSON.createObjectNode();
         root.set("machine", JSON.valueToTree(machine));
         root.putObject("plan")
@@ -31,37 +31,37 @@ final class JsonReport {
         root.set("systems", JSON.valueToTree(results.systems()));
         rows(root.putArray("rows"), results);
         ArrayNode samples = root.putArray("samples");
-        for (Results.Sample sample : results.samples()) {
+        for (ComparisonResults.Sample sample : results.samples()) {
             samples.addObject()
                     .put("system", sample.system())
                     .put("round", sample.round())
-                    .put("line", sample.line().name())
+                    .put("line", sample.spec().name())
                     .set("figures", JSON.valueToTree(sample.figures()));
         }
-        ArrayNode forces = root.putArray("forces");
-        for (Forces force : results.forces()) {
-            forces.addObject()
-                    .put("writers", force.writers())
-                    .put("per_s", force.perSecond())
-                    .put("p50_us", force.p50Micros())
-                    .put("p99_us", force.p99Micros());
+        ArrayNode fsyncs = root.putArray("forces");
+        for (FsyncBaseline fsync : results.fsyncs()) {
+            fsyncs.addObject()
+                    .put("writers", fsync.writers())
+                    .put("per_s", fsync.perSecond())
+                    .put("p50_us", fsync.p50Micros())
+                    .put("p99_us", fsync.p99Micros());
         }
-        ArrayNode troubles = root.putArray("troubles");
-        for (Results.Trouble trouble : results.troubles()) {
-            troubles.addObject()
-                    .put("system", trouble.system())
-                    .put("round", trouble.round())
-                    .put("line", trouble.line() == null ? null : trouble.line().name())
-                    .put("reason", trouble.reason());
+        ArrayNode failures = root.putArray("troubles");
+        for (ComparisonResults.Failure failure : results.failures()) {
+            failures.addObject()
+                    .put("system", failure.system())
+                    .put("round", failure.round())
+                    .put("line", failure.spec() == null ? null : failure.spec().name())
+                    .put("reason", failure.reason());
         }
         return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n";
     }
 
-    private static void rows(ArrayNode rows, Results results) {
+    private static void rows(ArrayNode rows, ComparisonResults results) {
         for (Row row : Row.ALL) {
             ObjectNode node = rows.addObject()
                     .put("label", row.label())
-                    .put("line", row.line().name())
+                    .put("line", row.spec().name())
                     .put("figure", row.figure())
                     .put("better", row.larger() ? "more" : "less");
             ObjectNode medians = node.putObject("medians");
@@ -71,8 +71,8 @@ final class JsonReport {
                 node.put("best_other", best.system().name());
             }
             put(node, "tenure_by_best", row.ratio(results));
-            put(node, "floor", row.floorValue(results));
-            put(node, "tenure_by_floor", row.byFloor(results, Systems.TENURE));
+            put(node, "floor", row.baselineValue(results));
+            put(node, "tenure_by_floor", row.byBaseline(results, Systems.TENURE));
         }
     }
 

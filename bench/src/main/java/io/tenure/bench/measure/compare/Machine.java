@@ -1,7 +1,7 @@
 package io.tenure.bench.measure.compare;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.tenure.bench.measure.floor.Pauses;
+import io.tenure.bench.measure.baseline.Pauses;
 import io.tenure.bench.process.Directories;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -27,17 +27,17 @@ public final class Machine {
      * @param directory a directory on the measured disk
      * @param source the checkout whose commit is reported
      */
-    public static Map<String, String> describe(Path folder, Path source) throws IOException, InterruptedException {
+    public static Map<String, String> describe(Path directory, Path source) throws IOException, InterruptedException {
         OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         Map<String, String> facts = new LinkedHashMap<>();
         facts.put("commit", commit(source));
-        facts.put("file system", Directories.fileSystem(folder));
+        facts.put("file system", Directories.fileSystem(directory));
         facts.put("kernel", System.getProperty("os.name") + " " + System.getProperty("os.version"));
         facts.put("CPU", cpuModel() + ", " + Runtime.getRuntime().availableProcessors() + " cores");
-        facts.put("pauses", Pauses.measure(PAUSES_SECONDS).inWords());
+        facts.put("pauses", Pauses.measure(PAUSES_SECONDS).describe());
         facts.put(
                 "pauses while three writers sync",
-                Pauses.measureBesideForces(folder, PAUSES_SECONDS).inWords());
+                Pauses.measureDuringFsyncs(directory, PAUSES_SECONDS).describe());
         facts.put("memory", (system.getTotalMemorySize() >> 30) + " GiB");
         facts.put("JVM", System.getProperty("java.vm.name") + " " + Runtime.version());
         return facts;
@@ -72,8 +72,8 @@ public final class Machine {
             Process git = new ProcessBuilder(command)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
-            String answer = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return git.waitFor() == 0 ? answer.strip() : "";
+            String response = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return git.waitFor() == 0 ? response.strip() : "";
         } catch (IOException e) {
             return ""; // Git is not installed.
         }

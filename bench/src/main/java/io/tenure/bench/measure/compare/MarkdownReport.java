@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.load.Page;
+import io.tenure.bench.load.ReportPage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -13,24 +13,24 @@ import java.util.stream.Collectors;
 
 /** Renders the results of a comparison as Markdown. */
 final class MarkdownReport {
-    private final Results results;
-    private final Page page = new Page();
+    private final ComparisonResults results;
+    private final ReportPage page = new ReportPage();
 
-    private MarkdownReport(Results results) {
+    private MarkdownReport(ComparisonResults results) {
         this.results = results;
     }
 
-    static String of(Results results, ComparisonPlan plan, Map<String, String> machine, String chart) {
+    static String of(ComparisonResults results, ComparisonPlan plan, Map<String, String> machine, String chart) {
         MarkdownReport report = new MarkdownReport(results);
         report.header(plan, machine, chart);
         new PublishedTables(results, report.compared(), plan.rounds(), report.page).write();
         report.overview();
         report.ratios();
         report.rounds(plan);
-        if (plan.measuresFloors()) {
-            report.floors();
+        if (plan.measuresBaselines()) {
+            report.baselines();
         }
-        report.troubles();
+        report.failures();
         report.systems();
         return report.page.markdown();
     }
@@ -39,9 +39,16 @@ final class MarkdownReport {
         page.heading(1, "Side by side");
         page.paragraph(String.format(
                 Locale.ROOT,
-                "Each system runs three nodes and one client process on one machine. The results are medians of %s. In each round, every system starts empty on the same disk and warms up for %s s. Loads are measured in windows of %s s after %s s of warm-up. W (SET), R (linearizable GET) and C (successful compare-and-set) are followed by the number of requests in flight, and M (SET) by the number of clients. COLD is W1 in a new cluster's first "
+                "Each system runs three nodes and one client process on one machine. The results are"
+                        + " medians of %s. In each round, every system starts empty on the same disk and warms up for"
+                        + " %s s. Loads are measured in windows of %s s after %s s of warm-up. W (SET), R"
+                        + " (linearizable GET) and C (successful compare-and-set) are followed by the number of"
+                        + " requests in flight, and M (SET) by the number of clients. COLD is W1 in a new cluster's"
+                        + " first "
                         + ComparisonPlan.COLD_SECONDS
-                        + " s, and COLD1024 is W1024 around the end of that time. O sends a fixed number of SET/s for %s s, and measures latency from the scheduled time. Keys have %d bytes, there are %,d of them, and values have %d bytes. W_ and R_ use larger values.",
+                        + " s, and COLD1024 is W1024 around the end of that time. O sends a fixed number of SET/s"
+                        + " for %s s, and measures latency from the scheduled time. Keys have %d bytes, there are"
+                        + " %,d of them, and values have %d bytes. W_ and R_ use larger values.",
                 plan.rounds() == 1 ? "1 round" : plan.rounds() + " rounds",
                 plain(plan.settleSeconds()),
                 plain(plan.seconds()),
@@ -54,7 +61,7 @@ final class MarkdownReport {
         facts.add("order of the systems, reversed in every second round: " + String.join(", ", plan.systems()));
         machine.forEach((name, fact) -> facts.add(name + ": " + fact));
         facts.add("fsyncs per second of the disk, 192 bytes appended each: "
-                + whole(results.forcesPerSecond(1)) + " by one writer, " + whole(results.forcesPerSecond(3))
+                + whole(results.fsyncsPerSecond(1)) + " by one writer, " + whole(results.fsyncsPerSecond(3))
                 + " by three at once");
         page.items(facts);
         page.picture(chart, "chart");
@@ -70,14 +77,16 @@ final class MarkdownReport {
 
     private List<SystemInfo> compared() {
         return results.systems().stream()
-                .filter(system -> !Systems.isFloor(system.name()))
+                .filter(system -> !Systems.isBaseline(system.name()))
                 .toList();
     }
 
     private void overview() {
         page.heading(2, "Figures");
-        page.paragraph(
-                "*Tenure / best* divides Tenure's result by the best other system's, and *Tenure x baseline* divides it by the baseline. *better* says whether more or less is better. The gap after a kill is mostly the system's failure detection timeout, which is listed below if it is not the default.");
+        page.paragraph("*Tenure / best* divides Tenure's result by the best other system's, and *Tenure x"
+                + " baseline* divides it by the baseline. *better* says whether more or less is better. The"
+                + " gap after a kill is mostly the system's failure detection timeout, which is listed below"
+                + " if it is not the default.");
         List<String> head = cells(compared(), SystemInfo::title, "");
         head.addAll(List.of("better", "best other", "Tenure / best", "baseline", "Tenure x baseline"));
         table(
@@ -94,8 +103,8 @@ final class MarkdownReport {
                 better(row),
                 best == null ? "-" : best.system().title(),
                 times(row.ratio(results)),
-                row.text(row.floorValue(results)),
-                times(row.byFloor(results, Systems.TENURE))));
+                row.text(row.baselineValue(results)),
+                times(row.byBaseline(results, Systems.TENURE))));
         return cells;
     }
 
@@ -103,7 +112,7 @@ final class MarkdownReport {
         page.table(
                 head,
                 Row.ALL.stream()
-                        .filter(row -> results.has(row.line()))
+                        .filter(row -> results.has(row.spec()))
                         .filter(isShown)
                         .map(cells)
                         .toList());
@@ -152,32 +161,35 @@ final class MarkdownReport {
         return value.isEmpty() ? "-" : String.format(Locale.ROOT, "%.2fx", value.getAsDouble());
     }
 
-    private void floors() {
+    private void baselines() {
         page.heading(2, "Baselines");
-        page.paragraph(
-                "The baselines come from the same run. They use plain fsyncs, and an echo server with Tenure's protocol and SDK. The baseline of W1 is two round trips (client to leader, leader to follower) plus one of three concurrent fsyncs. For the p99 of writes and the CPU time of W1, the echo server responds only after two of three threads have synced the write. The echo servers are warmed up for "
-                        + Comparison.FLOOR_SETTLE_SECONDS_MAX
-                        + " s at most. The table shows each result as a multiple of its baseline.");
+        page.paragraph("The baselines come from the same run. They use plain fsyncs, and an echo server with"
+                + " Tenure's protocol and SDK. The baseline of W1 is two round trips (client to leader,"
+                + " leader to follower) plus one of three concurrent fsyncs. For the p99 of writes and the"
+                + " CPU time of W1, the echo server responds only after two of three threads have synced the"
+                + " write. The echo servers are warmed up for "
+                + Comparison.BASELINE_SETTLE_SECONDS_MAX
+                + " s at most. The table shows each result as a multiple of its baseline.");
         table(
                 cells(compared(), SystemInfo::title, "", "baseline"),
-                row -> row.floorValue(results).isPresent(),
+                row -> row.baselineValue(results).isPresent(),
                 row -> cells(
                         compared(),
-                        system -> times(row.byFloor(results, system.name())),
+                        system -> times(row.byBaseline(results, system.name())),
                         row.label(),
-                        row.text(row.floorValue(results))));
-        page.paragraph("One append and fsync: " + whole(results.forceMicros(1)) + " us alone, "
-                + whole(results.forceMicros(3)) + " us for one of three at once (p50).");
+                        row.text(row.baselineValue(results))));
+        page.paragraph("One append and fsync: " + whole(results.fsyncMicros(1)) + " us alone, "
+                + whole(results.fsyncMicros(3)) + " us for one of three at once (p50).");
     }
 
-    private void troubles() {
-        if (results.troubles().isEmpty()) {
+    private void failures() {
+        if (results.failures().isEmpty()) {
             return;
         }
         page.heading(2, "Errors");
-        page.items(results.troubles().stream()
-                .map(trouble -> trouble.system() + ", round " + trouble.round()
-                        + (trouble.line() == null ? "" : ", " + trouble.line()) + ": " + trouble.reason())
+        page.items(results.failures().stream()
+                .map(failure -> failure.system() + ", round " + failure.round()
+                        + (failure.spec() == null ? "" : ", " + failure.spec()) + ": " + failure.reason())
                 .toList());
     }
 

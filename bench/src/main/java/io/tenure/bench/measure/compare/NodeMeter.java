@@ -20,7 +20,7 @@ final class NodeMeter implements AutoCloseable {
 
     private static final double OPERATIONS = 100_000;
 
-    private final Contestant contestant;
+    private final ComparedCluster cluster;
     private final List<HeapAllocation> heaps = new ArrayList<>();
     private final OptionalInt leader;
     private final Optional<ThreadState> networkThread;
@@ -30,18 +30,18 @@ final class NodeMeter implements AutoCloseable {
     private Duration cpu;
     private long[] allocated;
     /** A failure to read a counter. It is thrown only after the window, when the client has finished. */
-    private IOException trouble;
+    private IOException failure;
 
     /** Attaches to the nodes' JVMs. That costs them CPU time, so create the meter well before the window opens. */
-    NodeMeter(Contestant contestant) throws IOException {
-        this.contestant = contestant;
-        leader = contestant.leader();
+    NodeMeter(ComparedCluster cluster) throws IOException {
+        this.cluster = cluster;
+        leader = cluster.leader();
         networkThread = leader.isPresent()
-                ? ThreadState.of(contestant.node(leader.getAsInt()).pid(), ThreadState.NETWORK)
+                ? ThreadState.of(cluster.node(leader.getAsInt()).pid(), ThreadState.NETWORK)
                 : Optional.empty();
         try {
-            for (int id : contestant.ids()) {
-                HeapAllocation.of(contestant.node(id).pid()).ifPresent(heaps::add);
+            for (int id : cluster.ids()) {
+                HeapAllocation.of(cluster.node(id).pid()).ifPresent(heaps::add);
             }
         } catch (IOException e) {
             close();
@@ -51,13 +51,13 @@ final class NodeMeter implements AutoCloseable {
 
     void begin() {
         networkNanos = networkNanosSoFar();
-        cpuBefore = contestant.cpuTime();
+        cpuBefore = cluster.cpuTime();
         allocatedBefore = allocatedSoFar();
     }
 
     void end() {
         networkNanos = networkNanosSoFar() - networkNanos;
-        cpu = contestant.cpuTime().minus(cpuBefore);
+        cpu = cluster.cpuTime().minus(cpuBefore);
         allocated = allocatedSoFar();
         Arrays.setAll(allocated, node -> allocated[node] - allocatedBefore[node]);
     }
@@ -66,7 +66,7 @@ final class NodeMeter implements AutoCloseable {
         try {
             return networkThread.isPresent() ? networkThread.get().cpuNanos() : 0;
         } catch (IOException e) {
-            trouble = e;
+            failure = e;
             return 0;
         }
     }
@@ -78,7 +78,7 @@ final class NodeMeter implements AutoCloseable {
                 bytes[i] = heaps.get(i).bytes();
             }
         } catch (IOException e) {
-            trouble = e;
+            failure = e;
         }
         return bytes;
     }
@@ -87,21 +87,21 @@ final class NodeMeter implements AutoCloseable {
     void report(Map<String, Double> figures) throws IOException, InterruptedException {
         double operations = figures.get("ops");
         figures.put("cpu_s_per_100k", cpu.toMillis() / 1e3 * OPERATIONS / operations);
-        if (networkNanos > 0 && leader.equals(contestant.leader())) {
+        if (networkNanos > 0 && leader.equals(cluster.leader())) {
             figures.put(NETWORK_MICROS, networkNanos / 1e3 / operations);
         }
         double resident = 0;
-        for (int id : contestant.ids()) {
-            if (!contestant.node(id).isRunning()) {
+        for (int id : cluster.ids()) {
+            if (!cluster.node(id).isRunning()) {
                 throw new IOException("node " + id + " has ended; its output: "
-                        + contestant.node(id).lastWords());
+                        + cluster.node(id).lastWords());
             }
-            resident += Footprint.residentBytes(contestant.node(id).pid());
+            resident += Footprint.residentBytes(cluster.node(id).pid());
         }
-        if (trouble != null) {
-            throw trouble;
+        if (failure != null) {
+            throw failure;
         }
-        figures.put("resident_mib", resident / contestant.ids().size() / (1 << 20));
+        figures.put("resident_mib", resident / cluster.ids().size() / (1 << 20));
         if (allocated.length > 0) {
             LongSummaryStatistics nodes = Arrays.stream(allocated).summaryStatistics();
             figures.put("allocated_most_b", nodes.getMax() / operations);

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.load.Page;
+import io.tenure.bench.load.ReportPage;
 import io.tenure.bench.load.Rounded;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,32 +11,33 @@ import java.util.stream.Stream;
 /** The tables that the README and docs/performance.md copy: the median and range of all rounds, rounded to two digits. */
 final class PublishedTables {
     private static final List<Row> HEADLINE = List.of(
-            rate(Line.W1024),
-            rate(Line.W64),
-            rate(Line.W_JSON4K),
-            rate(Line.W_JSON100K),
-            latency(Line.W1, "p50"),
-            latency(Line.W1, "p99"),
-            rate(Line.R64),
+            rate(LoadSpec.W1024),
+            rate(LoadSpec.W64),
+            rate(LoadSpec.W_JSON4K),
+            rate(LoadSpec.W_JSON100K),
+            latency(LoadSpec.W1, "p50"),
+            latency(LoadSpec.W1, "p99"),
+            rate(LoadSpec.R64),
             new Row(
                     "Longest outage after `kill -9` of the leader, in ms",
-                    Line.FAILOVER,
+                    LoadSpec.FAILOVER,
                     "gap_ms",
                     0,
                     false,
-                    Row.Floor.NONE));
+                    Row.Baseline.NONE));
 
     /** The loads that measure the peak throughput of warm nodes. */
-    private static final List<Line> FULL_LOADS = Stream.of(Line.values())
-            .filter(line -> line.isLoad() && line.opsPerSecond() == 0 && line != Line.COLD && line != Line.COLD1024)
+    private static final List<LoadSpec> FULL_LOADS = Stream.of(LoadSpec.values())
+            .filter(spec ->
+                    spec.isLoad() && spec.opsPerSecond() == 0 && spec != LoadSpec.COLD && spec != LoadSpec.COLD1024)
             .toList();
 
-    private final Results results;
+    private final ComparisonResults results;
     private final List<SystemInfo> systems;
     private final int rounds;
-    private final Page page;
+    private final ReportPage page;
 
-    PublishedTables(Results results, List<SystemInfo> systems, int rounds, Page page) {
+    PublishedTables(ComparisonResults results, List<SystemInfo> systems, int rounds, ReportPage page) {
         this.results = results;
         this.systems = systems;
         this.rounds = rounds;
@@ -45,30 +46,30 @@ final class PublishedTables {
 
     void write() {
         page.heading(2, "Headline");
-        page.paragraph(
-                "Each cell has the median and the range of all rounds, rounded to two digits. The last column divides Tenure's"
-                        + " median by the best other one, before rounding.");
+        page.paragraph("Each cell has the median and the range of all rounds, rounded to two digits. The last"
+                + " column divides Tenure's" + " median by the best other one, before rounding.");
         comparison(HEADLINE);
         page.heading(2, "Throughput");
         page.paragraph(String.format(
                 Locale.ROOT,
-                "Values of 4 KiB use %,d keys, and those of 100 KiB use %,d. Their writes get twice the warm-up. The other systems do"
+                "Values of 4 KiB use %,d keys, and those of 100 KiB use %,d. Their writes get twice the"
+                        + " warm-up. The other systems do"
                         + " not look at a value, so their figures for indented JSON stand for all values of that size.",
                 Payload.JSON_4K.keys,
                 Payload.JSON_100K.keys));
         comparison(FULL_LOADS.stream().map(PublishedTables::rate).toList());
         page.heading(2, "Latency");
-        comparison(FULL_LOADS.stream().map(line -> latency(line, "p99")).toList());
+        comparison(FULL_LOADS.stream().map(spec -> latency(spec, "p99")).toList());
         networkThread();
     }
 
-    private static Row rate(Line line) {
-        return new Row(line.operation() + "/s, " + line.conditions(), line, "ops_s", 0, true, Row.Floor.NONE);
+    private static Row rate(LoadSpec spec) {
+        return new Row(spec.operation() + "/s, " + spec.conditions(), spec, "ops_s", 0, true, Row.Baseline.NONE);
     }
 
-    private static Row latency(Line line, String percentile) {
-        String label = line.operation() + ", " + line.conditions() + ", " + percentile + " in ms";
-        return new Row(label, line, percentile + "_us", 0, false, Row.Floor.NONE);
+    private static Row latency(LoadSpec spec, String percentile) {
+        String label = spec.operation() + ", " + spec.conditions() + ", " + percentile + " in ms";
+        return new Row(label, spec, percentile + "_us", 0, false, Row.Baseline.NONE);
     }
 
     private void comparison(List<Row> rows) {
@@ -78,7 +79,7 @@ final class PublishedTables {
         page.table(
                 head,
                 rows.stream()
-                        .filter(row -> results.has(row.line()))
+                        .filter(row -> results.has(row.spec()))
                         .map(this::cells)
                         .toList());
     }
@@ -100,29 +101,30 @@ final class PublishedTables {
 
     private void networkThread() {
         List<SystemInfo> measured = systems.stream()
-                .filter(system -> FULL_LOADS.stream().anyMatch(line -> micros(system, line).length > 0))
+                .filter(system -> FULL_LOADS.stream().anyMatch(spec -> micros(system, spec).length > 0))
                 .toList();
         if (measured.isEmpty()) {
             return;
         }
         page.heading(2, "The leader's network thread");
-        page.paragraph(
-                "This is the thread's CPU time for one request, in the kernel too. At the ceiling, the thread would use a whole core,"
-                        + " so further cores would not help. Requests that arrive together share work, so a light load understates the ceiling.");
+        page.paragraph("This is the thread's CPU time for one request, in the kernel too. At the ceiling, the"
+                + " thread would use a whole core,"
+                + " so further cores would not help. Requests that arrive together share work, so a light"
+                + " load understates the ceiling.");
         List<String> head = new ArrayList<>(List.of("Request"));
         measured.forEach(system -> head.addAll(List.of(system.title() + ": CPU µs", "Ceiling per second")));
         List<List<String>> rows = new ArrayList<>();
-        for (Line line : FULL_LOADS.stream().filter(results::has).toList()) {
-            List<String> row = new ArrayList<>(List.of(line.operation() + ", " + line.conditions()));
+        for (LoadSpec spec : FULL_LOADS.stream().filter(results::has).toList()) {
+            List<String> row = new ArrayList<>(List.of(spec.operation() + ", " + spec.conditions()));
             measured.stream()
-                    .map(system -> micros(system, line))
+                    .map(system -> micros(system, spec))
                     .forEach(micros -> row.addAll(List.of(Rounded.withRange(micros), Rounded.ceiling(micros))));
             rows.add(row);
         }
         page.table(head, rows);
     }
 
-    private double[] micros(SystemInfo system, Line line) {
-        return results.byRound(system.name(), line, NodeMeter.NETWORK_MICROS);
+    private double[] micros(SystemInfo system, LoadSpec spec) {
+        return results.byRound(system.name(), spec, NodeMeter.NETWORK_MICROS);
     }
 }

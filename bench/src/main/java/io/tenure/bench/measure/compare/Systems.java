@@ -51,7 +51,7 @@ record Systems(
     /** A baseline server that responds immediately and stores nothing. */
     static final String ECHO = "echo";
     /** A baseline server that acknowledges a write once two of three files have synced it. */
-    static final String FORCING_ECHO = "forcing-echo";
+    static final String SYNCING_ECHO = "forcing-echo";
     /** The systems that are compared by default. */
     static final List<String> ALL =
             List.of(TENURE, PLAIN, TLS, "aeron", "jraft", "etcd", "ratis", "ratis-eager", "zookeeper");
@@ -84,66 +84,66 @@ record Systems(
     }
 
     /** A cluster that is ready to start, and its description. */
-    record Made(Contestant contestant, SystemInfo info) {}
+    record Prepared(ComparedCluster cluster, SystemInfo info) {}
 
     /**
      * Prepares a system in an empty directory.
      *
      * @throws UnavailableException if the system cannot run on this machine
      */
-    Made make(String name, Path folder) throws IOException, InterruptedException {
-        Files.createDirectories(folder);
+    Prepared make(String name, Path directory) throws IOException, InterruptedException {
+        Files.createDirectories(directory);
         return switch (name) {
-            case TENURE -> tenure(TENURE, "Tenure", folder, List.of());
-            case DEDICATED -> tenure(DEDICATED, "Tenure, dedicated", folder, List.of("threading: dedicated"));
-            case PLAIN -> plain(folder);
-            case TLS -> tls(folder);
-            case BEFORE -> before(folder);
-            case ECHO -> echo(ECHO, "Echo", folder, List.of(), "at once");
-            case FORCING_ECHO ->
+            case TENURE -> tenure(TENURE, "Tenure", directory, List.of());
+            case DEDICATED -> tenure(DEDICATED, "Tenure, dedicated", directory, List.of("threading: dedicated"));
+            case PLAIN -> plain(directory);
+            case TLS -> tls(directory);
+            case BEFORE -> before(directory);
+            case ECHO -> echo(ECHO, "Echo", directory, List.of(), "at once");
+            case SYNCING_ECHO ->
                 echo(
-                        FORCING_ECHO,
+                        SYNCING_ECHO,
                         "Echo with fsync",
-                        folder,
-                        List.of("--force-in", folder.toString()),
+                        directory,
+                        List.of("--force-in", directory.toString()),
                         "when two of three files have synced the write");
-            default -> peer(name, folder);
+            default -> peer(name, directory);
         };
     }
 
-    private Made tenure(String name, String title, Path folder, List<String> settings) throws IOException {
-        ClusterPlan plan = plan(folder, settings);
-        List<String> told = List.of(
+    private Prepared tenure(String name, String title, Path directory, List<String> settings) throws IOException {
+        ClusterPlan plan = plan(directory, settings);
+        List<String> described = List.of(
                 "default settings, profile lan: synced on a majority before a write is acknowledged",
                 "dump.txt on",
                 "reads by the leader's lease",
                 "created in data format 4 (dataFormat: 4)",
                 "nodes with " + JvmOptions.describe(tenureOptions, NODES),
                 "one SDK client; those of M64 share a thread");
-        return new Made(
-                new TenureContestant(new ProcessCluster(plan), this::drive),
+        return new Prepared(
+                new ComparedTenure(new ProcessCluster(plan), this::drive),
                 new SystemInfo(
                         name,
                         title,
                         version(),
-                        joined(told, settings),
+                        joined(described, settings),
                         List.of("Its lease assumes clocks whose rates differ by no more than clockDriftMax, 10 %.")));
     }
 
-    private ClusterPlan plan(Path folder, List<String> settings) {
-        return new ClusterPlan(NODES, nodeJar, folder, joined(SETTINGS, settings), tenureOptions);
+    private ClusterPlan plan(Path directory, List<String> settings) {
+        return new ClusterPlan(NODES, nodeJar, directory, joined(SETTINGS, settings), tenureOptions);
     }
 
-    private Made plain(Path folder) throws IOException {
-        ProcessCluster cluster = new ProcessCluster(new ClusterPlan(NODES, nodeJar, folder, SETTINGS, List.of()));
+    private Prepared plain(Path directory) throws IOException {
+        ProcessCluster cluster = new ProcessCluster(new ClusterPlan(NODES, nodeJar, directory, SETTINGS, List.of()));
         List<String> settings = List.of("Tenure's settings, and nodes without any JVM option, not even for the heap");
-        return new Made(
-                new TenureContestant(cluster, this::drive),
+        return new Prepared(
+                new ComparedTenure(cluster, this::drive),
                 new SystemInfo(PLAIN, "Tenure, plain java -jar", version(), settings, List.of()));
     }
 
-    private Made tls(Path folder) throws IOException, InterruptedException {
-        ClusterPlan plan = plan(folder, List.of());
+    private Prepared tls(Path directory) throws IOException, InterruptedException {
+        ClusterPlan plan = plan(directory, List.of());
         ClusterCertificates certificates = new ClusterCertificates(plan);
         ProcessCluster cluster = new ProcessCluster(plan);
         certificates.secure(cluster);
@@ -155,15 +155,16 @@ record Systems(
                 "TENURE_KEY=" + root.key().orElseThrow());
         List<String> settings =
                 List.of("Tenure's settings and JVM options, with TLS 1.3 on all connections and a client certificate");
-        return new Made(
-                new TenureContestant(cluster, addresses -> joined(environment, drive(addresses))),
+        return new Prepared(
+                new ComparedTenure(cluster, addresses -> joined(environment, drive(addresses))),
                 new SystemInfo(TLS, "Tenure, TLS", version(), settings, List.of("The other systems run without TLS.")));
     }
 
-    private Made before(Path folder) throws IOException {
-        return new Made(
-                new TenureContestant(
-                        new ProcessCluster(new ClusterPlan(NODES, beforeJar, folder, List.of(PROFILE), tenureOptions)),
+    private Prepared before(Path directory) throws IOException {
+        return new Prepared(
+                new ComparedTenure(
+                        new ProcessCluster(
+                                new ClusterPlan(NODES, beforeJar, directory, List.of(PROFILE), tenureOptions)),
                         this::drive),
                 new SystemInfo(
                         BEFORE,
@@ -173,12 +174,13 @@ record Systems(
                         List.of("Its nodes run the earlier build, but the client is from this build.")));
     }
 
-    private Made echo(String name, String title, Path folder, List<String> arguments, String when) throws IOException {
+    private Prepared echo(String name, String title, Path directory, List<String> arguments, String when)
+            throws IOException {
         int port = FreePorts.find(1).get(0);
         List<String> node = Programs.java(jvmOptions, benchJar, "echo", "--port", Integer.toString(port));
         node.addAll(arguments);
-        return new Made(
-                new ProcessContestant(folder, List.of(node), drive("127.0.0.1:" + port), List.of(), Duration.ZERO),
+        return new Prepared(
+                new ComparedProcesses(directory, List.of(node), drive("127.0.0.1:" + port), List.of(), Duration.ZERO),
                 new SystemInfo(
                         name,
                         title,
@@ -199,29 +201,29 @@ record Systems(
         return Programs.java(jvmOptions, benchJar, "drive", "--cluster", addresses);
     }
 
-    private Made peer(String name, Path folder) throws IOException, InterruptedException {
+    private Prepared peer(String name, Path directory) throws IOException, InterruptedException {
         if (!Files.isRegularFile(peersJar)) {
             throw new UnavailableException("peers.jar is missing; build it with: mvn -Ppeers package -DskipTests");
         }
         String ports = FreePorts.find(PORTS).stream().map(Object::toString).collect(Collectors.joining(","));
-        List<String> question = Programs.java(jvmOptions, peersJar, "plan", name, folder.toString(), ports);
-        question.addAll(jvmOptions);
-        Path errors = folder.resolve("plan.err");
+        List<String> command = Programs.java(jvmOptions, peersJar, "plan", name, directory.toString(), ports);
+        command.addAll(jvmOptions);
+        Path errors = directory.resolve("plan.err");
         Process process =
-                new ProcessBuilder(question).redirectError(errors.toFile()).start();
-        String answer = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                new ProcessBuilder(command).redirectError(errors.toFile()).start();
+        String response = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
             throw new UnavailableException(Files.readString(errors).strip());
         }
-        JsonNode plan = JSON.readTree(answer);
+        JsonNode plan = JSON.readTree(response);
         if (plan.has("unavailable")) {
             throw new UnavailableException(plan.get("unavailable").asText());
         }
         List<List<String>> nodes = new ArrayList<>();
         plan.get("nodes").forEach(node -> nodes.add(strings(node)));
-        return new Made(
-                new ProcessContestant(
-                        folder,
+        return new Prepared(
+                new ComparedProcesses(
+                        directory,
                         nodes,
                         strings(plan.get("driver")),
                         strings(plan.get("folders_elsewhere")).stream()
@@ -243,32 +245,33 @@ record Systems(
     }
 
     /** Returns whether this system runs this load. */
-    static boolean runs(String name, Line line) {
-        if (line.hasLargeValues()) {
-            return OURS.contains(name) || (isPeer(name) && line == line.ofOtherSystems());
+    static boolean runs(String name, LoadSpec spec) {
+        if (spec.hasLargeValues()) {
+            return OURS.contains(name) || (isPeer(name) && spec == spec.ofOtherSystems());
         }
-        if (line.workload() == Workload.CAS) {
+        if (spec.workload() == Workload.CAS) {
             return OURS.contains(name) || PEERS_WITH_COMPARE_AND_SET.contains(name);
         }
-        if (line == Line.COLD1024) {
-            return !isFloor(name);
+        if (spec == LoadSpec.COLD1024) {
+            return !isBaseline(name);
         }
-        if (name.equals(FORCING_ECHO)) {
-            return Row.ALL.stream().anyMatch(row -> row.line() == line && row.floor() == Row.Floor.FORCING_ECHO);
+        if (name.equals(SYNCING_ECHO)) {
+            return Row.ALL.stream().anyMatch(row -> row.spec() == spec && row.baseline() == Row.Baseline.SYNCING_ECHO);
         }
-        if (name.equals(ECHO) && line.opsPerSecond() > 0) {
-            return Row.ALL.stream().anyMatch(row -> row.line() == line && row.floor() == Row.Floor.ECHO_AND_FORCE);
+        if (name.equals(ECHO) && spec.opsPerSecond() > 0) {
+            return Row.ALL.stream()
+                    .anyMatch(row -> row.spec() == spec && row.baseline() == Row.Baseline.ECHO_AND_FSYNC);
         }
-        return line.isLoad() || !name.equals(ECHO);
+        return spec.isLoad() || !name.equals(ECHO);
     }
 
     /** Returns whether the system is one of the echo servers. */
-    static boolean isFloor(String name) {
-        return name.equals(ECHO) || name.equals(FORCING_ECHO);
+    static boolean isBaseline(String name) {
+        return name.equals(ECHO) || name.equals(SYNCING_ECHO);
     }
 
     /** Returns whether the system is a store other than Tenure. */
     static boolean isPeer(String name) {
-        return !isFloor(name) && !OURS.contains(name);
+        return !isBaseline(name) && !OURS.contains(name);
     }
 }

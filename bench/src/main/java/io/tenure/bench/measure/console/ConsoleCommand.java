@@ -87,7 +87,8 @@ public final class ConsoleCommand implements Callable<Integer> {
         double lossPercent = 100 * (1 - Median.of(ratios).orElseThrow());
         System.out.printf(
                 Locale.ROOT,
-                "Without consoles: %,.0f writes/s. Loss with %d consoles (%,d requests): %.1f %%, as the median of %d rounds. The limit is %.0f %%.%n",
+                "Without consoles: %,.0f writes/s. Loss with %d consoles (%,d requests): %.1f %%, as the"
+                        + " median of %d rounds. The limit is %.0f %%.%n",
                 Median.of(without).orElseThrow(),
                 CONSOLES,
                 consoles.responses(),

@@ -70,9 +70,9 @@ final class BulkWriter implements Fault {
     }
 
     @Override
-    public void strike(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException {
+    public void inject(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException {
         termBefore = system.term();
-        client = system.connect(leader, Line.SET);
+        client = system.connect(leader, GeoLoadSpec.SET);
         load = new Load(PLAN, List.of(client), new Latencies(), operation -> {});
         wan.limitBandwidth(linkBytesPerSecond());
         startNanos = System.nanoTime();

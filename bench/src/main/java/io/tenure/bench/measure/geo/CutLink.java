@@ -19,7 +19,7 @@ final class CutLink implements Fault {
     }
 
     @Override
-    public void strike(GeoSystem system, Wan wan, String leader) {
+    public void inject(GeoSystem system, Wan wan, String leader) {
         Comparator<String> byDistance =
                 Comparator.comparingDouble(region -> wan.matrix().roundTripMillis(leader, region));
         wan.cutBetween(

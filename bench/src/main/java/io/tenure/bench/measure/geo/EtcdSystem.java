@@ -7,7 +7,7 @@ import io.tenure.bench.load.EtcdTarget;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.measure.ProcessGroup;
 import io.tenure.bench.measure.Programs;
-import io.tenure.bench.measure.geo.network.RoundTrips;
+import io.tenure.bench.measure.geo.network.RttTable;
 import io.tenure.bench.measure.geo.network.Wan;
 import io.tenure.bench.process.Await;
 import io.tenure.transport.FreePorts;
@@ -32,14 +32,14 @@ import java.util.concurrent.TimeoutException;
  */
 final class EtcdSystem implements GeoSystem {
     private static final String NAME = "etcd";
-    private static final Duration QUESTION = Duration.ofSeconds(1);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
     /** etcd's tuning guide recommends a heartbeat interval of one round trip, and an election timeout of ten. */
     private static final int HEARTBEATS_OF_AN_ELECTION = 10;
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Wan wan;
-    private final RoundTrips trips;
+    private final RttTable trips;
     private final List<String> regions;
     private final String version;
     private final long heartbeatMillis;
@@ -49,18 +49,18 @@ final class EtcdSystem implements GeoSystem {
     private final Map<String, List<String>> endpoints = new HashMap<>();
 
     /**
-     * Starts the nodes, with files below {@code folder}.
+     * Starts the nodes, with files below {@code directory}.
      *
      * @throws IllegalStateException if there is no etcd on this machine
      */
-    static EtcdSystem start(Wan wan, RoundTrips trips, Path folder) throws IOException {
+    static EtcdSystem start(Wan wan, RttTable trips, Path directory) throws IOException {
         String version = Programs.etcdVersion()
                 .orElseThrow(() -> new IllegalStateException(
                         "etcd is left out: it is not installed; it is in the package etcd-server"));
-        return new EtcdSystem(wan, trips, version, folder);
+        return new EtcdSystem(wan, trips, version, directory);
     }
 
-    private EtcdSystem(Wan wan, RoundTrips trips, String version, Path folder) throws IOException {
+    private EtcdSystem(Wan wan, RttTable trips, String version, Path directory) throws IOException {
         this.wan = wan;
         this.trips = trips;
         this.version = version;
@@ -71,19 +71,19 @@ final class EtcdSystem implements GeoSystem {
                 .orElseThrow();
         heartbeatMillis = (long) Math.ceil(longest / 10) * 10;
         ports = FreePorts.find(2 * regions.size());
-        Files.createDirectories(folder);
+        Files.createDirectories(directory);
         List<String> peers = new ArrayList<>();
         for (int id = 0; id < regions.size(); id++) {
             peers.add("192.0.2." + (id + 1) + ":2380");
         }
         for (int id = 0; id < regions.size(); id++) {
             int proxy = wan.openProxy(regions.get(id), peers, ports.subList(regions.size(), ports.size()));
-            processes.start(command(id, peers, proxy, folder), folder.resolve("etcd_" + id + ".out"));
+            processes.start(command(id, peers, proxy, directory), directory.resolve("etcd_" + id + ".out"));
             nodes.add(new EtcdTarget(List.of(address(ports.get(id)))));
         }
     }
 
-    private List<String> command(int id, List<String> peers, int proxy, Path folder) {
+    private List<String> command(int id, List<String> peers, int proxy, Path directory) {
         List<String> members = new ArrayList<>();
         for (int member = 0; member < peers.size(); member++) {
             members.add("n" + member + "=http://" + peers.get(member));
@@ -95,7 +95,7 @@ final class EtcdSystem implements GeoSystem {
                 "NO_PROXY=",
                 NAME,
                 "--name=n" + id,
-                "--data-dir=" + folder.resolve("n" + id),
+                "--data-dir=" + directory.resolve("n" + id),
                 "--listen-client-urls=" + client,
                 "--advertise-client-urls=" + client,
                 "--listen-peer-urls=http://" + address(ports.get(regions.size() + id)),
@@ -124,19 +124,21 @@ final class EtcdSystem implements GeoSystem {
                         "linearizable range, its default",
                         "clients in a region ask the node there, and another one when it fails"),
                 List.of(
-                        "Clients use its JSON gateway, which adds latency under load. Use bench/compare.sh to compare throughput.",
-                        "It returns an error when the leader changes. Clients could retry, but here such requests count as failed."));
+                        "Clients use its JSON gateway, which adds latency under load. Use bench/compare.sh"
+                                + " to compare throughput.",
+                        "It returns an error when the leader changes. Clients could retry, but here such"
+                                + " requests count as failed."));
     }
 
     @Override
-    public List<Line> lines() {
-        return Line.QUORUM_READS;
+    public List<GeoLoadSpec> specs() {
+        return GeoLoadSpec.QUORUM_READS;
     }
 
     private Optional<JsonNode> status(int id) throws InterruptedException {
-        CompletableFuture<JsonNode> answer = nodes.get(id).call("/v3/maintenance/status", JSON.createObjectNode(), 1);
+        CompletableFuture<JsonNode> response = nodes.get(id).call("/v3/maintenance/status", JSON.createObjectNode(), 1);
         try {
-            return Optional.of(answer.get(QUESTION.toMillis(), TimeUnit.MILLISECONDS));
+            return Optional.of(response.get(STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException | TimeoutException e) {
             return Optional.empty(); // The node is down, starting or busy.
         }
@@ -186,10 +188,10 @@ final class EtcdSystem implements GeoSystem {
                     }
                     Optional<JsonNode> target = status(regions.indexOf(region));
                     if (target.isPresent()) {
-                        ObjectNode order = JSON.createObjectNode().put("targetID", memberId(target.get()));
+                        ObjectNode request = JSON.createObjectNode().put("targetID", memberId(target.get()));
                         EtcdTarget old = nodes.get(regions.indexOf(leader));
-                        CompletableFuture<JsonNode> done = old.call("/v3/maintenance/transfer-leadership", order, 1);
-                        var unused = done.handle((answer, error) -> error == null)
+                        CompletableFuture<JsonNode> done = old.call("/v3/maintenance/transfer-leadership", request, 1);
+                        var unused = done.handle((response, error) -> error == null)
                                 .get(Await.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                     }
                     return null;
@@ -198,7 +200,7 @@ final class EtcdSystem implements GeoSystem {
     }
 
     @Override
-    public Target connect(String region, Line line) throws IOException, InterruptedException {
+    public Target connect(String region, GeoLoadSpec spec) throws IOException, InterruptedException {
         if (!endpoints.containsKey(region)) {
             List<String> byDistance = new ArrayList<>(regions);
             byDistance.sort(Comparator.comparingDouble(other -> trips.between(region, other)));
@@ -235,7 +237,7 @@ final class EtcdSystem implements GeoSystem {
     }
 
     @Override
-    public void awaitWhole() throws InterruptedException {
+    public void awaitRecovered() throws InterruptedException {
         String leader = leader();
         long index = await(
                 () -> status(regions.indexOf(leader))
@@ -252,30 +254,30 @@ final class EtcdSystem implements GeoSystem {
         }
     }
 
-    private interface Question<T> {
-        T ask() throws InterruptedException, ExecutionException, TimeoutException;
+    private interface Probe<T> {
+        T poll() throws InterruptedException, ExecutionException, TimeoutException;
     }
 
     /** Polls until the result is not null. */
-    private <T> T await(Question<T> question, String what) throws InterruptedException {
+    private <T> T await(Probe<T> probe, String what) throws InterruptedException {
         long deadline = System.nanoTime() + Await.TIMEOUT.toNanos();
         while (System.nanoTime() - deadline < 0) {
             try {
-                T answer = question.ask();
-                if (answer != null) {
-                    return answer;
+                T response = probe.poll();
+                if (response != null) {
+                    return response;
                 }
             } catch (ExecutionException | TimeoutException e) {
                 throw new IllegalStateException("etcd: " + what + ": " + e, e);
             }
             Await.pause(Duration.ofMillis(100));
         }
-        StringBuilder said = new StringBuilder();
+        StringBuilder output = new StringBuilder();
         for (int id = 0; id < regions.size(); id++) {
-            said.append(System.lineSeparator()).append(processes.get(id).lastWords());
+            output.append(System.lineSeparator()).append(processes.get(id).lastWords());
         }
         throw new IllegalStateException(
-                "etcd: not within " + Await.TIMEOUT.toSeconds() + " s: " + what + "; the nodes' output:" + said);
+                "etcd: not within " + Await.TIMEOUT.toSeconds() + " s: " + what + "; the nodes' output:" + output);
     }
 
     @Override

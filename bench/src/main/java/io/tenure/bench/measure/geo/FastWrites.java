@@ -1,7 +1,7 @@
 package io.tenure.bench.measure.geo;
 
 import io.tenure.bench.load.Workload;
-import io.tenure.bench.measure.geo.network.Floor;
+import io.tenure.bench.measure.geo.network.LowerBound;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import java.util.ArrayList;
@@ -21,31 +21,33 @@ record FastWrites(boolean earlyCommit, List<String> prefixes) {
 
     private static final int READS_PER_SECOND = 40;
 
-    private static final Line.Access WRITTEN = Line.Access.DEFAULT;
-    private static final Line.Access COUNTERS = Line.Access.to("count-", GeoPlan.KEYS);
-    private static final Line.Access UNWRITTEN = Line.Access.to("other-", 10);
-    private static final Line.Access HOT = Line.Access.to("hot-", 1).atLeader();
+    private static final GeoLoadSpec.Access WRITTEN = GeoLoadSpec.Access.DEFAULT;
+    private static final GeoLoadSpec.Access COUNTERS = GeoLoadSpec.Access.to("count-", GeoPlan.KEYS);
+    private static final GeoLoadSpec.Access UNWRITTEN = GeoLoadSpec.Access.to("other-", 10);
+    private static final GeoLoadSpec.Access HOT =
+            GeoLoadSpec.Access.to("hot-", 1).atLeader();
 
     /** No read lease may cover the keys that begin with these. */
     static final List<String> OTHER_PREFIXES = Stream.of(WRITTEN, COUNTERS, UNWRITTEN, HOT)
-            .map(Line.Access::keyPrefix)
+            .map(GeoLoadSpec.Access::keyPrefix)
             .toList();
 
-    static final Line OTHER_GET = line("GET of other keys", Workload.GET, UNWRITTEN);
-    static final Line OTHER_SCAN =
-            line("Scan of other keys", Workload.GET, UNWRITTEN.atLeader().by(Line.Client.SCAN));
+    static final GeoLoadSpec OTHER_GET = spec("GET of other keys", Workload.GET, UNWRITTEN);
+    static final GeoLoadSpec OTHER_SCAN =
+            spec("Scan of other keys", Workload.GET, UNWRITTEN.atLeader().by(GeoLoadSpec.Client.SCAN));
 
     /** The rate differs from that of the writes, so that reads arrive at every phase between two writes. */
-    static final Line HOT_GET = line("GET of a hot key", Workload.GET, HOT).withPace(87);
+    static final GeoLoadSpec HOT_GET =
+            spec("GET of a hot key", Workload.GET, HOT).withRate(87);
 
-    private static final Line HOT_SET =
-            line("SET of a hot key", Workload.SET, HOT).withPace(100);
+    private static final GeoLoadSpec HOT_SET =
+            spec("SET of a hot key", Workload.SET, HOT).withRate(100);
 
-    static final List<Line> WRITES = List.of(
-            line("SET", Workload.SET, WRITTEN),
-            line("INCR", Workload.ADD, COUNTERS),
-            line("SET Redis port", Workload.SET, WRITTEN.by(Line.Client.REDIS)),
-            line("INCR Redis port", Workload.ADD, COUNTERS.by(Line.Client.REDIS)));
+    static final List<GeoLoadSpec> WRITES = List.of(
+            spec("SET", Workload.SET, WRITTEN),
+            spec("INCR", Workload.ADD, COUNTERS),
+            spec("SET Redis port", Workload.SET, WRITTEN.by(GeoLoadSpec.Client.REDIS)),
+            spec("INCR Redis port", Workload.ADD, COUNTERS.by(GeoLoadSpec.Client.REDIS)));
 
     FastWrites {
         prefixes = List.copyOf(prefixes);
@@ -56,16 +58,16 @@ record FastWrites(boolean earlyCommit, List<String> prefixes) {
     }
 
     /** The loads of each window run at the same time. */
-    List<List<Line>> windows() {
-        List<List<Line>> windows = new ArrayList<>();
+    List<List<GeoLoadSpec>> windows() {
+        List<List<GeoLoadSpec>> windows = new ArrayList<>();
         windows.add(List.of(withoutWrites(OTHER_GET), withoutWrites(OTHER_SCAN)));
         windows.add(
                 Stream.concat(WRITES.stream(), Stream.of(OTHER_GET, OTHER_SCAN)).toList());
         windows.add(List.of(
-                HOT_GET, HOT_SET, WRITES.get(0).withSuffix(", with a hot key").withPace(20)));
+                HOT_GET, HOT_SET, WRITES.get(0).withSuffix(", with a hot key").withRate(20)));
         if (!prefixes.isEmpty()) {
-            Line write = line("SET of leased keys", Workload.SET, leased().atLeader())
-                    .withPace(1);
+            GeoLoadSpec write = spec("SET of leased keys", Workload.SET, leased().atLeader())
+                    .withRate(1);
             windows.add(Stream.of(writesWithLeasedWrites(), leasedReads(), List.of(write))
                     .flatMap(List::stream)
                     .toList());
@@ -73,46 +75,46 @@ record FastWrites(boolean earlyCommit, List<String> prefixes) {
         return windows;
     }
 
-    List<Line> lines() {
+    List<GeoLoadSpec> specs() {
         return windows().stream().flatMap(List::stream).toList();
     }
 
     /** Returns the control for a read load. Without concurrent writes, early commit cannot delay a read. */
-    static Line withoutWrites(Line read) {
+    static GeoLoadSpec withoutWrites(GeoLoadSpec read) {
         return read.withSuffix(", without writes");
     }
 
-    static List<Line> writesWithLeasedWrites() {
+    static List<GeoLoadSpec> writesWithLeasedWrites() {
         return WRITES.stream()
-                .map(line -> line.withSuffix(", with a leased write a second"))
+                .map(spec -> spec.withSuffix(", with a leased write a second"))
                 .toList();
     }
 
     /** Returns the loads that read the first leased prefix, through the SDK and through the Redis port. */
-    List<Line> leasedReads() {
+    List<GeoLoadSpec> leasedReads() {
         return List.of(
-                line("GET of leased keys", Workload.GET, leased()),
-                line("GET of leased keys, Redis port", Workload.GET, leased().by(Line.Client.REDIS)));
+                spec("GET of leased keys", Workload.GET, leased()),
+                spec("GET of leased keys, Redis port", Workload.GET, leased().by(GeoLoadSpec.Client.REDIS)));
     }
 
     /** Whether read leases, if there are any, cover the keys of this load. */
-    boolean covers(Line line) {
-        return prefixes.isEmpty() || prefixes.stream().anyMatch(line.access().keyPrefix()::startsWith);
+    boolean covers(GeoLoadSpec spec) {
+        return prefixes.isEmpty() || prefixes.stream().anyMatch(spec.access().keyPrefix()::startsWith);
     }
 
-    private Line.Access leased() {
-        return Line.Access.to(prefixes.get(0), 10);
+    private GeoLoadSpec.Access leased() {
+        return GeoLoadSpec.Access.to(prefixes.get(0), 10);
     }
 
-    private static Line line(String name, Workload workload, Line.Access access) {
-        Floor floor = workload == Workload.GET ? Floor.TO_LEADER : Floor.TO_LEADER_AND_MAJORITY;
-        return new Line(
+    private static GeoLoadSpec spec(String name, Workload workload, GeoLoadSpec.Access access) {
+        LowerBound lowerBound = workload == Workload.GET ? LowerBound.TO_LEADER : LowerBound.TO_LEADER_AND_MAJORITY;
+        return new GeoLoadSpec(
                 name,
                 workload,
                 ReadOptions.of(ReadMode.LEASE),
                 workload == Workload.GET ? READS_PER_SECOND : WRITES_PER_SECOND,
                 512,
-                floor,
+                lowerBound,
                 access);
     }
 }

@@ -12,7 +12,7 @@ interface Fault {
     String description();
 
     /** Injects the fault, which may last until {@link #heal}. */
-    void strike(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException;
+    void inject(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException;
 
     /** Ends the fault, without waiting for the nodes to recover. */
     void heal(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException;

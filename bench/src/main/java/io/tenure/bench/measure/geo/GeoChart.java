@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.measure.geo.Timeline.Seen;
+import io.tenure.bench.measure.geo.FaultTimeline.Impact;
 import io.tenure.client.ReadMode;
 import java.awt.Color;
 import java.awt.Graphics2D;
@@ -47,7 +47,7 @@ final class GeoChart {
      */
     static void write(Path file, GeoResults results) throws IOException {
         List<Chart<?, ?>> charts = new ArrayList<>();
-        lines(results).forEach(line -> charts.add(latencies(line, results)));
+        specs(results).forEach(spec -> charts.add(latencies(spec, results)));
         for (SystemResults system : results.systems()) {
             Set<String> drawn = new HashSet<>();
             system.timelines().stream()
@@ -60,7 +60,7 @@ final class GeoChart {
     /** Draws only the first loads, and the first fault of each system. */
     static void writeSummary(Path file, GeoResults results) throws IOException {
         List<Chart<?, ?>> charts = new ArrayList<>();
-        lines(results).limit(COLUMNS).forEach(line -> charts.add(latencies(line, results)));
+        specs(results).limit(COLUMNS).forEach(spec -> charts.add(latencies(spec, results)));
         for (SystemResults system : results.systems()) {
             system.timelines().stream()
                     .limit(1)
@@ -69,22 +69,22 @@ final class GeoChart {
         draw(file, charts);
     }
 
-    private static Stream<Line> lines(GeoResults results) {
+    private static Stream<GeoLoadSpec> specs(GeoResults results) {
         FastWrites fastWrites = results.systems().get(0).fastWrites();
         if (fastWrites.inUse()) {
-            Line read = fastWrites.prefixes().isEmpty()
+            GeoLoadSpec read = fastWrites.prefixes().isEmpty()
                     ? FastWrites.OTHER_GET
                     : fastWrites.leasedReads().get(0);
-            return Stream.of(Line.SET, read);
+            return Stream.of(GeoLoadSpec.SET, read);
         }
-        return results.lines().stream()
-                .filter(line -> DRAWN.contains(line.reads().mode()) && isMeasured(line, results));
+        return results.specs().stream()
+                .filter(spec -> DRAWN.contains(spec.reads().mode()) && isMeasured(spec, results));
     }
 
-    private static boolean isMeasured(Line line, GeoResults results) {
+    private static boolean isMeasured(GeoLoadSpec spec, GeoResults results) {
         return results.systems().stream()
                 .flatMap(system -> system.figures().stream())
-                .anyMatch(figures -> figures.line().equals(line.name()));
+                .anyMatch(figures -> figures.line().equals(spec.name()));
     }
 
     private static void draw(Path file, List<Chart<?, ?>> charts) throws IOException {
@@ -107,24 +107,24 @@ final class GeoChart {
         }
     }
 
-    private static CategoryChart latencies(Line line, GeoResults results) {
+    private static CategoryChart latencies(GeoLoadSpec spec, GeoResults results) {
         CategoryChart chart = new CategoryChartBuilder()
                 .width(WIDTH)
                 .height(HEIGHT)
-                .title(line.name() + ", ms by region of the client (less is better)")
+                .title(spec.name() + ", ms by region of the client (less is better)")
                 .build();
         below(chart.getStyler());
         chart.getStyler().setLabelsVisible(true);
         List<String> regions = results.measured().regions();
-        List<Double> floors = regions.stream()
-                .map(region -> line.floorMillis(
+        List<Double> lowerBounds = regions.stream()
+                .map(region -> spec.lowerBoundMillis(
                         results.measured(), region, results.systems().get(0)))
                 .toList();
-        chart.getStyler().setDecimalPattern(Collections.max(floors) < WHOLE_MILLIS_MIN ? "0.0" : "#,##0");
-        chart.addSeries("lower bound", regions, floors);
+        chart.getStyler().setDecimalPattern(Collections.max(lowerBounds) < WHOLE_MILLIS_MIN ? "0.0" : "#,##0");
+        chart.addSeries("lower bound", regions, lowerBounds);
         for (SystemResults system : results.systems()) {
             List<RegionFigures> figures = regions.stream()
-                    .flatMap(region -> system.figures(region, line).stream())
+                    .flatMap(region -> system.figures(region, spec).stream())
                     .toList();
             if (figures.size() == regions.size()) {
                 String name = system.note().name();
@@ -141,7 +141,7 @@ final class GeoChart {
         return chart;
     }
 
-    private static XYChart overTime(String system, Timeline timeline) {
+    private static XYChart overTime(String system, FaultTimeline timeline) {
         XYChart chart = new XYChartBuilder()
                 .width(WIDTH)
                 .height(HEIGHT)
@@ -166,35 +166,35 @@ final class GeoChart {
     }
 
     /** Returns the peak throughput before the fault. */
-    private static double usual(Timeline timeline, boolean writes) {
+    private static double usual(FaultTimeline timeline, boolean writes) {
         return perSecond(timeline, writes).headMap(0.0).values().stream()
                 .mapToDouble(each -> each)
                 .max()
                 .orElse(0);
     }
 
-    private static void add(XYChart chart, String name, Timeline timeline, boolean writes) {
+    private static void add(XYChart chart, String name, FaultTimeline timeline, boolean writes) {
         SortedMap<Double, Double> perSecond = perSecond(timeline, writes);
         chart.addSeries(name, new ArrayList<>(perSecond.keySet()), new ArrayList<>(perSecond.values()))
                 .setMarker(SeriesMarkers.NONE);
     }
 
     /** Returns the throughput, keyed by seconds since the fault. */
-    private static SortedMap<Double, Double> perSecond(Timeline timeline, boolean writes) {
+    private static SortedMap<Double, Double> perSecond(FaultTimeline timeline, boolean writes) {
         SortedMap<Double, Double> perSecond = new TreeMap<>();
-        long first = Math.round(timeline.beginMillis() / Timeline.STEP_MILLIS);
-        long last = Math.round(timeline.endMillis() / Timeline.STEP_MILLIS);
+        long first = Math.round(timeline.beginMillis() / FaultTimeline.STEP_MILLIS);
+        long last = Math.round(timeline.endMillis() / FaultTimeline.STEP_MILLIS);
         // The first and last intervals are incomplete.
         for (long step = first + 1; step < last - 1; step++) {
-            perSecond.put(step * Timeline.STEP_MILLIS / MILLIS_PER_SECOND, 0.0);
+            perSecond.put(step * FaultTimeline.STEP_MILLIS / MILLIS_PER_SECOND, 0.0);
         }
         timeline.regions().stream()
                 .filter(seen -> seen.writes() == writes)
-                .map(Seen::steps)
+                .map(Impact::steps)
                 .flatMap(List::stream)
                 .forEach(step -> perSecond.computeIfPresent(
                         step.atMillis() / MILLIS_PER_SECOND,
-                        (at, sum) -> sum + step.succeeded() * MILLIS_PER_SECOND / Timeline.STEP_MILLIS));
+                        (at, sum) -> sum + step.succeeded() * MILLIS_PER_SECOND / FaultTimeline.STEP_MILLIS));
         return perSecond;
     }
 }

@@ -5,7 +5,7 @@ import io.tenure.bench.measure.Progress;
 import io.tenure.bench.measure.compare.Machine;
 import io.tenure.bench.measure.geo.network.EchoTrips;
 import io.tenure.bench.measure.geo.network.Matrix;
-import io.tenure.bench.measure.geo.network.RoundTrips;
+import io.tenure.bench.measure.geo.network.RttTable;
 import io.tenure.bench.measure.geo.network.Wan;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.Directories;
@@ -39,8 +39,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Measures a multi-region cluster on an emulated network.",
-            "Runs a node and clients for each region on this machine, measures latency, and injects faults. Writes geo.md, geo.html, geo.json, geo.png,"
-                    + " summary.png and geo.hlog (histograms)."
+            "Runs a node and clients for each region on this machine, measures latency, and injects faults."
+                    + " Writes geo.md, geo.html, geo.json, geo.png," + " summary.png and geo.hlog (histograms)."
         })
 public final class GeoCommand implements Callable<Integer> {
 
@@ -73,9 +73,9 @@ public final class GeoCommand implements Callable<Integer> {
             names = "--faults",
             paramLabel = "A,B,...",
             split = ",",
-            description =
-                    "any of crash, silence, stop, transfer, partition, cuts; or none (all that the matrix supports). With --read-leases also holder (holder, crash)."
-                            + " Only if named: link (one link is cut) and bulk (a bulk writer on narrow links)")
+            description = "any of crash, silence, stop, transfer, partition, cuts; or none (all that the matrix"
+                    + " supports). With --read-leases also holder (holder, crash)."
+                    + " Only if named: link (one link is cut) and bulk (a bulk writer on narrow links)")
     private List<String> faultNames;
 
     @Option(
@@ -144,30 +144,30 @@ public final class GeoCommand implements Callable<Integer> {
         if (!Files.isRegularFile(ClusterPlan.nodeJarOfThisBuild())) {
             throw new IOException("node.jar is missing; build it with: mvn package -DskipTests");
         }
-        Path folder = Files.createTempDirectory(disk.toAbsolutePath(), "geo-");
+        Path directory = Files.createTempDirectory(disk.toAbsolutePath(), "geo-");
         try {
-            ClusterPlan nodes = nodes(matrix.regions().size(), folder.resolve("tenure"));
+            ClusterPlan nodes = nodes(matrix.regions().size(), directory.resolve("tenure"));
             Map<String, String> machine =
-                    Machine.describe(folder, target.resolve("../..").normalize());
+                    Machine.describe(directory, target.resolve("../..").normalize());
             machine.put("JVM options of the nodes", String.join(" ", nodes.allJvmOptions()));
-            GeoResults results = run(matrix, plan, nodes, machine, folder);
-            Path outFolder = out != null ? out : target.resolve("geo-" + matrix.name() + "-" + now());
-            System.out.println(ResultFiles.write(outFolder, results));
+            GeoResults results = run(matrix, plan, nodes, machine, directory);
+            Path outDirectory = out != null ? out : target.resolve("geo-" + matrix.name() + "-" + now());
+            System.out.println(ResultFiles.write(outDirectory, results));
             results.printGoals();
-            Progress.print("results are in " + outFolder);
+            Progress.print("results are in " + outDirectory);
         } finally {
-            Directories.remove(folder);
+            Directories.remove(directory);
         }
         return 0;
     }
 
-    private GeoResults run(Matrix matrix, GeoPlan plan, ClusterPlan nodes, Map<String, String> machine, Path folder)
+    private GeoResults run(Matrix matrix, GeoPlan plan, ClusterPlan nodes, Map<String, String> machine, Path directory)
             throws IOException, InterruptedException {
         List<SystemResults> systems = new ArrayList<>();
         List<String> leftOut = new ArrayList<>();
         try (Hiccups hiccups = new Hiccups()) {
             Progress.print("measuring the network");
-            RoundTrips measured;
+            RttTable measured;
             try (Wan wan = networkOf(matrix)) {
                 measured = EchoTrips.measure(wan, ECHO_SAMPLES, 0.5);
             }
@@ -180,14 +180,14 @@ public final class GeoCommand implements Callable<Integer> {
             }
             if (others.contains("etcd")) {
                 try (Wan wan = networkOf(matrix);
-                        GeoSystem system = EtcdSystem.start(wan, measured, folder.resolve("etcd"))) {
+                        GeoSystem system = EtcdSystem.start(wan, measured, directory.resolve("etcd"))) {
                     systems.add(new SystemRun(system, wan, plan, home, Progress::print).run());
                 } catch (IllegalStateException e) {
                     Progress.print(e.getMessage());
                     leftOut.add(e.getMessage());
                 }
             }
-            machine.put("waking up", hiccups.inWords());
+            machine.put("waking up", hiccups.describe());
             return new GeoResults(
                     "Across regions: " + matrix.name(),
                     "All run on one machine, where relays emulate the round-trip times of the " + matrix.name()
@@ -289,10 +289,10 @@ public final class GeoCommand implements Callable<Integer> {
 
     private List<Fault> faults(Matrix matrix) {
         if (faultNames == null && layout.fastWrites().inUse()) {
-            return List.of(Faults.CRASH);
+            return List.of(LeaderFault.CRASH);
         }
         if (faultNames == null) {
-            return holders(matrix).isEmpty() ? Faults.of(matrix) : List.of(holderCrash(matrix), Faults.CRASH);
+            return holders(matrix).isEmpty() ? LeaderFault.of(matrix) : List.of(holderCrash(matrix), LeaderFault.CRASH);
         }
         return faultNames.equals(List.of("none"))
                 ? List.of()
@@ -307,14 +307,14 @@ public final class GeoCommand implements Callable<Integer> {
             return new BulkWriter(bulkMegabits);
         }
         boolean isLink = name.equalsIgnoreCase(CutLink.NAME);
-        Fault fault = isLink ? new CutLink() : Faults.named(List.of(name)).get(0);
+        Fault fault = isLink ? new CutLink() : LeaderFault.named(List.of(name)).get(0);
         if ((!holders(matrix).isEmpty() || layout.fastWrites().inUse())
-                && (isLink || fault == Faults.PARTITION || fault == Faults.CUTS)) {
+                && (isLink || fault == LeaderFault.PARTITION || fault == LeaderFault.CUTS)) {
             // The client addresses in the log would lead around the cut; see TenureSystem.advertiseRelays.
             throw usage("the fault " + name
                     + " cannot be combined with --read-leases, --read-lease-prefix or --early-commit");
         }
-        if (!isLink && !Faults.of(matrix).contains(fault)) {
+        if (!isLink && !LeaderFault.of(matrix).contains(fault)) {
             throw new IllegalArgumentException(
                     "matrix " + matrix.name() + " cuts nothing; say what, with lines like: FROM > TO cut");
         }
@@ -331,7 +331,7 @@ public final class GeoCommand implements Callable<Integer> {
                 .orElseThrow(() -> usage("the fault holder needs --read-leases"));
     }
 
-    private ClusterPlan nodes(int number, Path folder) {
+    private ClusterPlan nodes(int number, Path directory) {
         List<String> options = new ArrayList<>(JvmOptions.deployed(number));
         options.addAll(JvmOptions.split(jvmOptions));
         List<String> settings = new ArrayList<>(List.of(
@@ -341,7 +341,7 @@ public final class GeoCommand implements Callable<Integer> {
         if (!layout.fastWrites().prefixes().isEmpty()) {
             settings.add(ClusterPlan.FORMAT_4);
         }
-        return new ClusterPlan(number, ClusterPlan.nodeJarOfThisBuild(), folder, settings, options);
+        return new ClusterPlan(number, ClusterPlan.nodeJarOfThisBuild(), directory, settings, options);
     }
 
     private static String now() {

@@ -26,9 +26,11 @@ record GeoPlan(
     static final int KEY_BYTES = 16;
     static final int VALUE_BYTES = 100;
     /** These unmeasured windows warm up the JIT compilers, which need that long with five nodes on two cores. */
-    static final List<Line> WARMUP = List.of(Line.MANY_SETS, Line.SET, Line.SET, Line.SET);
+    static final List<GeoLoadSpec> WARMUP =
+            List.of(GeoLoadSpec.MANY_SETS, GeoLoadSpec.SET, GeoLoadSpec.SET, GeoLoadSpec.SET);
 
-    static final List<Line> WARMUP_WITH_READ_LEASES = List.of(Line.MANY_SETS, Line.REDIS_GET, Line.REDIS_GET, Line.SET);
+    static final List<GeoLoadSpec> WARMUP_WITH_READ_LEASES =
+            List.of(GeoLoadSpec.MANY_SETS, GeoLoadSpec.REDIS_GET, GeoLoadSpec.REDIS_GET, GeoLoadSpec.SET);
 
     /**
      * This limit is per region. Each etcd request in flight needs a connection, which costs this process three file
@@ -41,21 +43,21 @@ record GeoPlan(
         holders = List.copyOf(holders);
     }
 
-    static LoadPlan of(Line line) {
-        return load(line.workload(), line.outstanding(), line.opsPerSecond(), line.access());
+    static LoadPlan of(GeoLoadSpec spec) {
+        return load(spec.workload(), spec.outstanding(), spec.opsPerSecond(), spec.access());
     }
 
     /** Returns the load that each region runs during a fault. */
     static LoadPlan duringFaults(double opsPerSecond) {
-        return load(Workload.MIXED, OUTSTANDING_MAX, opsPerSecond, Line.Access.DEFAULT);
+        return load(Workload.MIXED, OUTSTANDING_MAX, opsPerSecond, GeoLoadSpec.Access.DEFAULT);
     }
 
     /** One write a second. */
     static LoadPlan backgroundWrites() {
-        return load(Workload.SET, OUTSTANDING_MAX, 1, Line.Access.DEFAULT);
+        return load(Workload.SET, OUTSTANDING_MAX, 1, GeoLoadSpec.Access.DEFAULT);
     }
 
-    private static LoadPlan load(Workload workload, int outstanding, double opsPerSecond, Line.Access access) {
+    private static LoadPlan load(Workload workload, int outstanding, double opsPerSecond, GeoLoadSpec.Access access) {
         return new LoadPlan(
                 workload,
                 outstanding,

@@ -1,9 +1,9 @@
 package io.tenure.bench.measure.geo;
 
 import io.tenure.bench.load.Median;
-import io.tenure.bench.load.Page;
-import io.tenure.bench.measure.geo.Timeline.Seen;
-import io.tenure.bench.measure.geo.network.RoundTrips;
+import io.tenure.bench.load.ReportPage;
+import io.tenure.bench.measure.geo.FaultTimeline.Impact;
+import io.tenure.bench.measure.geo.network.RttTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 /** Builds the report of a multi-region run. */
 final class GeoReport {
     private final GeoResults results;
-    private final RoundTrips trips;
-    private final Page page = new Page();
+    private final RttTable trips;
+    private final ReportPage page = new ReportPage();
 
     private GeoReport(GeoResults results) {
         this.results = results;
@@ -26,7 +26,7 @@ final class GeoReport {
     }
 
     /** Returns the report, which shows the charts in the file {@code picture}. */
-    static Page of(GeoResults results, String picture) {
+    static ReportPage of(GeoResults results, String picture) {
         GeoReport report = new GeoReport(results);
         report.head(picture);
         if (results.systems().get(0).fastWrites().inUse()) {
@@ -59,8 +59,8 @@ final class GeoReport {
         List<SystemResults> others =
                 results.systems().subList(1, results.systems().size());
         boolean hasPrefix = !tenure.fastWrites().prefixes().isEmpty();
-        Line read = hasPrefix ? tenure.fastWrites().leasedReads().get(0) : FastWrites.OTHER_GET;
-        Line write = (hasPrefix ? FastWrites.writesWithLeasedWrites() : FastWrites.WRITES).get(0);
+        GeoLoadSpec read = hasPrefix ? tenure.fastWrites().leasedReads().get(0) : FastWrites.OTHER_GET;
+        GeoLoadSpec write = (hasPrefix ? FastWrites.writesWithLeasedWrites() : FastWrites.WRITES).get(0);
         List<String> head = new ArrayList<>(List.of("Clients in", "Tenure SET"));
         others.forEach(other -> head.add(other.note().name() + " SET"));
         head.add("Tenure GET" + (hasPrefix ? " of `" + read.access().keyPrefix() + "`" : ""));
@@ -71,12 +71,12 @@ final class GeoReport {
         List<List<String>> rows = new ArrayList<>();
         for (String region : trips.regions()) {
             List<String> row = new ArrayList<>(List.of(region, p50(tenure, region, write)));
-            others.forEach(other -> row.add(p50(other, region, Line.SET)));
+            others.forEach(other -> row.add(p50(other, region, GeoLoadSpec.SET)));
             row.add(p50(tenure, region, read));
             if (hasPrefix) {
                 row.add(p50(tenure, region, FastWrites.OTHER_GET));
             }
-            others.forEach(other -> row.add(p50(other, region, Line.QUORUM_GET)));
+            others.forEach(other -> row.add(p50(other, region, GeoLoadSpec.QUORUM_GET)));
             rows.add(row);
         }
         page.heading(2, "Summary");
@@ -87,8 +87,8 @@ final class GeoReport {
         page.table(head, rows);
     }
 
-    private static String p50(SystemResults system, String region, Line line) {
-        return system.figures(region, line)
+    private static String p50(SystemResults system, String region, GeoLoadSpec spec) {
+        return system.figures(region, spec)
                 .map(RegionFigures::p50Millis)
                 .map(millis -> String.format(Locale.ROOT, millis < 10 ? "%.1f ms" : "%.0f ms", millis))
                 .orElse("-");
@@ -96,12 +96,13 @@ final class GeoReport {
 
     private void roundTrips() {
         page.heading(2, "Round trips");
-        RoundTrips wanted = results.wanted();
+        RttTable wanted = results.wanted();
         page.paragraph(
                 wanted == null
                         ? "Milliseconds, as measured between the hosts (time to connect, median)."
-                        : "The table shows the measured median in milliseconds, with the configured time in parentheses. The largest difference is "
-                                + millis(trips.largestDifference(wanted)) + " ms.");
+                        : "The table shows the measured median in milliseconds, with the configured time in"
+                                + " parentheses. The largest difference is " + millis(trips.largestDifference(wanted))
+                                + " ms.");
         List<String> head = new ArrayList<>(List.of("from"));
         head.addAll(trips.regions());
         List<List<String>> rows = new ArrayList<>();
@@ -118,19 +119,23 @@ final class GeoReport {
 
     private void latencies(SystemResults system) {
         page.heading(2, system.note().name() + ", leader in " + system.leader());
-        page.paragraph(
-                "Latencies are in milliseconds. The lower bound is the measured network time. Writes and quorum reads need a round trip to the leader, and one from there to its nearest majority. Lease reads go only to the leader. Follower reads go through the nearest node to the leader. Bounded and session reads go only to the nearest node. The column 'above' is p50 minus the lower bound.");
+        page.paragraph("Latencies are in milliseconds. The lower bound is the measured network time. Writes and"
+                + " quorum reads need a round trip to the leader, and one from there to its nearest majority."
+                + " Lease reads go only to the leader. Follower reads go through the nearest node to the"
+                + " leader. Bounded and session reads go only to the nearest node. The column 'above' is p50"
+                + " minus the lower bound.");
         if (system.fastWrites().inUse()) {
-            page.paragraph(
-                    "The lower bounds take early commit and read leases into account. Other keys are read while all regions write, and the hot key gets about 100 writes a second. Reads and scans use 10 keys.");
+            page.paragraph("The lower bounds take early commit and read leases into account. Other keys are read"
+                    + " while all regions write, and the hot key gets about 100 writes a second. Reads and"
+                    + " scans use 10 keys.");
         } else if (!system.holders().isEmpty()) {
-            page.paragraph(
-                    "With read leases, a write also waits for the farthest holder, and a lease read goes to the nearest holder or the leader. One write a second ran while reads were measured.");
+            page.paragraph("With read leases, a write also waits for the farthest holder, and a lease read goes to"
+                    + " the nearest holder or the leader. One write a second ran while reads were measured.");
         }
         List<List<String>> rows = new ArrayList<>();
-        for (Line line : results.lines()) {
+        for (GeoLoadSpec spec : results.specs()) {
             for (String region : trips.regions()) {
-                system.figures(region, line).ifPresent(figures -> rows.add(row(system, line, figures)));
+                system.figures(region, spec).ifPresent(figures -> rows.add(row(system, spec, figures)));
             }
         }
         page.table(
@@ -149,16 +154,16 @@ final class GeoReport {
                 rows);
     }
 
-    private List<String> row(SystemResults system, Line line, RegionFigures figures) {
-        double floor = line.floorMillis(trips, figures.region(), system);
+    private List<String> row(SystemResults system, GeoLoadSpec spec, RegionFigures figures) {
+        double lowerBound = spec.lowerBoundMillis(trips, figures.region(), system);
         return List.of(
-                line.name(),
+                spec.name(),
                 figures.region(),
-                paceOf(system, line),
-                millis(floor),
+                paceOf(system, spec),
+                millis(lowerBound),
                 millis(figures.p50Millis()),
-                millis(figures.p50Millis() - floor),
-                String.format(Locale.ROOT, "%.2f", figures.p50Millis() / floor),
+                millis(figures.p50Millis() - lowerBound),
+                String.format(Locale.ROOT, "%.2f", figures.p50Millis() / lowerBound),
                 millis(figures.p99Millis()),
                 millis(figures.maxMillis()),
                 String.format(Locale.ROOT, "%,.0f", figures.opsPerSecond()),
@@ -169,11 +174,13 @@ final class GeoReport {
      * Describes the rate at which a system ran a load. With {@link FastWrites}, Tenure's SET rate differs from the
      * other systems'.
      */
-    private String paceOf(SystemResults system, Line line) {
+    private String paceOf(SystemResults system, GeoLoadSpec spec) {
         if (!results.systems().get(0).fastWrites().inUse()) {
-            return line.pace();
+            return spec.pace();
         }
-        Line own = system.fastWrites().inUse() ? line : Line.named(line.name()).orElse(line);
+        GeoLoadSpec own = system.fastWrites().inUse()
+                ? spec
+                : GeoLoadSpec.named(spec.name()).orElse(spec);
         return own.scaledTo(trips.regions().size()).pace();
     }
 
@@ -183,15 +190,16 @@ final class GeoReport {
         List<String> head = new ArrayList<>(List.of("operation", "clients in", "lower bound"));
         results.systems().forEach(system -> head.add(system.note().name()));
         List<List<String>> rows = new ArrayList<>();
-        for (Line line : results.lines()) {
+        for (GeoLoadSpec spec : results.specs()) {
             for (String region :
-                    line.regions(trips.regions(), results.systems().get(0).leader())) {
+                    spec.regions(trips.regions(), results.systems().get(0).leader())) {
                 List<String> row = new ArrayList<>(List.of(
-                        line.name(),
+                        spec.name(),
                         region,
-                        millis(line.floorMillis(trips, region, results.systems().get(0)))));
+                        millis(spec.lowerBoundMillis(
+                                trips, region, results.systems().get(0)))));
                 for (SystemResults system : results.systems()) {
-                    Optional<RegionFigures> figures = system.figures(region, line);
+                    Optional<RegionFigures> figures = system.figures(region, spec);
                     row.add(figures.map(each -> millis(each.p50Millis()) + " / " + millis(each.p99Millis()))
                             .orElse("-"));
                 }
@@ -203,22 +211,23 @@ final class GeoReport {
 
     private void timelines(SystemResults system) {
         page.heading(2, "Faults: " + system.note().name());
-        page.paragraph(
-                "Each cell is the longest time in milliseconds without a successful write / read in that region. The row (before) shows the same without a fault, and the row (healed) after the fault. Clients send at a fixed rate, half writes and half reads.");
+        page.paragraph("Each cell is the longest time in milliseconds without a successful write / read in that"
+                + " region. The row (before) shows the same without a fault, and the row (healed) after the"
+                + " fault. Clients send at a fixed rate, half writes and half reads.");
         List<String> head = new ArrayList<>(List.of("fault"));
         trips.regions().forEach(region -> head.add(region));
         head.addAll(List.of("next leader", "failed"));
         List<List<String>> rows = new ArrayList<>();
-        for (List<Timeline> rounds : byFault(system).values()) {
-            Timeline first = rounds.get(0);
+        for (List<FaultTimeline> rounds : byFault(system).values()) {
+            FaultTimeline first = rounds.get(0);
             String times = rounds.size() == 1 ? "" : ", median of " + rounds.size();
-            rows.add(row(rounds, first.fault() + ": " + first.description() + times, Seen::gapMillis));
-            rows.add(row(rounds, "(before)", Seen::usualGapMillis));
-            rows.add(row(rounds, "(healed)", Seen::mendGapMillis));
+            rows.add(row(rounds, first.fault() + ": " + first.description() + times, Impact::gapMillis));
+            rows.add(row(rounds, "(before)", Impact::usualGapMillis));
+            rows.add(row(rounds, "(healed)", Impact::mendGapMillis));
         }
         page.table(head, rows);
         List<String> failures = new ArrayList<>();
-        for (Timeline timeline : system.timelines()) {
+        for (FaultTimeline timeline : system.timelines()) {
             timeline.regions().stream()
                     .filter(seen -> seen.errors() + seen.unknown() > 0)
                     .forEach(seen -> failures.add(timeline.fault() + ", " + seen.region() + ", "
@@ -264,12 +273,12 @@ final class GeoReport {
     }
 
     /** Groups the rounds by fault, in the order in which the faults first ran. */
-    private static Map<String, List<Timeline>> byFault(SystemResults system) {
+    private static Map<String, List<FaultTimeline>> byFault(SystemResults system) {
         return system.timelines().stream()
-                .collect(Collectors.groupingBy(Timeline::fault, LinkedHashMap::new, Collectors.toList()));
+                .collect(Collectors.groupingBy(FaultTimeline::fault, LinkedHashMap::new, Collectors.toList()));
     }
 
-    private List<String> row(List<Timeline> rounds, String label, ToDoubleFunction<Seen> gap) {
+    private List<String> row(List<FaultTimeline> rounds, String label, ToDoubleFunction<Impact> gap) {
         List<String> row = new ArrayList<>(List.of(label));
         for (String region : trips.regions()) {
             row.add(median(rounds, region, true, gap) + " / " + median(rounds, region, false, gap));
@@ -289,7 +298,8 @@ final class GeoReport {
         return row;
     }
 
-    private static String median(List<Timeline> rounds, String region, boolean writes, ToDoubleFunction<Seen> gap) {
+    private static String median(
+            List<FaultTimeline> rounds, String region, boolean writes, ToDoubleFunction<Impact> gap) {
         OptionalDouble median = Median.of(rounds.stream()
                 .flatMap(round -> round.seen(region, writes).stream())
                 .mapToDouble(gap)

@@ -1,7 +1,7 @@
 package io.tenure.bench.measure.geo;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.tenure.bench.measure.geo.network.RoundTrips;
+import io.tenure.bench.measure.geo.network.RttTable;
 import io.tenure.command.InputFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -69,7 +69,7 @@ public final class GeoReportCommand implements Callable<Integer> {
             ClientResults client = JSON.readValue(read(file), ClientResults.class);
             clients.put(client.region(), client);
         }
-        RoundTrips trips = trips(clients);
+        RttTable trips = trips(clients);
         if (best) {
             System.out.println(trips.bestLeader());
             return 0;
@@ -90,16 +90,15 @@ public final class GeoReportCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static RoundTrips trips(Map<String, ClientResults> clients) {
+    private static RttTable trips(Map<String, ClientResults> clients) {
         List<String> regions = clients.values().iterator().next().regions();
         if (!clients.keySet().containsAll(regions)) {
             throw new IllegalStateException("results of " + clients.keySet() + ", and nodes in " + regions);
         }
-        return RoundTrips.of(
-                regions, (from, to) -> clients.get(from).roundTrips().get(regions.indexOf(to)));
+        return RttTable.of(regions, (from, to) -> clients.get(from).roundTrips().get(regions.indexOf(to)));
     }
 
-    private GeoResults results(Map<String, ClientResults> clients, RoundTrips trips, String leader) throws IOException {
+    private GeoResults results(Map<String, ClientResults> clients, RttTable trips, String leader) throws IOException {
         List<RegionFigures> figures = new ArrayList<>();
         List<String> troubles = new ArrayList<>();
         Map<String, String> hosts = new LinkedHashMap<>();
@@ -128,19 +127,19 @@ public final class GeoReportCommand implements Callable<Integer> {
     }
 
     /** Returns the timelines of the faults in chronological order. */
-    private List<Timeline> timelines() throws IOException {
+    private List<FaultTimeline> timelines() throws IOException {
         if (faults == null) {
             return List.of();
         }
-        SortedMap<Long, Timeline> timelines = new TreeMap<>();
-        for (Path folder : filesIn(faults)) {
-            Path what = folder.resolve("fault.json");
-            PlayedFault fault = JSON.readValue(read(what), PlayedFault.class);
-            List<ClientWatch> clients = new ArrayList<>();
-            for (Path file : filesIn(folder)) {
+        SortedMap<Long, FaultTimeline> timelines = new TreeMap<>();
+        for (Path directory : filesIn(faults)) {
+            Path what = directory.resolve("fault.json");
+            RecordedFault fault = JSON.readValue(read(what), RecordedFault.class);
+            List<ClientRecording> clients = new ArrayList<>();
+            for (Path file : filesIn(directory)) {
                 if (!file.equals(what)) {
                     List<String> lines = read(file).lines().toList();
-                    clients.add(JSON.readValue(lines.get(lines.size() - 1), ClientWatch.class));
+                    clients.add(JSON.readValue(lines.get(lines.size() - 1), ClientRecording.class));
                 }
             }
             timelines.put(fault.strike(), fault.with(clients, faultSeconds));
@@ -152,8 +151,8 @@ public final class GeoReportCommand implements Callable<Integer> {
         return new String(InputFile.read(file, FILE_BYTES_MAX), StandardCharsets.UTF_8);
     }
 
-    private static List<Path> filesIn(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static List<Path> filesIn(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.sorted().toList();
         }
     }

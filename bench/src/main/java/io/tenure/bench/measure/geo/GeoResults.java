@@ -2,7 +2,7 @@ package io.tenure.bench.measure.geo;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.tenure.bench.measure.Progress;
-import io.tenure.bench.measure.geo.network.RoundTrips;
+import io.tenure.bench.measure.geo.network.RttTable;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 record GeoResults(
         String title,
         String network,
-        RoundTrips wanted,
-        RoundTrips measured,
+        RttTable wanted,
+        RttTable measured,
         Map<String, String> machine,
         Map<String, String> plan,
         List<SystemResults> systems,
@@ -34,13 +34,13 @@ record GeoResults(
     }
 
     /** Returns the loads in the order of the report. */
-    List<Line> lines() {
+    List<GeoLoadSpec> specs() {
         FastWrites fastWrites = systems.get(0).fastWrites();
         if (fastWrites.inUse()) {
-            return Stream.concat(fastWrites.lines().stream(), Stream.of(Line.QUORUM_GET))
+            return Stream.concat(fastWrites.specs().stream(), Stream.of(GeoLoadSpec.QUORUM_GET))
                     .toList();
         }
-        return systems.get(0).holders().isEmpty() ? Line.TENURE : Line.WITH_READ_LEASES;
+        return systems.get(0).holders().isEmpty() ? GeoLoadSpec.TENURE : GeoLoadSpec.WITH_READ_LEASES;
     }
 
     /** Prints whether each goal was met. */

@@ -11,7 +11,7 @@ interface GeoSystem extends AutoCloseable {
     SystemNote note();
 
     /** Returns the loads that the system supports. */
-    List<Line> lines();
+    List<GeoLoadSpec> specs();
 
     /** Returns the regions whose nodes have their read lease switched on. */
     default List<String> holders() {
@@ -38,7 +38,7 @@ interface GeoSystem extends AutoCloseable {
     void lead(String region) throws IOException, InterruptedException;
 
     /** Returns a connected client in this region. */
-    Target connect(String region, Line line) throws IOException, InterruptedException;
+    Target connect(String region, GeoLoadSpec spec) throws IOException, InterruptedException;
 
     /** Ends a node as {@code kill -9} does. */
     void kill(String region) throws InterruptedException;
@@ -50,7 +50,7 @@ interface GeoSystem extends AutoCloseable {
     void start(String region) throws IOException;
 
     /** Waits until every node has caught up, and all read leases are granted. */
-    void awaitWhole() throws IOException, InterruptedException;
+    void awaitRecovered() throws IOException, InterruptedException;
 
     @Override
     void close();

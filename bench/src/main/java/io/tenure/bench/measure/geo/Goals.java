@@ -1,7 +1,7 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.measure.geo.Timeline.Seen;
-import io.tenure.bench.measure.geo.network.RoundTrips;
+import io.tenure.bench.measure.geo.FaultTimeline.Impact;
+import io.tenure.bench.measure.geo.network.RttTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,31 +23,31 @@ final class Goals {
     private static final String ALL_REGIONS = "all";
 
     private final SystemResults system;
-    private final RoundTrips trips;
+    private final RttTable trips;
     private final List<Goal> goals = new ArrayList<>();
 
-    private Goals(SystemResults system, RoundTrips trips) {
+    private Goals(SystemResults system, RttTable trips) {
         this.system = system;
         this.trips = trips;
     }
 
     /** Returns the goals of read leases, if the run used them. Faults that did not run have no goal. */
-    static List<Goal> of(SystemResults system, RoundTrips trips) {
+    static List<Goal> of(SystemResults system, RttTable trips) {
         if (system.holders().isEmpty()) {
             return List.of();
         }
         Goals all = new Goals(system, trips);
-        all.reads(Line.DEFAULT_GET, "default get through the SDK");
-        all.reads(Line.REDIS_GET, "GET through the Redis port");
+        all.reads(GeoLoadSpec.DEFAULT_GET, "default get through the SDK");
+        all.reads(GeoLoadSpec.REDIS_GET, "GET through the Redis port");
         all.writes();
         all.failures();
         all.fault(HolderCrash.NAME, "kill -9 of a holder", HOLDER_CRASH_MILLIS_MAX);
-        all.fault(Faults.label(Faults.CRASH), "kill -9 of the leader", LEADER_CRASH_MILLIS_MAX);
+        all.fault(LeaderFault.label(LeaderFault.CRASH), "kill -9 of the leader", LEADER_CRASH_MILLIS_MAX);
         return all.goals;
     }
 
     /** The limits follow from the round trips that the matrix asks for, so that slow relays cannot raise them. */
-    static List<Goal> ofFastWrites(SystemResults system, RoundTrips wanted) {
+    static List<Goal> ofFastWrites(SystemResults system, RttTable wanted) {
         Goals all = new Goals(system, wanted);
         FastWrites.WRITES.forEach(all::fastWrite);
         all.undisturbedRead(FastWrites.OTHER_GET);
@@ -55,40 +55,40 @@ final class Goals {
         all.hotRead();
         if (!system.fastWrites().prefixes().isEmpty()) {
             FastWrites.writesWithLeasedWrites().forEach(all::fastWrite);
-            for (Line line : system.fastWrites().leasedReads()) {
-                system.holders().forEach(region -> all.median(line, region, READ_P50_MILLIS_MAX));
+            for (GeoLoadSpec spec : system.fastWrites().leasedReads()) {
+                system.holders().forEach(region -> all.median(spec, region, READ_P50_MILLIS_MAX));
             }
         }
         all.failures();
         boolean awaitsHolders =
-                !system.holders().isEmpty() && system.fastWrites().covers(Line.SET);
+                !system.holders().isEmpty() && system.fastWrites().covers(GeoLoadSpec.SET);
         all.fault(HolderCrash.NAME, "kill -9 of a holder", HOLDER_CRASH_MILLIS_MAX);
         all.fault(
-                Faults.label(Faults.CRASH),
+                LeaderFault.label(LeaderFault.CRASH),
                 "kill -9 of the leader",
                 awaitsHolders ? LEADER_CRASH_MILLIS_MAX : LEADER_CRASH_WITHOUT_HOLDERS_MILLIS_MAX);
         return all.goals;
     }
 
-    private void fastWrite(Line line) {
+    private void fastWrite(GeoLoadSpec spec) {
         for (String region : trips.regions()) {
             median(
-                    line,
+                    spec,
                     region,
-                    Math.rint(line.floorMillis(trips, region, system)) + FAST_WRITE_ABOVE_BOUND_MILLIS_MAX);
+                    Math.rint(spec.lowerBoundMillis(trips, region, system)) + FAST_WRITE_ABOVE_BOUND_MILLIS_MAX);
         }
     }
 
-    private void median(Line line, String region, double millisMax) {
-        add(line.name() + ": p50, ms", region, system.figures(region, line).map(RegionFigures::p50Millis), millisMax);
+    private void median(GeoLoadSpec spec, String region, double millisMax) {
+        add(spec.name() + ": p50, ms", region, system.figures(region, spec).map(RegionFigures::p50Millis), millisMax);
     }
 
-    private void undisturbedRead(Line line) {
-        for (String region : line.regions(trips.regions(), system.leader())) {
-            Optional<Double> slowdown = system.figures(region, line)
-                    .flatMap(busy -> system.figures(region, FastWrites.withoutWrites(line))
+    private void undisturbedRead(GeoLoadSpec spec) {
+        for (String region : spec.regions(trips.regions(), system.leader())) {
+            Optional<Double> slowdown = system.figures(region, spec)
+                    .flatMap(busy -> system.figures(region, FastWrites.withoutWrites(spec))
                             .map(quiet -> busy.p50Millis() - quiet.p50Millis()));
-            add(line.name() + ": p50 above that without writes, ms", region, slowdown, READ_SLOWDOWN_MILLIS_MAX);
+            add(spec.name() + ": p50 above that without writes, ms", region, slowdown, READ_SLOWDOWN_MILLIS_MAX);
         }
     }
 
@@ -99,16 +99,16 @@ final class Goals {
                 FastWrites.HOT_GET.name() + ": p99, ms",
                 leader,
                 system.figures(leader, FastWrites.HOT_GET).map(RegionFigures::p99Millis),
-                Math.rint(Line.SET.floorMillis(trips, leader, system)) + HOT_READ_ABOVE_COMMIT_MILLIS_MAX);
+                Math.rint(GeoLoadSpec.SET.lowerBoundMillis(trips, leader, system)) + HOT_READ_ABOVE_COMMIT_MILLIS_MAX);
     }
 
     /** Reads are local only in the regions of the holders and of the leader. */
-    private void reads(Line line, String name) {
+    private void reads(GeoLoadSpec spec, String name) {
         for (String region : trips.regions()) {
             if (system.holders().contains(region) || region.equals(system.leader())) {
-                Optional<RegionFigures> reads = system.figures(region, line);
-                Optional<Double> aboveBounded = reads.flatMap(own ->
-                        system.figures(region, Line.BOUNDED_GET).map(bounded -> own.p99Millis() - bounded.p99Millis()));
+                Optional<RegionFigures> reads = system.figures(region, spec);
+                Optional<Double> aboveBounded = reads.flatMap(own -> system.figures(region, GeoLoadSpec.BOUNDED_GET)
+                        .map(bounded -> own.p99Millis() - bounded.p99Millis()));
                 add(name + ": p50, ms", region, reads.map(RegionFigures::p50Millis), READ_P50_MILLIS_MAX);
                 add(
                         name + ": p99 above that of bounded reads, ms",
@@ -121,8 +121,9 @@ final class Goals {
 
     private void writes() {
         for (String region : trips.regions()) {
-            double floor = Line.SET.floorMillis(trips, region, system);
-            Optional<Double> above = system.figures(region, Line.SET).map(writes -> writes.p50Millis() - floor);
+            double lowerBound = GeoLoadSpec.SET.lowerBoundMillis(trips, region, system);
+            Optional<Double> above =
+                    system.figures(region, GeoLoadSpec.SET).map(writes -> writes.p50Millis() - lowerBound);
             add("write: p50 above its lower bound, ms", region, above, WRITE_ABOVE_FLOOR_MILLIS_MAX);
         }
     }
@@ -136,13 +137,13 @@ final class Goals {
 
     /** The worst region of the worst round counts. */
     private void fault(String fault, String name, double millisMax) {
-        List<Seen> seen = system.timelines().stream()
+        List<Impact> seen = system.timelines().stream()
                 .filter(timeline -> timeline.fault().equals(fault))
                 .flatMap(timeline -> timeline.regions().stream())
                 .toList();
         if (!seen.isEmpty()) {
             Optional<Double> gap =
-                    seen.stream().filter(Seen::writes).map(Seen::gapMillis).max(Double::compare);
+                    seen.stream().filter(Impact::writes).map(Impact::gapMillis).max(Double::compare);
             double failed = seen.stream()
                     .mapToDouble(each -> (double) (each.errors() + each.unknown()))
                     .sum();

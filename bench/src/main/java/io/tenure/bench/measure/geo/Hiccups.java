@@ -32,7 +32,7 @@ final class Hiccups implements AutoCloseable {
     }
 
     /** Stops measuring, and describes the result. */
-    String inWords() throws InterruptedException {
+    String describe() throws InterruptedException {
         close();
         thread.join();
         double millis = late.getValueAtPercentile(PERCENTILE) / 1e6;

@@ -18,7 +18,7 @@ record HolderCrash(String region) implements Fault {
     }
 
     @Override
-    public void strike(GeoSystem system, Wan wan, String leader) throws InterruptedException {
+    public void inject(GeoSystem system, Wan wan, String leader) throws InterruptedException {
         system.kill(region);
     }
 

@@ -14,8 +14,8 @@ final class LayoutOptions {
             paramLabel = "all|REGION,...",
             arity = "0..1",
             fallbackValue = "all",
-            description =
-                    "give read leases to the nodes in these regions (all), and compare the results with the goals of read leases")
+            description = "give read leases to the nodes in these regions (all), and compare the results with the"
+                    + " goals of read leases")
     private String readLeases;
 
     @Option(
@@ -26,8 +26,8 @@ final class LayoutOptions {
     @Option(
             names = "--read-lease-prefix",
             paramLabel = "PREFIX",
-            description =
-                    "give read leases for this prefix to all nodes, or to those of --read-leases. It may be repeated, and the first one is measured")
+            description = "give read leases for this prefix to all nodes, or to those of --read-leases. It may be"
+                    + " repeated, and the first one is measured")
     private List<String> prefixes = new ArrayList<>();
 
     @Spec(Spec.Target.MIXEE)

@@ -43,8 +43,8 @@ final class RedisTarget implements Target {
     }
 
     @Override
-    public CompletableFuture<Judged> increment(String key) {
-        return send("INCR", key).thenApply(sum -> new Judged(true, 0));
+    public CompletableFuture<ConditionalResult> increment(String key) {
+        return send("INCR", key).thenApply(sum -> new ConditionalResult(true, 0));
     }
 
     private CompletableFuture<String> send(String... words) {

@@ -99,12 +99,12 @@ final class RegionClient {
     void lead(String wanted) throws InterruptedException {
         try (TenureClient client = connect()) {
             if (!leader(client).equals(wanted)) {
-                Await.until(() -> handOver(client, wanted), () -> "a leader in " + wanted);
+                Await.until(() -> transferLeadership(client, wanted), () -> "a leader in " + wanted);
             }
         }
     }
 
-    private boolean handOver(TenureClient client, String wanted) {
+    private boolean transferLeadership(TenureClient client, String wanted) {
         try {
             client.transfer(regions.indexOf(wanted));
             return true;
@@ -125,9 +125,9 @@ final class RegionClient {
     }
 
     /** Records reads and writes during a fault. */
-    ClientWatch watch(double opsPerSecond, Path file, double secondsMax) throws IOException, InterruptedException {
-        try (Target target = TenureTarget.of(connect(), Line.SET.reads())) {
-            return ClientWatch.run(region, target, opsPerSecond, file, secondsMax);
+    ClientRecording watch(double opsPerSecond, Path file, double secondsMax) throws IOException, InterruptedException {
+        try (Target target = TenureTarget.of(connect(), GeoLoadSpec.SET.reads())) {
+            return ClientRecording.run(region, target, opsPerSecond, file, secondsMax);
         }
     }
 
@@ -145,14 +145,14 @@ final class RegionClient {
         warmUp(warmupSeconds + seconds);
         List<RegionFigures> figures = new ArrayList<>();
         Set<String> leaders = new LinkedHashSet<>();
-        for (Line line : Line.TENURE) {
+        for (GeoLoadSpec spec : GeoLoadSpec.TENURE) {
             TenureClient client = connect();
-            try (Target target = TenureTarget.of(client, line.reads())) {
+            try (Target target = TenureTarget.of(client, spec.reads())) {
                 leaders.add(leader(client));
-                LoadRun run = new LoadRun(GeoPlan.of(line), List.of(target));
+                LoadRun run = new LoadRun(GeoPlan.of(spec), List.of(target));
                 LoadReport report = run.run(warmupSeconds, seconds);
                 leaders.add(leader(client));
-                figures.add(RegionFigures.of(region, line, report, run.firstError()));
+                figures.add(RegionFigures.of(region, spec, report, run.firstError()));
             }
         }
         return results(figures, leaders);
@@ -184,9 +184,9 @@ final class RegionClient {
 
     /** The first window writes every key many times over, so that reads find something. */
     private void warmUp(double windowSeconds) throws IOException, InterruptedException {
-        try (Target target = TenureTarget.of(connect(), Line.SET.reads())) {
-            for (Line line : GeoPlan.WARMUP) {
-                new LoadRun(GeoPlan.of(line), List.of(target)).run(0, windowSeconds);
+        try (Target target = TenureTarget.of(connect(), GeoLoadSpec.SET.reads())) {
+            for (GeoLoadSpec spec : GeoPlan.WARMUP) {
+                new LoadRun(GeoPlan.of(spec), List.of(target)).run(0, windowSeconds);
             }
         }
     }

@@ -35,11 +35,11 @@ record RegionFigures(
         long unknown,
         String firstError,
         String histogram) {
-    static RegionFigures of(String region, Line line, LoadReport report, Throwable firstError) {
+    static RegionFigures of(String region, GeoLoadSpec spec, LoadReport report, Throwable firstError) {
         Histogram latencies = report.latencies();
         return new RegionFigures(
                 region,
-                line.name(),
+                spec.name(),
                 latencies.getTotalCount(),
                 Math.round(report.opsPerSecond() * 10) / 10.0,
                 millis(latencies.getValueAtPercentile(50)),

@@ -23,14 +23,14 @@ final class RegionLoad {
     private static final int WARMUP_WINDOWS = 4;
 
     /** Reads at a holder are slower while their key is being written, so they are measured beside a few writes. */
-    private static final Line BACKGROUND_WRITES = new Line(
+    private static final GeoLoadSpec BACKGROUND_WRITES = new GeoLoadSpec(
             "SET in the background",
             Workload.SET,
-            Line.SET.reads(),
+            GeoLoadSpec.SET.reads(),
             1,
-            Line.SET.outstanding(),
-            Line.SET.floor(),
-            Line.Access.DEFAULT.atLeader());
+            GeoLoadSpec.SET.outstanding(),
+            GeoLoadSpec.SET.lowerBound(),
+            GeoLoadSpec.Access.DEFAULT.atLeader());
 
     private final RegionClient host;
     private final TenureClient client;
@@ -51,9 +51,9 @@ final class RegionLoad {
     ClientResults run() throws IOException, InterruptedException {
         String leader = host.leader(client);
         leaders.add(leader);
-        List<List<Line>> windows = windows().stream()
-                .map(lines -> lines.stream()
-                        .filter(line -> line.regions(host.regions(), leader).contains(host.region()))
+        List<List<GeoLoadSpec>> windows = windows().stream()
+                .map(specs -> specs.stream()
+                        .filter(spec -> spec.regions(host.regions(), leader).contains(host.region()))
                         .toList())
                 .toList();
         warmUp(windows.stream().flatMap(List::stream).toList());
@@ -68,28 +68,28 @@ final class RegionLoad {
         return host.results(figures, leaders);
     }
 
-    private List<List<Line>> windows() {
+    private List<List<GeoLoadSpec>> windows() {
         if (plan.fastWrites().inUse()) {
             return plan.fastWrites().windows();
         }
         return List.of(
-                List.of(Line.SET),
-                Stream.concat(Line.LOCAL_READS.stream(), Stream.of(BACKGROUND_WRITES))
+                List.of(GeoLoadSpec.SET),
+                Stream.concat(GeoLoadSpec.LOCAL_READS.stream(), Stream.of(BACKGROUND_WRITES))
                         .toList(),
-                List.of(Line.QUORUM_GET, BACKGROUND_WRITES));
+                List.of(GeoLoadSpec.QUORUM_GET, BACKGROUND_WRITES));
     }
 
     /** The measured loads are too light to get their code compiled. Meanwhile, the SDK finds the nearest node. */
-    private void warmUp(List<Line> lines) throws IOException, InterruptedException {
-        for (Line line : lines) {
-            if (line.workload() == Workload.GET) {
-                Preload.run(GeoPlan.of(line), List.of(new SharedClient(client, Line.SET)));
+    private void warmUp(List<GeoLoadSpec> specs) throws IOException, InterruptedException {
+        for (GeoLoadSpec spec : specs) {
+            if (spec.workload() == Workload.GET) {
+                Preload.run(GeoPlan.of(spec), List.of(new SharedClient(client, GeoLoadSpec.SET)));
             }
         }
         for (int window = 1; window <= WARMUP_WINDOWS; window++) {
             int factor = window;
-            measure(lines.stream()
-                    .map(line -> line.withPace(line.opsPerSecond() * factor))
+            measure(specs.stream()
+                    .map(spec -> spec.withRate(spec.opsPerSecond() * factor))
                     .toList());
         }
     }
@@ -105,22 +105,22 @@ final class RegionLoad {
                 () -> "the load clients of the other regions");
     }
 
-    private List<RegionFigures> measure(List<Line> lines) throws InterruptedException {
+    private List<RegionFigures> measure(List<GeoLoadSpec> specs) throws InterruptedException {
 
         List<Callable<RegionFigures>> loads = new ArrayList<>();
-        lines.forEach(line -> loads.add(() -> measure(line)));
+        specs.forEach(spec -> loads.add(() -> measure(spec)));
         return RegionFigures.measureAll(loads);
     }
 
-    private RegionFigures measure(Line line) throws IOException, InterruptedException {
+    private RegionFigures measure(GeoLoadSpec spec) throws IOException, InterruptedException {
         // The rates differ slightly, because loads with identical rates would collide either always or never.
-        double pace = line.opsPerSecond() * ThreadLocalRandom.current().nextDouble(1, 1.05);
-        try (Target target = line.access().client() == Line.Client.REDIS
+        double pace = spec.opsPerSecond() * ThreadLocalRandom.current().nextDouble(1, 1.05);
+        try (Target target = spec.access().client() == GeoLoadSpec.Client.REDIS
                 ? new RedisTarget(HostPort.parse(redisAddress).resolve())
-                : new SharedClient(client, line)) {
-            LoadRun run = new LoadRun(GeoPlan.of(line.withPace(pace)), List.of(target));
+                : new SharedClient(client, spec)) {
+            LoadRun run = new LoadRun(GeoPlan.of(spec.withRate(pace)), List.of(target));
             LoadReport report = run.run(plan.warmupSeconds(), plan.seconds());
-            return RegionFigures.of(host.region(), line, report, run.firstError());
+            return RegionFigures.of(host.region(), spec, report, run.firstError());
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.tenure.bench.measure.geo;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.tenure.bench.load.Page;
+import io.tenure.bench.load.ReportPage;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,17 +19,17 @@ final class ResultFiles {
     private ResultFiles() {}
 
     /** Writes all files and returns the Markdown report. */
-    static String write(Path folder, GeoResults results) throws IOException {
-        Files.createDirectories(folder);
-        Page page = GeoReport.of(results, PICTURE);
-        Files.writeString(folder.resolve("geo.md"), page.markdown());
-        Files.writeString(folder.resolve("geo.html"), page.html(results.title()));
+    static String write(Path directory, GeoResults results) throws IOException {
+        Files.createDirectories(directory);
+        ReportPage page = GeoReport.of(results, PICTURE);
+        Files.writeString(directory.resolve("geo.md"), page.markdown());
+        Files.writeString(directory.resolve("geo.html"), page.html(results.title()));
         Files.writeString(
-                folder.resolve("geo.json"),
+                directory.resolve("geo.json"),
                 JSON.writerWithDefaultPrettyPrinter().writeValueAsString(results) + "\n");
-        GeoChart.write(folder.resolve(PICTURE), results);
-        GeoChart.writeSummary(folder.resolve(SUMMARY), results);
-        writeHistograms(folder.resolve("geo.hlog"), results);
+        GeoChart.write(directory.resolve(PICTURE), results);
+        GeoChart.writeSummary(directory.resolve(SUMMARY), results);
+        writeHistograms(directory.resolve("geo.hlog"), results);
         return page.markdown();
     }
 

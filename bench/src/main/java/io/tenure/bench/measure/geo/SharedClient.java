@@ -12,12 +12,12 @@ import java.util.concurrent.CompletableFuture;
 final class SharedClient implements Target {
     private final TenureClient client;
     private final Target target;
-    private final Line.Access access;
+    private final GeoLoadSpec.Access access;
 
-    SharedClient(TenureClient client, Line line) {
+    SharedClient(TenureClient client, GeoLoadSpec spec) {
         this.client = client;
-        target = TenureTarget.of(client, line.reads());
-        access = line.access();
+        target = TenureTarget.of(client, spec.reads());
+        access = spec.access();
     }
 
     @Override
@@ -27,13 +27,13 @@ final class SharedClient implements Target {
 
     @Override
     public CompletableFuture<String> get(String key) {
-        return access.client() == Line.Client.SCAN
+        return access.client() == GeoLoadSpec.Client.SCAN
                 ? client.scanAsync(Scan.of(KeyRange.prefix(access.keyPrefix()))).thenApply(page -> "")
                 : target.get(key);
     }
 
     @Override
-    public CompletableFuture<Judged> increment(String key) {
+    public CompletableFuture<ConditionalResult> increment(String key) {
         return target.increment(key);
     }
 

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.measure.geo.Timeline.Step;
+import io.tenure.bench.measure.geo.FaultTimeline.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -16,11 +16,11 @@ final class SuccessTimes {
 
     void add(long atNanos, long latencyNanos) {
         latencies.put(atNanos, latencyNanos);
-        long number = Math.floorDiv(atNanos, (long) (Timeline.STEP_MILLIS * NANOS_PER_MILLI));
+        long number = Math.floorDiv(atNanos, (long) (FaultTimeline.STEP_MILLIS * NANOS_PER_MILLI));
         double latency = latencyNanos / NANOS_PER_MILLI;
         steps.merge(
                 number,
-                new Step(number * Timeline.STEP_MILLIS, 1, latency),
+                new Step(number * FaultTimeline.STEP_MILLIS, 1, latency),
                 (one, other) -> new Step(
                         one.atMillis(),
                         one.succeeded() + other.succeeded(),

@@ -15,7 +15,7 @@ record SystemResults(
         SystemNote note,
         String leader,
         List<RegionFigures> figures,
-        List<Timeline> timelines,
+        List<FaultTimeline> timelines,
         List<String> troubles,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> holders,
         FastWrites fastWrites) {
@@ -27,9 +27,9 @@ record SystemResults(
         troubles = List.copyOf(troubles);
     }
 
-    Optional<RegionFigures> figures(String region, Line line) {
+    Optional<RegionFigures> figures(String region, GeoLoadSpec spec) {
         return figures.stream()
-                .filter(each -> each.region().equals(region) && each.line().equals(line.name()))
+                .filter(each -> each.region().equals(region) && each.line().equals(spec.name()))
                 .findFirst();
     }
 }

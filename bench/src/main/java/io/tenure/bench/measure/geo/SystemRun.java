@@ -45,52 +45,52 @@ final class SystemRun {
 
     SystemResults run() throws IOException, InterruptedException {
         String name = system.note().name();
-        comeHome();
+        restoreLeader();
         progress.accept(name + ": the leader is in " + home);
-        try (Target target = system.connect(home, Line.SET)) {
-            Preload.run(GeoPlan.of(Line.SET), List.of(target));
+        try (Target target = system.connect(home, GeoLoadSpec.SET)) {
+            Preload.run(GeoPlan.of(GeoLoadSpec.SET), List.of(target));
         }
         progress.accept(name + ": warming up");
         warmUp();
         List<RegionFigures> figures = new ArrayList<>();
-        for (List<Line> lines : windows()) {
-            progress.accept(name + ": " + names(lines));
-            figures.addAll(measureAtHome(plan.fastWrites().inUse() ? scaled(lines) : lines));
+        for (List<GeoLoadSpec> specs : windows()) {
+            progress.accept(name + ": " + names(specs));
+            figures.addAll(measureAtHome(plan.fastWrites().inUse() ? scaled(specs) : specs));
         }
-        List<Timeline> timelines = new ArrayList<>();
+        List<FaultTimeline> timelines = new ArrayList<>();
         for (Fault fault : plan.faults()) {
-            progress.accept(name + ": " + Faults.label(fault) + ", " + fault.description());
+            progress.accept(name + ": " + LeaderFault.label(fault) + ", " + fault.description());
             timelines.add(new TimelineRun(system, wan, plan).run(fault));
-            comeHome();
+            restoreLeader();
         }
         return new SystemResults(
                 system.note(), home, figures, timelines, troubles, system.holders(), system.fastWrites());
     }
 
-    private List<Line> scaled(List<Line> lines) {
+    private List<GeoLoadSpec> scaled(List<GeoLoadSpec> specs) {
         int regions = wan.matrix().regions().size();
-        return lines.stream().map(line -> line.scaledTo(regions)).toList();
+        return specs.stream().map(spec -> spec.scaledTo(regions)).toList();
     }
 
     private void warmUp() throws IOException, InterruptedException {
         if (system.fastWrites().inUse()) {
             warmUpFastWrites();
         } else if (plan.fastWrites().inUse()) {
-            measure(system.lines());
+            measure(system.specs());
         } else {
-            for (Line line : system.holders().isEmpty() ? GeoPlan.WARMUP : GeoPlan.WARMUP_WITH_READ_LEASES) {
-                measure(measuredWith(line));
+            for (GeoLoadSpec spec : system.holders().isEmpty() ? GeoPlan.WARMUP : GeoPlan.WARMUP_WITH_READ_LEASES) {
+                measure(measuredWith(spec));
             }
         }
     }
 
     /** The measured loads are too light to get their code compiled. Meanwhile, clients and nodes measure their round trips. */
     private void warmUpFastWrites() throws IOException, InterruptedException {
-        List<Line> lines = system.fastWrites().lines();
-        try (Target target = system.connect(home, Line.SET)) {
-            for (Line line : lines) {
-                if (line.workload() == Workload.GET) {
-                    Preload.run(GeoPlan.of(line), List.of(target));
+        List<GeoLoadSpec> specs = system.fastWrites().specs();
+        try (Target target = system.connect(home, GeoLoadSpec.SET)) {
+            for (GeoLoadSpec spec : specs) {
+                if (spec.workload() == Workload.GET) {
+                    Preload.run(GeoPlan.of(spec), List.of(target));
                 }
             }
         }
@@ -100,52 +100,54 @@ final class SystemRun {
             // The pace rises gradually, because cold nodes that share the machine's cores miss their heartbeats at the
             // full pace.
             double factor = WARMUP_FACTOR / regions * window / windows;
-            measure(lines.stream()
-                    .map(line -> line.withPace(line.opsPerSecond() * factor))
+            measure(specs.stream()
+                    .map(spec -> spec.withRate(spec.opsPerSecond() * factor))
                     .toList());
             // Otherwise the measured leader would have compiled only the code of a follower.
             if (!system.leader().equals(home)) {
                 troubles.add("the leader changed in window " + window + " of the warm-up, and was moved back");
-                comeHome();
+                restoreLeader();
             }
         }
     }
 
-    private List<List<Line>> windows() {
+    private List<List<GeoLoadSpec>> windows() {
         return system.fastWrites().inUse()
                 ? system.fastWrites().windows()
-                : system.lines().stream().map(this::measuredWith).distinct().toList();
+                : system.specs().stream().map(this::measuredWith).distinct().toList();
     }
 
     /** The p99 of a local read mostly shows the machine's pauses. Reads whose p99 is compared must therefore share one window. */
-    private List<Line> measuredWith(Line line) {
-        return !system.holders().isEmpty() && Line.LOCAL_READS.contains(line) ? Line.LOCAL_READS : List.of(line);
+    private List<GeoLoadSpec> measuredWith(GeoLoadSpec spec) {
+        return !system.holders().isEmpty() && GeoLoadSpec.LOCAL_READS.contains(spec)
+                ? GeoLoadSpec.LOCAL_READS
+                : List.of(spec);
     }
 
-    private static String names(List<Line> lines) {
-        return lines.stream().map(Line::name).collect(Collectors.joining("; "));
+    private static String names(List<GeoLoadSpec> specs) {
+        return specs.stream().map(GeoLoadSpec::name).collect(Collectors.joining("; "));
     }
 
-    private void comeHome() throws IOException, InterruptedException {
-        system.awaitWhole();
+    private void restoreLeader() throws IOException, InterruptedException {
+        system.awaitRecovered();
         system.lead(home);
-        system.awaitWhole();
+        system.awaitRecovered();
     }
 
     /** Repeats the measurement if the leader changes, because results for different leaders are not comparable. */
-    private List<RegionFigures> measureAtHome(List<Line> lines) throws IOException, InterruptedException {
+    private List<RegionFigures> measureAtHome(List<GeoLoadSpec> specs) throws IOException, InterruptedException {
         for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
-            List<RegionFigures> figures = plan.holders().isEmpty() ? measure(lines) : measureWithReadLeases(lines);
+            List<RegionFigures> figures = plan.holders().isEmpty() ? measure(specs) : measureWithReadLeases(specs);
             figures.forEach(SystemRun::checkAnySucceeded);
             String leader = system.leader();
             if (leader.equals(home)) {
                 return figures;
             }
-            String trouble = names(lines) + ": the leader went from " + home + " to " + leader + " meanwhile; "
+            String trouble = names(specs) + ": the leader went from " + home + " to " + leader + " meanwhile; "
                     + (attempt < ATTEMPTS_MAX ? "measured again" : "left out");
             troubles.add(trouble);
             progress.accept(trouble);
-            comeHome();
+            restoreLeader();
         }
         return List.of();
     }
@@ -160,40 +162,41 @@ final class SystemRun {
     }
 
     /** Reads at a holder are slower while their key is being written, so they are measured beside a trickle of writes. */
-    private List<RegionFigures> measureWithReadLeases(List<Line> lines) throws IOException, InterruptedException {
+    private List<RegionFigures> measureWithReadLeases(List<GeoLoadSpec> specs)
+            throws IOException, InterruptedException {
         // The load before may have cost a holder its lease.
-        system.awaitWhole();
-        if (lines.get(0).workload() != Workload.GET || plan.fastWrites().inUse()) {
-            return measure(lines);
+        system.awaitRecovered();
+        if (specs.get(0).workload() != Workload.GET || plan.fastWrites().inUse()) {
+            return measure(specs);
         }
-        try (Target writer = system.connect(home, Line.SET)) {
+        try (Target writer = system.connect(home, GeoLoadSpec.SET)) {
             Load writes = new Load(GeoPlan.backgroundWrites(), List.of(writer), new Latencies(), operation -> {});
             writes.start();
             try {
-                return measure(lines);
+                return measure(specs);
             } finally {
                 if (!writes.stop(Await.TIMEOUT) || writes.firstError() != null) {
-                    troubles.add(names(lines) + ": a write in the background did not succeed: " + writes.firstError());
+                    troubles.add(names(specs) + ": a write in the background did not succeed: " + writes.firstError());
                 }
             }
         }
     }
 
     /** Runs all these loads in all regions at the same time. */
-    private List<RegionFigures> measure(List<Line> lines) throws IOException, InterruptedException {
+    private List<RegionFigures> measure(List<GeoLoadSpec> specs) throws IOException, InterruptedException {
         List<Target> targets = new ArrayList<>();
 
         try {
             List<Callable<RegionFigures>> loads = new ArrayList<>();
-            for (Line line : lines) {
-                for (String region : line.regions(wan.matrix().regions(), home)) {
-                    Target target = system.connect(region, line);
+            for (GeoLoadSpec spec : specs) {
+                for (String region : spec.regions(wan.matrix().regions(), home)) {
+                    Target target = system.connect(region, spec);
                     targets.add(target);
-                    loads.add(() -> measure(region, line, target));
+                    loads.add(() -> measure(region, spec, target));
                 }
             }
-            if (lines.contains(Line.DEFAULT_GET)) {
-                awaitNearestHolders(lines, targets);
+            if (specs.contains(GeoLoadSpec.DEFAULT_GET)) {
+                awaitNearestHolders(specs, targets);
             }
             return RegionFigures.measureAll(loads);
         } finally {
@@ -202,21 +205,22 @@ final class SystemRun {
     }
 
     /** {@code targets} has a client for each line and region, ordered by line. */
-    private void awaitNearestHolders(List<Line> lines, List<Target> targets) throws InterruptedException {
+    private void awaitNearestHolders(List<GeoLoadSpec> specs, List<Target> targets) throws InterruptedException {
         List<String> regions = wan.matrix().regions();
         for (int i = 0; i < targets.size(); i++) {
-            if (lines.get(i / regions.size()).equals(Line.DEFAULT_GET)) {
+            if (specs.get(i / regions.size()).equals(GeoLoadSpec.DEFAULT_GET)) {
                 system.awaitNearestHolder(regions.get(i % regions.size()), home, targets.get(i));
             }
         }
     }
 
-    private RegionFigures measure(String region, Line line, Target target) throws IOException, InterruptedException {
+    private RegionFigures measure(String region, GeoLoadSpec spec, Target target)
+            throws IOException, InterruptedException {
         // The rates differ slightly, because loads with identical rates would collide either always or never.
         double detuning =
                 system.fastWrites().inUse() ? ThreadLocalRandom.current().nextDouble(1, 1.05) : 1;
-        LoadRun run = new LoadRun(GeoPlan.of(line.withPace(line.opsPerSecond() * detuning)), List.of(target));
+        LoadRun run = new LoadRun(GeoPlan.of(spec.withRate(spec.opsPerSecond() * detuning)), List.of(target));
         LoadReport report = run.run(plan.warmupSeconds(), plan.seconds());
-        return RegionFigures.of(region, line, report, run.firstError());
+        return RegionFigures.of(region, spec, report, run.firstError());
     }
 }

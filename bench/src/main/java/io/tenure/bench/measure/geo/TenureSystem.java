@@ -34,7 +34,8 @@ final class TenureSystem implements GeoSystem {
 
     /** The settings that every report lists. */
     static final List<String> SETTINGS = List.of(
-            "profile geo, otherwise default settings except as listed; data is synced on a majority before a write is acknowledged",
+            "profile geo, otherwise default settings except as listed; data is synced on a majority before"
+                    + " a write is acknowledged",
             "dump.txt on",
             "one SDK client in each region, which knows all nodes");
 
@@ -43,9 +44,10 @@ final class TenureSystem implements GeoSystem {
 
     private static final String FORWARDING_CAVEAT =
             "A Redis port that forwards a read to the leader pays the round trip of the"
-                    + " region that is farthest from the leader, so its figures are too high in other regions without a read lease.";
+                    + " region that is farthest from the leader, so its figures are too high in other regions"
+                    + " without a read lease.";
 
-    /** A smaller gain cannot be told from noise. */
+    /** A smaller gain cannot be distinguished from noise. */
     private static final double HOLDER_GAIN_MILLIS_MIN = 5;
 
     private final Wan wan;
@@ -123,7 +125,7 @@ final class TenureSystem implements GeoSystem {
 
     /**
      * Once the members have changed, nodes and clients also use the addresses in the log, so those must lead through the emulated
-     * network too. A node has only one client address there. It gets the route from the farthest region, which is nobody's shortcut.
+     * network too. A node has only one client address there. It gets the route from the farthest region, so that no client gains by using it.
      * Where writes through Redis ports are measured, each node forwards them to that address by its own route.
      */
     private void advertiseRelays() throws IOException {
@@ -147,7 +149,7 @@ final class TenureSystem implements GeoSystem {
 
     void configure() throws IOException, InterruptedException {
         if (changesMembers()) {
-            awaitWhole();
+            awaitRecovered();
             advertiseRelays();
             cluster.awaitFormat(Await.TIMEOUT);
         }
@@ -173,7 +175,7 @@ final class TenureSystem implements GeoSystem {
         return holders;
     }
 
-    /** The SDK does not tell where it reads. A read that is faster than the round trip to the leader was served by a holder. */
+    /** The SDK does not report where it reads. A read that is faster than the round trip to the leader was served by a holder. */
     @Override
     public void awaitNearestHolder(String region, String leader, Target client) throws InterruptedException {
         double leaderMillis = wan.matrix().roundTripMillis(region, leader);
@@ -206,8 +208,8 @@ final class TenureSystem implements GeoSystem {
     }
 
     @Override
-    public List<Line> lines() {
-        return holders.isEmpty() ? Line.TENURE : Line.WITH_READ_LEASES;
+    public List<GeoLoadSpec> specs() {
+        return holders.isEmpty() ? GeoLoadSpec.TENURE : GeoLoadSpec.WITH_READ_LEASES;
     }
 
     @Override
@@ -237,7 +239,7 @@ final class TenureSystem implements GeoSystem {
                     Await.TIMEOUT,
                     () -> leaderNow()
                             .filter(region::equals)
-                            .or(() -> handOver(client, region))
+                            .or(() -> transferLeadership(client, region))
                             .orElse(null),
                     () -> "a leader in " + region + ". " + cluster.describe());
         }
@@ -253,7 +255,7 @@ final class TenureSystem implements GeoSystem {
                         .anyMatch(finding -> finding.code().equals("link_flapping"));
     }
 
-    private Optional<String> handOver(TenureClient client, String region) {
+    private Optional<String> transferLeadership(TenureClient client, String region) {
         try {
             client.transfer(regions.indexOf(region));
             return Optional.of(region);
@@ -267,8 +269,8 @@ final class TenureSystem implements GeoSystem {
      * address, which bypasses the emulated network.
      */
     @Override
-    public Target connect(String region, Line line) throws IOException, InterruptedException {
-        if (line.access().client() == Line.Client.REDIS) {
+    public Target connect(String region, GeoLoadSpec spec) throws IOException, InterruptedException {
+        if (spec.access().client() == GeoLoadSpec.Client.REDIS) {
             Target redis = new RedisTarget(wan.openForClients(region, region, ports.redis(regions.indexOf(region))));
             Await.until(
                     () -> readsWithin(redis, (double) Await.TIMEOUT.toMillis()),
@@ -276,12 +278,12 @@ final class TenureSystem implements GeoSystem {
             return redis;
         }
         if (!fastWrites.inUse()) {
-            return TenureTarget.of(connectSdk(region), line.reads());
+            return TenureTarget.of(connectSdk(region), spec.reads());
         }
         if (!sharedClients.containsKey(region)) {
             sharedClients.put(region, connectSdk(region));
         }
-        return new SharedClient(sharedClients.get(region), line);
+        return new SharedClient(sharedClients.get(region), spec);
     }
 
     private TenureClient connectSdk(String region) throws IOException, InterruptedException {
@@ -324,7 +326,7 @@ final class TenureSystem implements GeoSystem {
     }
 
     @Override
-    public void awaitWhole() throws InterruptedException {
+    public void awaitRecovered() throws InterruptedException {
         for (int id : cluster.ids()) {
             cluster.awaitCaughtUp(id, Await.TIMEOUT);
         }

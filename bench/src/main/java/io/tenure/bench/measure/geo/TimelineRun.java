@@ -4,7 +4,7 @@ import io.tenure.bench.load.Latencies;
 import io.tenure.bench.load.Load;
 import io.tenure.bench.load.Median;
 import io.tenure.bench.load.Target;
-import io.tenure.bench.measure.geo.Timeline.Seen;
+import io.tenure.bench.measure.geo.FaultTimeline.Impact;
 import io.tenure.bench.measure.geo.network.Wan;
 import io.tenure.bench.process.Await;
 import io.tenure.history.Operation;
@@ -38,11 +38,11 @@ final class TimelineRun {
     }
 
     /** Runs the fault and heals it. */
-    Timeline run(Fault fault) throws IOException, InterruptedException {
+    FaultTimeline run(Fault fault) throws IOException, InterruptedException {
         String leader = system.leader();
         try {
             for (String region : wan.matrix().regions()) {
-                Target target = system.connect(region, Line.SET);
+                Target target = system.connect(region, GeoLoadSpec.SET);
                 Queue<Operation> operations = new ConcurrentLinkedQueue<>();
                 Load load = new Load(
                         GeoPlan.duringFaults(plan.opsPerSecond()), List.of(target), new Latencies(), operations::add);
@@ -56,19 +56,19 @@ final class TimelineRun {
             long begin = System.nanoTime();
             pause(BEFORE_SECONDS);
             long strike = System.nanoTime();
-            fault.strike(system, wan, leader);
+            fault.inject(system, wan, leader);
             long struck = System.nanoTime();
             pause(plan.faultSeconds() - (struck - strike) / 1e9);
             String next = system.leaderNow().orElse("");
-            long mended = System.nanoTime();
+            long healed = System.nanoTime();
             fault.heal(system, wan, leader);
             pause(plan.faultSeconds());
             long end = System.nanoTime();
             for (Clients each : clients) {
                 each.load.finish();
             }
-            Moments moments = new Moments(begin, strike, struck, mended, end);
-            List<Seen> seen = new ArrayList<>();
+            FaultTimes moments = new FaultTimes(begin, strike, struck, healed, end);
+            List<Impact> seen = new ArrayList<>();
             for (Clients each : clients) {
                 Throwable first = each.load.firstError();
                 String error = first == null ? "" : String.valueOf(first.getMessage());
@@ -78,7 +78,7 @@ final class TimelineRun {
             }
             BulkWriter.Figures bulk =
                     fault instanceof BulkWriter writer ? writer.figures(medianWriteMillis(moments)) : null;
-            return moments.timeline(Faults.label(fault), fault.description(), leader, next, seen, bulk);
+            return moments.timeline(LeaderFault.label(fault), fault.description(), leader, next, seen, bulk);
         } finally {
             wan.restore();
             clients.forEach(each -> each.target.close());
@@ -87,12 +87,12 @@ final class TimelineRun {
     }
 
     /** Returns each region's median latency of the successful writes that began during the fault. */
-    private Map<String, Double> medianWriteMillis(Moments moments) {
+    private Map<String, Double> medianWriteMillis(FaultTimes moments) {
         Map<String, Double> medians = new TreeMap<>();
         for (Clients each : clients) {
             double[] millis = each.operations.stream()
                     .filter(call -> call.kind() == Operation.Kind.WRITE && call.outcome() == Operation.Outcome.OK)
-                    .filter(call -> call.invoke() >= moments.struck() && call.invoke() < moments.mended())
+                    .filter(call -> call.invoke() >= moments.struck() && call.invoke() < moments.healed())
                     .mapToDouble(call -> (call.returned() - call.invoke()) / 1e6)
                     .toArray();
             Median.of(millis).ifPresent(median -> medians.put(each.region, median));

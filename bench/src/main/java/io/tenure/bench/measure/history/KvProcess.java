@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /** One run of {@code kv.jar}, with its output in a file. Closing it kills the process if it still runs. */
 final class KvProcess implements AutoCloseable {
-    private static final long PATIENCE_MINUTES = 10;
+    private static final long TIMEOUT_MINUTES = 10;
 
     private final Path errors;
     private final Process process;
@@ -31,7 +31,7 @@ final class KvProcess implements AutoCloseable {
 
     /** Waits for this exit code, and returns the seconds since the start. */
     double await(int exitCode) throws IOException, InterruptedException {
-        if (!process.waitFor(PATIENCE_MINUTES, TimeUnit.MINUTES) || process.exitValue() != exitCode) {
+        if (!process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES) || process.exitValue() != exitCode) {
             throw new IOException("kv has not ended with exit code " + exitCode + ": " + Files.readString(errors));
         }
         return (System.nanoTime() - startNanos) / 1e9;

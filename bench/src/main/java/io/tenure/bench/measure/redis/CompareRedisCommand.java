@@ -57,8 +57,8 @@ public final class CompareRedisCommand implements Callable<Integer> {
     @Option(
             names = "--replica-fsync",
             paramLabel = "WHEN",
-            description =
-                    "appendfsync of Redis' replicas: always, or everysec, which takes their disks out of a WAIT (always)")
+            description = "appendfsync of Redis' replicas: always, or everysec, which takes their disks out of a"
+                    + " WAIT (always)")
     private RedisServers.Fsync replicaFsync = RedisServers.Fsync.ALWAYS;
 
     @Option(names = "--out", paramLabel = "DIR", description = "where the results go (bench/target/results)")
@@ -86,14 +86,14 @@ public final class CompareRedisCommand implements Callable<Integer> {
             throw new IOException(node + " is missing; build it with: mvn package -DskipTests");
         }
         Path results = Files.createDirectories(out != null ? out : root.resolve("bench/target/results"));
-        Path folder = Files.createTempDirectory(disk.toAbsolutePath(), "compare-");
-        RunDirectory cleanup = new RunDirectory(folder);
+        Path directory = Files.createTempDirectory(disk.toAbsolutePath(), "compare-");
+        RunDirectory cleanup = new RunDirectory(directory);
         try (cleanup) {
             List<String> options = List.of(jvmOptions.strip().split("\\s+"));
-            Map<String, String> machine = Machine.describe(folder, root);
+            Map<String, String> machine = Machine.describe(directory, root);
             machine.put("JVM options of nodes", JvmOptions.describe(options, NODES));
             ClusterPlan tenure =
-                    new ClusterPlan(NODES, node, folder, List.of("profile: lan", ClusterPlan.FORMAT_4), options);
+                    new ClusterPlan(NODES, node, directory, List.of("profile: lan", ClusterPlan.FORMAT_4), options);
             RedisComparison.Plan plan = new RedisComparison.Plan(
                     tenure, redisServer, replicaFsync, Driver.KEYS, rounds, settleSeconds, warmupSeconds, seconds);
             RedisReport report = new RedisReport(plan, RedisComparison.run(plan, Progress::print), machine);

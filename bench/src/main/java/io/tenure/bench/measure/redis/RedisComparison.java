@@ -1,9 +1,9 @@
 package io.tenure.bench.measure.redis;
 
-import io.tenure.bench.measure.redis.Cell.Door;
+import io.tenure.bench.measure.redis.Cell.Endpoint;
+import io.tenure.bench.measure.redis.RedisTraffic.Verb;
+import io.tenure.bench.measure.redis.RedisTraffic.Wait;
 import io.tenure.bench.measure.redis.RespLoad.Sample;
-import io.tenure.bench.measure.redis.Traffic.Verb;
-import io.tenure.bench.measure.redis.Traffic.Wait;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.ProcessCluster;
@@ -83,16 +83,17 @@ final class RedisComparison {
     private Results compare() throws IOException, InterruptedException {
         cluster.startAll();
         String version = startRedis();
-        List<Door> doors = version.isEmpty() ? List.of(Door.LEADER, Door.FOLLOWER) : List.of(Door.values());
+        List<Endpoint> endpoints =
+                version.isEmpty() ? List.of(Endpoint.LEADER, Endpoint.FOLLOWER) : List.of(Endpoint.values());
         cluster.awaitFormat(Await.TIMEOUT);
-        preload(Door.LEADER);
-        if (doors.contains(Door.REDIS)) {
-            preload(Door.REDIS);
+        preload(Endpoint.LEADER);
+        if (endpoints.contains(Endpoint.REDIS)) {
+            preload(Endpoint.REDIS);
         }
-        settle(cells(doors, 0));
+        settle(cells(endpoints, 0));
         Map<Cell, List<Sample>> samples = new LinkedHashMap<>();
         for (int round = 1; round <= plan.rounds(); round++) {
-            for (Cell cell : cells(doors, round - 1)) {
+            for (Cell cell : cells(endpoints, round - 1)) {
                 samples.computeIfAbsent(cell, first -> new ArrayList<>()).add(measure(cell, round));
             }
         }
@@ -114,18 +115,18 @@ final class RedisComparison {
      * Orders the cells by row, so that compared values are measured close in time. The first server changes with each
      * round.
      */
-    private static List<Cell> cells(List<Door> doors, int firstDoor) {
+    private static List<Cell> cells(List<Endpoint> endpoints, int firstEndpoint) {
         List<Cell> cells = new ArrayList<>();
-        for (Traffic row : Cell.ROWS) {
-            for (int i = 0; i < doors.size(); i++) {
-                cells.add(Cell.of(doors.get((firstDoor + i) % doors.size()), row));
+        for (RedisTraffic row : Cell.ROWS) {
+            for (int i = 0; i < endpoints.size(); i++) {
+                cells.add(Cell.of(endpoints.get((firstEndpoint + i) % endpoints.size()), row));
             }
         }
         return cells.stream().distinct().toList();
     }
 
-    private void preload(Door door) throws IOException, InterruptedException {
-        Cell cell = Cell.of(door, new Traffic(Verb.SET, PRELOAD_PIPELINE, Wait.AFTER_PIPELINE));
+    private void preload(Endpoint endpoint) throws IOException, InterruptedException {
+        Cell cell = Cell.of(endpoint, new RedisTraffic(Verb.SET, PRELOAD_PIPELINE, Wait.AFTER_PIPELINE));
         for (int attempt = 0; attempt < PRELOAD_ATTEMPTS; attempt++) {
             try (RespLoad load = connect(cell, cluster.awaitLeader(Await.TIMEOUT))) {
                 if (load.coverAllKeys()) {
@@ -142,7 +143,7 @@ final class RedisComparison {
         for (int turn = 0; (System.nanoTime() - start) / 1e9 < plan.settleSeconds(); turn++) {
             Cell cell = cells.get(turn % cells.size());
             try (RespLoad load = connect(cell, cluster.awaitLeader(Await.TIMEOUT))) {
-                load.measure(0, SETTLE_SLICE_SECONDS * (cell.door() == Door.REDIS ? SETTLE_SHARE_OF_REDIS : 1));
+                load.measure(0, SETTLE_SLICE_SECONDS * (cell.endpoint() == Endpoint.REDIS ? SETTLE_SHARE_OF_REDIS : 1));
             }
         }
     }
@@ -150,7 +151,7 @@ final class RedisComparison {
     private Sample measure(Cell cell, int round) throws IOException, InterruptedException {
         ProcessCluster.Leader leader = cluster.awaitLeader(Await.TIMEOUT);
         String what = "round " + round + ", " + name(cell);
-        Optional<ThreadState> networkThread = cell.door() == Door.REDIS
+        Optional<ThreadState> networkThread = cell.endpoint() == Endpoint.REDIS
                 ? Optional.empty()
                 : ThreadState.of(cluster.pid(leader.id()), ThreadState.NETWORK);
         Sample sample;
@@ -168,7 +169,7 @@ final class RedisComparison {
     }
 
     private RespLoad connect(Cell cell, ProcessCluster.Leader leader) throws IOException {
-        int port = switch (cell.door()) {
+        int port = switch (cell.endpoint()) {
             case REDIS -> redis.port();
             case LEADER -> ports.of(leader.id());
             case FOLLOWER -> ports.of((leader.id() + 1) % plan.tenure().nodes());
@@ -177,7 +178,7 @@ final class RedisComparison {
     }
 
     private static String name(Cell cell) {
-        return RedisReport.name(cell.door()) + ", " + RedisReport.name(cell.traffic());
+        return RedisReport.name(cell.endpoint()) + ", " + RedisReport.name(cell.traffic());
     }
 
     private void remark(String text) {

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tenure.bench.load.Median;
-import io.tenure.bench.load.Page;
+import io.tenure.bench.load.ReportPage;
 import io.tenure.bench.load.Rounded;
 import io.tenure.bench.measure.compare.Driver;
-import io.tenure.bench.measure.redis.Cell.Door;
+import io.tenure.bench.measure.redis.Cell.Endpoint;
 import io.tenure.bench.measure.redis.RespLoad.Sample;
 import java.math.BigDecimal;
 import java.util.Arrays;
@@ -32,15 +32,15 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
             its figure for a pipeline of SETs appears in both rows. GET is linearizable. *Leader* is the leader's `redis.port`; *follower* \
             is that of another node, which forwards.""";
 
-    static String name(Door door) {
-        return switch (door) {
+    static String name(Endpoint endpoint) {
+        return switch (endpoint) {
             case REDIS -> "Redis";
             case LEADER -> "Tenure, leader";
             case FOLLOWER -> "Tenure, follower";
         };
     }
 
-    static String name(Traffic traffic) {
+    static String name(RedisTraffic traffic) {
         String waits = switch (traffic.waits()) {
             case NEVER -> "";
             case AFTER_EACH -> ", WAIT after each SET";
@@ -50,7 +50,7 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
     }
 
     String markdown() {
-        Page page = new Page();
+        ReportPage page = new ReportPage();
         page.heading(1, "Comparison with Redis");
         page.paragraph(method());
         page.items(machine.entrySet().stream()
@@ -73,7 +73,7 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
         page.table(
                 List.of("Request", "CPU µs", "Ceiling per second"),
                 results.samples().keySet().stream()
-                        .filter(cell -> cell.door() != Door.REDIS)
+                        .filter(cell -> cell.endpoint() != Endpoint.REDIS)
                         .map(this::networkThread)
                         .toList());
         page.heading(2, "What is compared");
@@ -88,31 +88,32 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
         return page.markdown();
     }
 
-    private List<String> figures(Traffic row) {
+    private List<String> figures(RedisTraffic row) {
         return List.of(
                 name(row),
-                rates(Door.REDIS, row),
-                rates(Door.LEADER, row),
-                Rounded.withRange(ratio(Door.LEADER, row).stream().toArray()),
-                rates(Door.FOLLOWER, row),
-                Rounded.withRange(ratio(Door.FOLLOWER, row).stream().toArray()));
+                rates(Endpoint.REDIS, row),
+                rates(Endpoint.LEADER, row),
+                Rounded.withRange(ratio(Endpoint.LEADER, row).stream().toArray()),
+                rates(Endpoint.FOLLOWER, row),
+                Rounded.withRange(ratio(Endpoint.FOLLOWER, row).stream().toArray()));
     }
 
-    private String rates(Door door, Traffic row) {
-        return Rounded.withRange(byRound(Cell.of(door, row), Sample::perSecond));
+    private String rates(Endpoint endpoint, RedisTraffic row) {
+        return Rounded.withRange(byRound(Cell.of(endpoint, row), Sample::perSecond));
     }
 
     private List<String> networkThread(Cell cell) {
         double[] micros = Arrays.stream(byRound(cell, Sample::serverMicros))
                 .filter(each -> each > 0)
                 .toArray();
-        String port = cell.door() == Door.LEADER ? ", at the leader's Redis port" : ", at a follower's Redis port";
+        String port =
+                cell.endpoint() == Endpoint.LEADER ? ", at the leader's Redis port" : ", at a follower's Redis port";
         return List.of(name(cell.traffic()) + port, Rounded.withRange(micros), Rounded.ceiling(micros));
     }
 
     private List<String> rounds(Cell cell) {
         return List.of(
-                name(cell.door()) + ": " + name(cell.traffic()),
+                name(cell.endpoint()) + ": " + name(cell.traffic()),
                 results.samples().get(cell).stream()
                         .map(sample -> text("%,.0f", OptionalDouble.of(sample.perSecond())))
                         .collect(Collectors.joining("; ")),
@@ -122,7 +123,11 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
     private String method() {
         return String.format(
                 Locale.ROOT,
-                "Each system runs three processes on the same machine and disk. One load generator serves both and verifies every reply. It has %d connections, each with one pipeline in flight. Keys have %d bytes, there are %,d of them, and values have %d bytes. After a warm-up of %s s, the systems alternate in windows of %s s, each after %s s of further warm-up. Cells show the median and range of %d rounds.",
+                "Each system runs three processes on the same machine and disk. One load generator serves"
+                        + " both and verifies every reply. It has %d connections, each with one pipeline in flight."
+                        + " Keys have %d bytes, there are %,d of them, and values have %d bytes. After a warm-up of"
+                        + " %s s, the systems alternate in windows of %s s, each after %s s of further warm-up. Cells"
+                        + " show the median and range of %d rounds.",
                 RedisComparison.CONNECTIONS,
                 Driver.KEY_BYTES,
                 plan.keys(),
@@ -149,14 +154,14 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
                 .put("warmupSeconds", plan.warmupSeconds())
                 .put("seconds", plan.seconds());
         ArrayNode rows = all.putArray("rows");
-        for (Traffic row : Cell.ROWS) {
+        for (RedisTraffic row : Cell.ROWS) {
             ObjectNode line = rows.addObject().put("name", name(row));
-            for (Door door : Door.values()) {
-                rate(door, row).ifPresent(rate -> {
-                    ObjectNode figure = line.putObject(door.name().toLowerCase(Locale.ROOT));
+            for (Endpoint endpoint : Endpoint.values()) {
+                rate(endpoint, row).ifPresent(rate -> {
+                    ObjectNode figure = line.putObject(endpoint.name().toLowerCase(Locale.ROOT));
                     figure.put("perSecond", rate);
-                    ratio(door, row).ifPresent(ratio -> figure.put("timesRedis", ratio));
-                    figure.set("rounds", mapper.valueToTree(results.samples().get(Cell.of(door, row))));
+                    ratio(endpoint, row).ifPresent(ratio -> figure.put("timesRedis", ratio));
+                    figure.set("rounds", mapper.valueToTree(results.samples().get(Cell.of(endpoint, row))));
                 });
             }
         }
@@ -164,13 +169,13 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
         return all.toPrettyString() + "\n";
     }
 
-    private OptionalDouble rate(Door door, Traffic row) {
-        return median(Cell.of(door, row), Sample::perSecond);
+    private OptionalDouble rate(Endpoint endpoint, RedisTraffic row) {
+        return median(Cell.of(endpoint, row), Sample::perSecond);
     }
 
-    private OptionalDouble ratio(Door door, Traffic row) {
-        double redis = rate(Door.REDIS, row).orElse(0);
-        return redis > 0 ? OptionalDouble.of(rate(door, row).orElseThrow() / redis) : OptionalDouble.empty();
+    private OptionalDouble ratio(Endpoint endpoint, RedisTraffic row) {
+        double redis = rate(Endpoint.REDIS, row).orElse(0);
+        return redis > 0 ? OptionalDouble.of(rate(endpoint, row).orElseThrow() / redis) : OptionalDouble.empty();
     }
 
     private OptionalDouble median(Cell cell, ToDoubleFunction<Sample> figure) {

@@ -39,9 +39,9 @@ final class RedisServers implements AutoCloseable {
      * @return the version of Redis
      * @throws IOException if Redis cannot be started or does not become ready
      */
-    String start(String program, Fsync ofReplicas, Path folder) throws IOException, InterruptedException {
+    String start(String program, Fsync ofReplicas, Path directory) throws IOException, InterruptedException {
         for (int id = 0; id < SERVERS; id++) {
-            Path own = Files.createDirectories(folder.resolve("redis" + id));
+            Path own = Files.createDirectories(directory.resolve("redis" + id));
             List<String> command = new ArrayList<>(List.of(program, "--dir", own.toString()));
             command.addAll(
                     List.of("--bind", "127.0.0.1", "--port", ports.get(id).toString()));
@@ -51,7 +51,7 @@ final class RedisServers implements AutoCloseable {
             if (id > 0) {
                 command.addAll(List.of("--replicaof", "127.0.0.1", Integer.toString(port())));
             }
-            processes.start(command, folder.resolve("redis" + id + ".out"));
+            processes.start(command, directory.resolve("redis" + id + ".out"));
         }
         try {
             return Await.await(Await.TIMEOUT, this::versionIfReady, () -> "two replicas that acknowledge");

@@ -26,9 +26,9 @@ import java.util.function.Consumer;
  */
 final class RespLoad implements AutoCloseable {
 
-    private final Traffic traffic;
+    private final RedisTraffic traffic;
     private final int keys;
-    private final Wire wire;
+    private final RespMessages messages;
     private final Selector selector;
     private final List<Connection> connections = new ArrayList<>();
     private final Consumer<SelectionKey> onReady = this::onReady;
@@ -40,7 +40,7 @@ final class RespLoad implements AutoCloseable {
     private boolean isInOrder;
     private long sent;
     private long sentMax;
-    private int underWay;
+    private int inFlight;
     private long done;
     private long errors;
     private String firstError = "";
@@ -55,11 +55,11 @@ final class RespLoad implements AutoCloseable {
      */
     record Sample(double perSecond, double generatorCores, double serverMicros, long errors, String firstError) {}
 
-    RespLoad(int port, int connectionCount, int keys, Traffic traffic) throws IOException {
+    RespLoad(int port, int connectionCount, int keys, RedisTraffic traffic) throws IOException {
         this.traffic = traffic;
         this.keys = keys;
-        wire = new Wire(keys);
-        transfer = ByteBuffer.allocateDirect(traffic.pipeline() * Wire.BYTES_MAX);
+        messages = new RespMessages(keys);
+        transfer = ByteBuffer.allocateDirect(traffic.pipeline() * RespMessages.BYTES_MAX);
         selector = Selector.open();
         try {
             for (int i = 0; i < connectionCount; i++) {
@@ -124,9 +124,9 @@ final class RespLoad implements AutoCloseable {
     }
 
     private void finish() throws IOException {
-        while (underWay > 0) {
+        while (inFlight > 0) {
             if (select(Await.TIMEOUT.toMillis()) == 0) {
-                throw new IOException(underWay + " connections got no answer in " + Await.TIMEOUT.toSeconds() + " s");
+                throw new IOException(inFlight + " connections got no answer in " + Await.TIMEOUT.toSeconds() + " s");
             }
         }
     }
@@ -164,7 +164,7 @@ final class RespLoad implements AutoCloseable {
         private final byte[] in = new byte[2 * transfer.capacity()];
         private int askedCount;
         private int answered;
-        private int held;
+        private int buffered;
         private int good;
 
         Connection(SocketChannel channel) {
@@ -185,17 +185,17 @@ final class RespLoad implements AutoCloseable {
                 return;
             }
             transfer.clear();
-            for (int place = 0; place < traffic.pipeline(); place++, sent++) {
+            for (int position = 0; position < traffic.pipeline(); position++, sent++) {
                 int key = isInOrder ? (int) (sent % keys) : random.nextInt(keys);
                 asked[askedCount++] = key;
-                if (traffic.verb() == Traffic.Verb.SET) {
-                    wire.putSet(transfer, key, random);
+                if (traffic.verb() == RedisTraffic.Verb.SET) {
+                    messages.putSet(transfer, key, random);
                 } else {
-                    wire.putGet(transfer, key);
+                    messages.putGet(transfer, key);
                 }
-                if (traffic.waitsAfter(place)) {
+                if (traffic.waitsAfter(position)) {
                     asked[askedCount++] = WAIT;
-                    Wire.putWait(transfer);
+                    RespMessages.putWait(transfer);
                 }
             }
             channel.write(transfer.flip());
@@ -203,7 +203,7 @@ final class RespLoad implements AutoCloseable {
             if (transfer.hasRemaining()) {
                 throw new IOException("a socket does not take a pipeline of " + transfer.limit() + " bytes");
             }
-            underWay++;
+            inFlight++;
         }
 
         void read() throws IOException {
@@ -211,21 +211,23 @@ final class RespLoad implements AutoCloseable {
             if (count < 0) {
                 throw new EOFException("the server has closed a connection");
             }
-            if (count > in.length - held) {
-                throw wrong(0, held);
+            if (count > in.length - buffered) {
+                throw wrong(0, buffered);
             }
-            transfer.get(0, in, held, count);
-            held += count;
+            transfer.get(0, in, buffered, count);
+            buffered += count;
             int from = 0;
-            for (int to = Wire.endOfAnswer(in, 0, held); to >= 0; to = Wire.endOfAnswer(in, from, held)) {
+            for (int to = RespMessages.endOfReply(in, 0, buffered);
+                    to >= 0;
+                    to = RespMessages.endOfReply(in, from, buffered)) {
                 check(from, to);
                 from = to;
             }
-            held -= from;
-            System.arraycopy(in, from, in, 0, held);
+            buffered -= from;
+            System.arraycopy(in, from, in, 0, buffered);
             if (from > 0 && answered == askedCount) {
                 done += good;
-                underWay--;
+                inFlight--;
                 sendNext();
             }
         }
@@ -246,9 +248,11 @@ final class RespLoad implements AutoCloseable {
 
         private boolean isRight(int key, int from, int to) {
             if (key == WAIT) {
-                return Wire.isReplicated(in, from, to);
+                return RespMessages.isReplicated(in, from, to);
             }
-            return traffic.verb() == Traffic.Verb.SET ? Wire.isOk(in, from, to) : wire.isValueOf(key, in, from, to);
+            return traffic.verb() == RedisTraffic.Verb.SET
+                    ? RespMessages.isOk(in, from, to)
+                    : messages.isValueOf(key, in, from, to);
         }
 
         private IOException wrong(int from, int to) {

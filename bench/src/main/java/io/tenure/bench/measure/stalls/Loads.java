@@ -50,7 +50,7 @@ final class Loads {
     private static final ByteString LATE_BINARY = ZEROS.substring(1).concat(ByteString.copyFrom(new byte[] {-1}));
 
     /** A number of connections to the leader, or to a follower, that repeat one request. */
-    record Group(int connections, boolean isAtFollower, Caller.Source source) {}
+    record Group(int connections, boolean isAtFollower, RequestSender.Source source) {}
 
     /** A row of the report. */
     record Load(String name, List<Group> groups) {
@@ -187,30 +187,30 @@ final class Loads {
         List<ByteString> exists = new ArrayList<>(words("EXISTS"));
         IntStream.range(0, KEYS).forEach(i -> exists.add(text("small" + i)));
         return List.of(
-                both("redis-set-binary", FEW, TextCaller.redis(List.of(List.of(text("SET"), text("w"), BINARY)))),
-                both("redis-get-large", MANY, TextCaller.redis(List.of(words("GET", "large0")))),
+                both("redis-set-binary", FEW, TextSender.redis(List.of(List.of(text("SET"), text("w"), BINARY)))),
+                both("redis-get-large", MANY, TextSender.redis(List.of(words("GET", "large0")))),
                 both(
                         "redis-mget-large",
                         SOME,
-                        TextCaller.redis(List.of(words(
+                        TextSender.redis(List.of(words(
                                 "MGET", "large0", "large1", "large2", "large3", "large4", "large5", "large6",
                                 "large7")))),
-                both("redis-get-pipelined", MANY, TextCaller.redis(Collections.nCopies(500, words("GET", "s")))),
-                both("redis-exists-1000", SOME, TextCaller.redis(List.of(exists))),
-                both("redis-multi-1000", SOME, TextCaller.redis(multi)),
-                both("redis-mget-10000", FEW, TextCaller.redis(List.of(withManyKeys("MGET")))),
-                both("redis-mset-10000", FEW, TextCaller.redis(List.of(withManyKeys("MSET", "v".repeat(80))))),
+                both("redis-get-pipelined", MANY, TextSender.redis(Collections.nCopies(500, words("GET", "s")))),
+                both("redis-exists-1000", SOME, TextSender.redis(List.of(exists))),
+                both("redis-multi-1000", SOME, TextSender.redis(multi)),
+                both("redis-mget-10000", FEW, TextSender.redis(List.of(withManyKeys("MGET")))),
+                both("redis-mset-10000", FEW, TextSender.redis(List.of(withManyKeys("MSET", "v".repeat(80))))),
                 both(
                         "redis-multi-10000",
                         FEW,
-                        TextCaller.redis(multi(List.of(), key -> words("SETEX", key, "3600", "v".repeat(70))))),
+                        TextSender.redis(multi(List.of(), key -> words("SETEX", key, "3600", "v".repeat(70))))),
                 both(
                         "redis-mset-expire-10000",
                         FEW,
-                        TextCaller.redis(multi(
+                        TextSender.redis(multi(
                                 List.of(withManyKeys("MSET", "v".repeat(40))), key -> words("EXPIRE", key, "3600")))),
-                both("redis-keys-pattern", SOME, TextCaller.redis(List.of(words("KEYS", "*" + "a".repeat(10) + "b")))),
-                both("redis-client-list", MANY, TextCaller.redis(List.of(words("CLIENT", "LIST")))));
+                both("redis-keys-pattern", SOME, TextSender.redis(List.of(words("KEYS", "*" + "a".repeat(10) + "b")))),
+                both("redis-client-list", MANY, TextSender.redis(List.of(words("CLIENT", "LIST")))));
     }
 
     private static List<Load> publications() {
@@ -236,8 +236,8 @@ final class Loads {
     private static Load withSubscribers(
             String name, int subscribers, List<ByteString> subscription, List<ByteString> command) {
         List<Group> groups = new ArrayList<>(
-                both(name, subscribers, TextCaller.subscriber(subscription)).groups());
-        groups.add(new Group(1, false, TextCaller.redis(List.of(command))));
+                both(name, subscribers, TextSender.subscriber(subscription)).groups());
+        groups.add(new Group(1, false, TextSender.redis(List.of(command))));
         return new Load(name, groups);
     }
 
@@ -265,10 +265,10 @@ final class Loads {
 
     private static List<Load> http() {
         return List.of(
-                both("http-put-binary", FEW, TextCaller.http("PUT /keys/w", BINARY)),
-                both("http-get-large", MANY, TextCaller.http("GET /keys/large0", ByteString.EMPTY)),
-                both("http-list", MANY, TextCaller.http("GET /keys?prefix=small&limit=1000", ByteString.EMPTY)),
-                both("http-status", MANY, TextCaller.http("GET /status", ByteString.EMPTY)));
+                both("http-put-binary", FEW, TextSender.http("PUT /keys/w", BINARY)),
+                both("http-get-large", MANY, TextSender.http("GET /keys/large0", ByteString.EMPTY)),
+                both("http-list", MANY, TextSender.http("GET /keys?prefix=small&limit=1000", ByteString.EMPTY)),
+                both("http-status", MANY, TextSender.http("GET /status", ByteString.EMPTY)));
     }
 
     private static Load load(String name, int connections, ClientRequest request) {
@@ -276,13 +276,13 @@ final class Loads {
     }
 
     /** Half of the connections go to a follower, which forwards their requests. */
-    private static Load both(String name, int connections, Caller.Source source) {
+    private static Load both(String name, int connections, RequestSender.Source source) {
         return new Load(
                 name, List.of(new Group(connections / 2, false, source), new Group(connections / 2, true, source)));
     }
 
-    private static Caller.Source source(ClientRequest request, int pipelined) {
-        return (node, number) -> new NativeCaller(node, request, pipelined);
+    private static RequestSender.Source source(ClientRequest request, int pipelined) {
+        return (node, number) -> new NativeSender(node, request, pipelined);
     }
 
     private static ClientRequest transaction(int steps, IntFunction<KeyStep.Builder> step) {

@@ -21,7 +21,7 @@ public final class Stalls implements AutoCloseable {
      * How long the measurement waits for anything, and a caller for a response. A node works on all requests in turns, so they finish
      * at about the same time. With a shorter timeout, all callers on a slow machine would give up together, and none would ever succeed.
      */
-    static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /**
      * What one load did to the cluster. Stalls are CPU time of the network thread, in milliseconds.
@@ -71,9 +71,9 @@ public final class Stalls implements AutoCloseable {
     /** Starts the nodes, and writes the keys that the loads read. */
     public void start() throws IOException, InterruptedException {
         cluster.startAll();
-        cluster.awaitLeader(PATIENCE);
+        cluster.awaitLeader(TIMEOUT);
         try (TenureClient client =
-                TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(PATIENCE))) {
+                TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(TIMEOUT))) {
             Loads.writeKeys(client);
         }
     }
@@ -85,46 +85,46 @@ public final class Stalls implements AutoCloseable {
                 .findFirst()
                 .orElseThrow();
         awaitAllApplied();
-        ProcessCluster.Leader leader = cluster.awaitLeader(PATIENCE);
-        Crowd crowd = new Crowd();
+        ProcessCluster.Leader leader = cluster.awaitLeader(TIMEOUT);
+        SenderGroup senders = new SenderGroup();
         List<Double> cold;
         try {
             takeLongestStalls();
             for (Loads.Group group : load.groups()) {
                 int id = group.isAtFollower() ? (leader.id() + 1) % linesRead.length : leader.id();
-                crowd.add(
+                senders.add(
                         group.source(),
-                        new Caller.Ports(cluster.clientPort(id), ports.redis(id), ports.http(id)),
+                        new RequestSender.Ports(cluster.clientPort(id), ports.redis(id), ports.http(id)),
                         group.connections());
             }
-            crowd.start();
+            senders.start();
             Await.pause(warmup);
             cold = takeLongestStalls();
             Await.pause(time);
             Await.await(
-                    PATIENCE,
-                    () -> crowd.done() > 0 ? Boolean.TRUE : null,
+                    TIMEOUT,
+                    () -> senders.done() > 0 ? Boolean.TRUE : null,
                     () -> "no request of " + name + " succeeded");
         } finally {
-            crowd.stop();
+            senders.stop();
         }
         awaitAllApplied();
         List<Double> warm = takeLongestStalls();
         double leaderMillis = warm.remove(leader.id());
-        long elections = cluster.awaitLeader(PATIENCE).term() - leader.term();
+        long elections = cluster.awaitLeader(TIMEOUT).term() - leader.term();
         return new Row(
                 name,
                 load.connections(),
                 longest(cold),
                 leaderMillis,
                 longest(warm),
-                crowd.done(),
-                crowd.refused(),
+                senders.done(),
+                senders.refused(),
                 elections);
     }
 
     private void awaitAllApplied() throws InterruptedException {
-        Await.await(PATIENCE, () -> isAllApplied() ? Boolean.TRUE : null, cluster::describe);
+        Await.await(TIMEOUT, () -> isAllApplied() ? Boolean.TRUE : null, cluster::describe);
     }
 
     private boolean isAllApplied() {

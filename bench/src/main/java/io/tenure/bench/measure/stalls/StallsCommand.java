@@ -21,9 +21,10 @@ import picocli.CommandLine.Option;
         exitCodeOnExecutionException = 2,
         description = {
             "Measures how long large requests delay heartbeats.",
-            "Starts a cluster and sends it each request type at its largest size, from many connections at once. Prints how long"
-                    + " each delayed a heartbeat at most, in milliseconds of CPU time.",
-            "Exit code 1 means a stall of more than 25 ms after the warm-up, or an election; 2 means that it could not run."
+            "Starts a cluster and sends it each request type at its largest size, from many connections at"
+                    + " once. Prints how long" + " each delayed a heartbeat at most, in milliseconds of CPU time.",
+            "Exit code 1 means a stall of more than 25 ms after the warm-up, or an election; 2 means that"
+                    + " it could not run."
         })
 public final class StallsCommand implements Callable<Integer> {
     private static final double STALL_MILLIS_MAX = 25;

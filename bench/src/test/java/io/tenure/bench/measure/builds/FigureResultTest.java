@@ -22,7 +22,7 @@ final class FigureResultTest {
         "LATENCY, 106, WORSE",
         "FAILOVER, 106, WORSE"
     })
-    void aDifferenceCountsBeyondFivePercentInTheDirectionOfItsFigure(Figure figure, double current, Verdict expected) {
+    void onlyADifferenceAboveFivePercentCountsAsBetterOrWorse(Figure figure, double current, Verdict expected) {
         assertThat(new FigureResult(figure, List.of(new Round(100, current))).verdict())
                 .isEqualTo(expected);
     }

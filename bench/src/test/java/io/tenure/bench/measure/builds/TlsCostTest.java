@@ -21,6 +21,6 @@ final class TlsCostTest {
     void theMediansDecideWhetherAGoalIsMissed(Figure figure, double withTls, int missed) {
         List<Round> rounds = List.of(new Round(100, 1), new Round(100, withTls), new Round(100, 1_000));
 
-        assertThat(TlsCost.judge(figure, rounds, line -> {})).hasSize(missed);
+        assertThat(TlsCost.evaluate(figure, rounds, line -> {})).hasSize(missed);
     }
 }

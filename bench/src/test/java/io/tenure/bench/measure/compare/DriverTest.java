@@ -22,22 +22,22 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class DriverTest {
-    private final MapContender map = new MapContender();
+    private final MapClient map = new MapClient();
 
     /** An in-memory map that responds on other threads, as real clients do. */
-    private static final class MapContender implements Contender {
+    private static final class MapClient implements ComparedClient {
         private final Map<String, String> values = new ConcurrentHashMap<>();
         private final Map<String, Long> revisions = new HashMap<>();
-        private final AtomicLong held = new AtomicLong();
+        private final AtomicLong successes = new AtomicLong();
         private final AtomicLong conflicts = new AtomicLong();
         private volatile boolean isContended;
         private final ExecutorService threads = Executors.newFixedThreadPool(2);
 
-        private final List<MapContender> others = new ArrayList<>();
+        private final List<MapClient> others = new ArrayList<>();
 
         @Override
-        public Contender connectAnother() {
-            others.add(new MapContender());
+        public ComparedClient connectAnother() {
+            others.add(new MapClient());
             return others.get(others.size() - 1);
         }
 
@@ -57,20 +57,20 @@ final class DriverTest {
         }
 
         @Override
-        public CompletableFuture<Judged> compareAndSet(String key, long revision, String value) {
-            return CompletableFuture.supplyAsync(() -> judge(key, revision), threads);
+        public CompletableFuture<ConditionalResult> compareAndSet(String key, long revision, String value) {
+            return CompletableFuture.supplyAsync(() -> evaluate(key, revision), threads);
         }
 
         /** Every key initially exists with revision 7. */
-        private synchronized Judged judge(String key, long revision) {
+        private synchronized ConditionalResult evaluate(String key, long revision) {
             long present = revisions.getOrDefault(key, 7L);
             if (isContended || revision != present) {
                 conflicts.incrementAndGet();
-                return new Judged(false, present);
+                return new ConditionalResult(false, present);
             }
-            held.incrementAndGet();
+            successes.incrementAndGet();
             revisions.put(key, present + 1);
-            return new Judged(true, present + 1);
+            return new ConditionalResult(true, present + 1);
         }
 
         @Override
@@ -89,30 +89,30 @@ final class DriverTest {
         map.close();
     }
 
-    private List<JsonNode> serve(String... orders) throws Exception {
-        ByteArrayOutputStream answers = new ByteArrayOutputStream();
+    private List<JsonNode> serve(String... commands) throws Exception {
+        ByteArrayOutputStream responses = new ByteArrayOutputStream();
         new Driver(
                         map,
-                        new BufferedReader(new StringReader(String.join("\n", orders))),
-                        new PrintStream(answers, true, StandardCharsets.UTF_8))
+                        new BufferedReader(new StringReader(String.join("\n", commands))),
+                        new PrintStream(responses, true, StandardCharsets.UTF_8))
                 .serve();
         List<JsonNode> lines = new ArrayList<>();
-        for (String line : answers.toString(StandardCharsets.UTF_8).lines().toList()) {
+        for (String line : responses.toString(StandardCharsets.UTF_8).lines().toList()) {
             lines.add(new ObjectMapper().readTree(line));
         }
         return lines;
     }
 
     @Test
-    void ordersAreCarriedOut() throws Exception {
+    void eachCommandIsExecutedAndGetsAJsonResponse() throws Exception {
         long start = System.nanoTime();
-        List<JsonNode> answers = serve("ready 5", "preload 200", "leader", "load SET 4 0 0.3");
+        List<JsonNode> responses = serve("ready 5", "preload 200", "leader", "load SET 4 0 0.3");
         double secondsMax = (System.nanoTime() - start) / 1e9;
-        assertThat(answers).hasSize(6);
-        assertThat(answers.get(2).get("leader").asInt()).isEqualTo(2);
-        assertThat(answers.get(3).get("event").asText()).isEqualTo("open");
-        assertThat(answers.get(4).get("event").asText()).isEqualTo("close");
-        JsonNode report = answers.get(5);
+        assertThat(responses).hasSize(6);
+        assertThat(responses.get(2).get("leader").asInt()).isEqualTo(2);
+        assertThat(responses.get(3).get("event").asText()).isEqualTo("open");
+        assertThat(responses.get(4).get("event").asText()).isEqualTo("close");
+        JsonNode report = responses.get(5);
         double operations = report.get("ops").asDouble();
         assertThat(operations).isPositive();
         // The window was open for 0.3 s, or longer if the machine is busy.
@@ -123,7 +123,7 @@ final class DriverTest {
     }
 
     @Test
-    void manyClientsEachHaveTheirShareAndAreClosed() throws Exception {
+    void aLoadWithSeveralClientsUsesAndClosesEachOfThem() throws Exception {
         assertThat(serve("load SET 3 0 0.2 0 3").get(2).get("ops").asLong()).isPositive();
         assertThat(map.values).isEmpty();
         assertThat(map.others).hasSize(3).allSatisfy(other -> {
@@ -142,10 +142,10 @@ final class DriverTest {
     }
 
     @Test
-    void nodesAreLoadedBeforeAnythingIsMeasured() throws Exception {
-        List<JsonNode> answers = serve("settle 0.1");
-        assertThat(answers).hasSize(1);
-        assertThat(answers.get(0).get("ops").asLong()).isGreaterThanOrEqualTo(Line.W1024.outstanding());
+    void theWarmUpCommandWritesWithoutOpeningAWindow() throws Exception {
+        List<JsonNode> responses = serve("settle 0.1");
+        assertThat(responses).hasSize(1);
+        assertThat(responses.get(0).get("ops").asLong()).isGreaterThanOrEqualTo(LoadSpec.W1024.outstanding());
     }
 
     @Test
@@ -153,23 +153,23 @@ final class DriverTest {
         JsonNode report = serve("load CAS 1 0 0.3").get(2);
         assertThat(map.conflicts).hasValue(Driver.KEYS);
         assertThat(report.get("conflicts").asLong()).isZero();
-        assertThat(report.get("ops").asLong()).isBetween(1L, map.held.get());
+        assertThat(report.get("ops").asLong()).isBetween(1L, map.successes.get());
     }
 
     @Test
-    void whatDidNotHoldDoesNotCount() throws Exception {
+    void aFailedCompareAndSetDoesNotCountAsASuccess() throws Exception {
         map.isContended = true;
         assertThat(serve("load CAS 1 0 0.1").get(2).get("error").asText()).isEqualTo("no operation succeeded");
     }
 
     @Test
-    void gapsAreSeen() throws Exception {
-        List<JsonNode> answers = serve("outage-begin 2", "outage-reset", "outage-end");
-        assertThat(answers.get(2).get("gap_ms").asDouble()).isBetween(0.0, 5000.0);
+    void theOutageCommandsReportTheLongestGapBetweenWrites() throws Exception {
+        List<JsonNode> responses = serve("outage-begin 2", "outage-reset", "outage-end");
+        assertThat(responses.get(2).get("gap_ms").asDouble()).isBetween(0.0, 5000.0);
     }
 
     @Test
-    void whatCannotBeDoneIsSaid() throws Exception {
+    void anUnknownCommandReturnsAnError() throws Exception {
         assertThat(serve("dance").get(0).get("error").asText()).isEqualTo("unknown command: dance");
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.load.Median;
-import io.tenure.bench.measure.floor.Forces;
+import io.tenure.bench.measure.baseline.FsyncBaseline;
 import io.tenure.bench.process.Directories;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,14 +19,24 @@ final class ReportTest {
     private static final Map<String, String> MACHINE = Map.of("file system", "ext4");
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private final Results results = new Results();
+    private final ComparisonResults results = new ComparisonResults();
     private final ComparisonPlan plan = new ComparisonPlan(
-            3, 20, 5, 10, 45, 1000, 1, List.of("tenure", "fast", "slow"), List.of(Line.values()), true, Path.of("x"));
+            3,
+            20,
+            5,
+            10,
+            45,
+            1000,
+            1,
+            List.of("tenure", "fast", "slow"),
+            List.of(LoadSpec.values()),
+            true,
+            Path.of("x"));
 
     @Test
-    void mediansAreTheMiddle() {
+    void theMedianHandlesEmptyOddAndEvenSamples() {
         assertThat(Median.of()).isEmpty();
         assertThat(Median.of(3)).hasValue(3);
         assertThat(Median.of(9, 1, 5)).hasValue(5);
@@ -34,74 +44,77 @@ final class ReportTest {
     }
 
     @Test
-    void ratiosAreToTheBestOther() {
+    void ratiosCompareTenureWithTheBestOtherSystem() {
         fill();
         Row writes = row("W1024 SET/s");
         assertThat(writes.best(results).system().name()).isEqualTo("fast");
         assertThat(writes.ratio(results)).hasValue(2);
-        assertThat(writes.byFloor(results, "tenure")).hasValue(0.5);
+        assertThat(writes.byBaseline(results, "tenure")).hasValue(0.5);
         Row latency = row("W1 p50, us");
         assertThat(latency.best(results).system().name()).isEqualTo("fast");
         assertThat(latency.ratio(results)).hasValue(0.75);
         // The baseline is two round trips of 50 us plus an fsync of 200 us.
-        assertThat(latency.floorValue(results)).hasValue(300);
-        assertThat(latency.byFloor(results, "tenure")).hasValue(1);
+        assertThat(latency.baselineValue(results)).hasValue(300);
+        assertThat(latency.byBaseline(results, "tenure")).hasValue(1);
         assertThat(row("R1 p50, us").best(results)).isNull();
         assertThat(row("R1 p50, us").ratio(results)).isEmpty();
     }
 
     @Test
-    void ourOtherFormsAndTheFloorsAreNoRivals() {
+    void tenureVariantsAndBaselinesNeverCountAsTheBestOtherSystem() {
         fill();
         for (String name : List.of("tenure-before", "tenure-dedicated", "forcing-echo")) {
             results.add(system(name, name));
-            sample(name, Line.W1024, "ops_s", 160_000);
+            sample(name, LoadSpec.W1024, "ops_s", 160_000);
         }
-        sample("tenure", Line.O2000, "p99_us", 9_000);
-        sample("forcing-echo", Line.O2000, "p99_us", 6_000);
-        sample("echo", Line.O2000, "p99_us", 100);
+        sample("tenure", LoadSpec.O2000, "p99_us", 9_000);
+        sample("forcing-echo", LoadSpec.O2000, "p99_us", 6_000);
+        sample("echo", LoadSpec.O2000, "p99_us", 100);
         assertThat(row("W1024 SET/s").best(results).system().name()).isEqualTo("fast");
         assertThat(row("W1024 SET/s").ratio(results, "tenure-before")).hasValue(1.25);
-        assertThat(row("O2000 p99, us").byFloor(results, "tenure")).hasValue(1.5);
+        assertThat(row("O2000 p99, us").byBaseline(results, "tenure")).hasValue(1.5);
         assertThat(MarkdownReport.of(results, plan, MACHINE, "compare.png"))
                 .contains("| | Tenure | Fast | Slow | tenure-before | tenure-dedicated | better |");
     }
 
     @Test
-    void everyFloorIsMeasuredInTheLineOfItsRow() {
-        assertThat(Row.ALL).filteredOn(row -> row.floor() != Row.Floor.NONE).allSatisfy(row -> {
-            String echo = row.floor() == Row.Floor.FORCING_ECHO ? Systems.FORCING_ECHO : Systems.ECHO;
-            assertThat(Systems.runs(echo, row.line())).as(row.label()).isTrue();
-        });
+    void theEchoServersRunEveryLoadThatNeedsABaseline() {
+        assertThat(Row.ALL)
+                .filteredOn(row -> row.baseline() != Row.Baseline.NONE)
+                .allSatisfy(row -> {
+                    String echo = row.baseline() == Row.Baseline.SYNCING_ECHO ? Systems.SYNCING_ECHO : Systems.ECHO;
+                    assertThat(Systems.runs(echo, row.spec())).as(row.label()).isTrue();
+                });
     }
 
     @Test
-    void everySecondRoundGoesBackwards() {
+    void everySecondRoundReversesTheOrderOfSystems() {
         assertThat(plan.order(1)).containsExactly("echo", "forcing-echo", "tenure", "fast", "slow");
         assertThat(plan.order(2)).containsExactly("echo", "forcing-echo", "slow", "fast", "tenure");
         assertThat(plan.order(3)).isEqualTo(plan.order(1));
     }
 
     @Test
-    void steadyRatesHaveAWindowOfTheirOwn() throws Exception {
-        assertThat(plan.windowSeconds(Line.W1)).isEqualTo(10);
-        assertThat(plan.windowSeconds(Line.COLD)).isEqualTo(20);
-        assertThat(plan.withRounds(1).windowSeconds(Line.O12000)).isEqualTo(45);
+    void fixedRateLoadsUseTheirOwnWindowLength() throws Exception {
+        assertThat(plan.windowSeconds(LoadSpec.W1)).isEqualTo(10);
+        assertThat(plan.windowSeconds(LoadSpec.COLD)).isEqualTo(20);
+        assertThat(plan.withRounds(1).windowSeconds(LoadSpec.O12000)).isEqualTo(45);
         assertThat(MarkdownReport.of(results, plan, MACHINE, "compare.png"))
-                .contains("windows of 10 s after 5 s", "so many SET/s for 45 s");
+                .contains("windows of 10 s after 5 s", "SET/s for 45 s");
         JsonNode root = new ObjectMapper().readTree(JsonReport.of(results, plan, MACHINE));
         assertThat(root.findValue("steady_window_s").asDouble()).isEqualTo(45);
     }
 
     @Test
-    void thePageHasEveryFigureAndEveryTrouble() {
+    void theMarkdownReportListsEveryResultAndFailure() {
         fill();
         String page = MarkdownReport.of(results, plan, MACHINE, "compare.png");
         assertThat(page)
                 .contains("- file system: ext4")
                 .contains(
                         "- fsyncs per second of the disk, 192 bytes appended each: - by one writer, 9,000 by three at once")
-                .contains("| | Tenure | Fast | Slow | better | best other | Tenure / best | baseline | Tenure x baseline |")
+                .contains(
+                        "| | Tenure | Fast | Slow | better | best other | Tenure / best | baseline | Tenure x baseline |")
                 .contains("| W1024 SET/s | 200,000 | 100,000 | 1,000 | more | Fast | 2.00x | 400,000 | 0.50x |")
                 .contains("| W1 p50, us | 300 | 400 | 900 | less | Fast | 0.75x | 300 | 1.00x |")
                 .contains("| W1024 SET/s | more | 2.00x | 200.00x |", "| W1 p50, us | less | 0.75x | 0.33x |")
@@ -113,7 +126,7 @@ final class ReportTest {
     }
 
     @Test
-    void aSingleRoundListsEachFigureOfASystemThatItRepeats() {
+    void aSystemRepeatedInOneRoundHasAllItsResultsListed() {
         fill();
         ComparisonPlan repeating = new ComparisonPlan(
                 1,
@@ -124,7 +137,7 @@ final class ReportTest {
                 1000,
                 1,
                 List.of("tenure", "fast", "tenure"),
-                List.of(Line.W1024),
+                List.of(LoadSpec.W1024),
                 true,
                 Path.of("x"));
         assertThat(MarkdownReport.of(results, repeating, MACHINE, "compare.png"))
@@ -137,10 +150,10 @@ final class ReportTest {
     void publishedFiguresHaveTwoDigitsAndTheRangeOfAllRounds() {
         fill();
         for (double ops : new double[] {5_849, 994, 19_960}) {
-            sample("tenure", Line.W_RANDOM4K, "ops_s", ops);
+            sample("tenure", LoadSpec.W_RANDOM4K, "ops_s", ops);
         }
-        sample("fast", Line.W_JSON4K, "ops_s", 2_900);
-        sample("tenure", Line.W1024, NodeMeter.NETWORK_MICROS, 1.26);
+        sample("fast", LoadSpec.W_JSON4K, "ops_s", 2_900);
+        sample("tenure", LoadSpec.W1024, NodeMeter.NETWORK_MICROS, 1.26);
 
         assertThat(MarkdownReport.of(results, plan, MACHINE, "compare.png"))
                 .contains(
@@ -151,14 +164,14 @@ final class ReportTest {
     }
 
     @Test
-    void rawBytesInATroubleDoNotReachThePage() {
-        results.add(new Results.Trouble("slow", 1, Line.R64, "failed:\n\1\0\20key\n"));
+    void controlCharactersAreRemovedFromFailureMessages() {
+        results.add(new ComparisonResults.Failure("slow", 1, LoadSpec.R64, "failed:\n\1\0\20key\n"));
         assertThat(MarkdownReport.of(results, plan, MACHINE, "compare.png"))
                 .contains("- slow, round 1, R64: failed: key\n");
     }
 
     @Test
-    void theFileHasEverySample() throws Exception {
+    void theJsonReportContainsEverySample() throws Exception {
         fill();
         JsonNode root = new ObjectMapper().readTree(JsonReport.of(results, plan, MACHINE));
         assertThat(root.at("/samples")).hasSize(results.samples().size());
@@ -170,8 +183,8 @@ final class ReportTest {
     }
 
     @Test
-    void thePictureIsOne() throws Exception {
-        Path file = folder.resolve("c.png");
+    void theChartIsWrittenOnlyIfThereAreResults() throws Exception {
+        Path file = directory.resolve("c.png");
         assertThat(ComparisonChart.write(file, results)).isFalse();
         fill();
         assertThat(ComparisonChart.write(file, results)).isTrue();
@@ -180,7 +193,7 @@ final class ReportTest {
     }
 
     @Test
-    void memoryIsNoDisk() {
+    void tmpfsIsRecognizedAsAnInMemoryFileSystem() {
         assertThat(Directories.isMemory("tmpfs")).isTrue();
         assertThat(Directories.isMemory("ext4")).isFalse();
     }
@@ -197,26 +210,26 @@ final class ReportTest {
         results.add(system("tenure", "Tenure"));
         results.add(system("fast", "Fast"));
         results.add(system("slow", "Slow"));
-        results.add(new Forces(3, 9000, 200, 900));
-        sample("echo", Line.W1024, "ops_s", 400_000);
-        sample("echo", Line.W1, "p50_us", 50);
+        results.add(new FsyncBaseline(3, 9000, 200, 900));
+        sample("echo", LoadSpec.W1024, "ops_s", 400_000);
+        sample("echo", LoadSpec.W1, "p50_us", 50);
         for (double ops : new double[] {150_000, 200_000, 900_000}) {
-            sample("tenure", Line.W1024, "ops_s", ops);
+            sample("tenure", LoadSpec.W1024, "ops_s", ops);
         }
-        sample("fast", Line.W1024, "ops_s", 100_000);
-        sample("slow", Line.W1024, "ops_s", 1_000);
-        sample("tenure", Line.W1, "p50_us", 300);
-        sample("fast", Line.W1, "p50_us", 400);
-        sample("slow", Line.W1, "p50_us", 900);
-        results.add(new Results.Trouble("gone", 2, null, "there is no such program"));
-        results.add(new Results.Trouble("slow", 1, Line.R64, "it fell over"));
+        sample("fast", LoadSpec.W1024, "ops_s", 100_000);
+        sample("slow", LoadSpec.W1024, "ops_s", 1_000);
+        sample("tenure", LoadSpec.W1, "p50_us", 300);
+        sample("fast", LoadSpec.W1, "p50_us", 400);
+        sample("slow", LoadSpec.W1, "p50_us", 900);
+        results.add(new ComparisonResults.Failure("gone", 2, null, "there is no such program"));
+        results.add(new ComparisonResults.Failure("slow", 1, LoadSpec.R64, "it fell over"));
     }
 
     private static SystemInfo system(String name, String title) {
         return new SystemInfo(name, title, "1.0", List.of("sync on"), List.of("Beware."));
     }
 
-    private void sample(String system, Line line, String figure, double value) {
-        results.add(new Results.Sample(system, 1, line, Map.of(figure, value)));
+    private void sample(String system, LoadSpec spec, String figure, double value) {
+        results.add(new ComparisonResults.Sample(system, 1, spec, Map.of(figure, value)));
     }
 }

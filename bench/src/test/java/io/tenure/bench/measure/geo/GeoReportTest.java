@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.load.LoadReport;
-import io.tenure.bench.measure.geo.Timeline.Seen;
-import io.tenure.bench.measure.geo.Timeline.Step;
+import io.tenure.bench.measure.geo.FaultTimeline.Impact;
+import io.tenure.bench.measure.geo.FaultTimeline.Step;
 import io.tenure.bench.measure.geo.network.Matrix;
-import io.tenure.bench.measure.geo.network.RoundTrips;
+import io.tenure.bench.measure.geo.network.RttTable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,38 +20,38 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class GeoReportTest {
     @TempDir
-    Path folder;
+    Path directory;
 
-    private final RoundTrips trips = RoundTrips.of(
+    private final RttTable trips = RttTable.of(
             List.of("a", "b", "c"), (from, to) -> from.equals(to) ? 1 : from.equals("c") || to.equals("c") ? 30 : 20);
 
-    private static RegionFigures figures(Line line, String region, long millis) {
+    private static RegionFigures figures(GeoLoadSpec spec, String region, long millis) {
         Histogram latencies = new Histogram(3_600_000_000_000L, 3);
         latencies.recordValueWithCount(millis * 1_000_000, 50);
-        LoadReport report = new LoadReport(GeoPlan.of(line), 10, latencies, 5, List.of(), 1, 2);
-        return RegionFigures.of(region, line, report, new IllegalStateException("too < late"));
+        LoadReport report = new LoadReport(GeoPlan.of(spec), 10, latencies, 5, List.of(), 1, 2);
+        return RegionFigures.of(region, spec, report, new IllegalStateException("too < late"));
     }
 
-    private static Seen seen(String region, boolean writes, double gap) {
-        return new Seen(region, writes, gap, 40, 12, writes ? 3 : 0, 0, "late", List.of(new Step(-500, 10, 20)));
+    private static Impact seen(String region, boolean writes, double gap) {
+        return new Impact(region, writes, gap, 40, 12, writes ? 3 : 0, 0, "late", List.of(new Step(-500, 10, 20)));
     }
 
-    private Timeline crash(double writeGap, String next) {
-        List<Seen> seen = new ArrayList<>();
+    private FaultTimeline crash(double writeGap, String next) {
+        List<Impact> seen = new ArrayList<>();
         for (String region : trips.regions()) {
             seen.add(seen(region, true, writeGap));
             seen.add(seen(region, false, 567));
         }
-        return new Timeline("crash", "it ends", "a", -2_000, 1, 6_000, 12_000, next, seen, null);
+        return new FaultTimeline("crash", "it ends", "a", -2_000, 1, 6_000, 12_000, next, seen, null);
     }
 
     private GeoResults results() {
         return results(crash(1_234, "b"));
     }
 
-    private GeoResults results(Timeline... timelines) {
+    private GeoResults results(FaultTimeline... timelines) {
         List<RegionFigures> figures = new ArrayList<>();
-        trips.regions().forEach(region -> figures.add(figures(Line.SET, region, 42)));
+        trips.regions().forEach(region -> figures.add(figures(GeoLoadSpec.SET, region, 42)));
         SystemNote note = new SystemNote("Tenure", "1", List.of("as it comes"), List.of());
         return new GeoResults(
                 "Title",
@@ -69,14 +69,15 @@ final class GeoReportTest {
     @Test
     void aBulkWriterGetsItsOwnTable() {
         BulkWriter.Figures bulk = new BulkWriter.Figures(2_250_000, 0.9, 3, 1, Map.of("a", 410.0, "c", 520.0));
-        Timeline round = new Timeline("bulk", "it writes", "a", -2_000, 1, 6_000, 12_000, "a", List.of(), bulk);
+        FaultTimeline round =
+                new FaultTimeline("bulk", "it writes", "a", -2_000, 1, 6_000, 12_000, "a", List.of(), bulk);
         assertThat(GeoReport.of(results(round), "geo.png").markdown())
                 .contains("| Tenure | 2.25 | 90 % | 3 | 1 | 410.0 | - | 520.0 |");
         assertThat(GeoReport.of(results(), "geo.png").markdown()).doesNotContain("bulk writer");
     }
 
     @Test
-    void figuresStandBesideTheirFloors() {
+    void latenciesAreReportedNextToTheirLowerBounds() {
         String page = GeoReport.of(results(), "geo.png").markdown();
         assertThat(page)
                 .contains(
@@ -92,15 +93,15 @@ final class GeoReportTest {
     }
 
     @Test
-    void holdersChangeTheFloorsAndEachGoalGetsAVerdict() {
+    void readLeasesChangeTheLowerBoundsAndEachGoalIsEvaluated() {
         List<RegionFigures> figures = List.of(
-                figures(Line.SET, "a", 33),
-                figures(Line.SET, "b", 54),
-                figures(Line.DEFAULT_GET, "b", 20),
-                figures(Line.DEFAULT_GET, "c", 1),
-                figures(Line.REDIS_GET, "b", 21),
-                figures(Line.REDIS_GET, "c", 3),
-                figures(Line.BOUNDED_GET, "c", 1));
+                figures(GeoLoadSpec.SET, "a", 33),
+                figures(GeoLoadSpec.SET, "b", 54),
+                figures(GeoLoadSpec.DEFAULT_GET, "b", 20),
+                figures(GeoLoadSpec.DEFAULT_GET, "c", 1),
+                figures(GeoLoadSpec.REDIS_GET, "b", 21),
+                figures(GeoLoadSpec.REDIS_GET, "c", 3),
+                figures(GeoLoadSpec.BOUNDED_GET, "c", 1));
         SystemNote note = new SystemNote("Tenure", "1", List.of(), List.of());
         SystemResults system = new SystemResults(
                 note,
@@ -127,8 +128,17 @@ final class GeoReportTest {
                         "| GET lease | b | 100/s | 20.0 |",
                         "| GET lease | c | 100/s | 1.0 |",
                         "| GET Redis port | b | 100/s | 21.0 |",
-                        "| GET Redis port | c | 100/s | 1.0 |").doesNotContain("MISSED");
-assertThat(results.goals()).map(Goal::describe).contains("MISSED  default get through the SDK: p50, ms (a): not measured, at most 1.50","met     default get through the SDK: p50, ms (c): 1, at most 1.50","MISSED  GET through the Redis port: p99 above that of bounded reads, ms (c): 2, at most 1","MISSED  kill -9 of the leader: time until writes resume, ms (all): 2,900, at most 2,800","MISSED  kill -9 of the leader: failed operations (all): 18, at most 0").noneMatch(goal -> goal.contains("p50, ms (b)") || goal.contains("kill -9 of a holder"));
+                        "| GET Redis port | c | 100/s | 1.0 |")
+                .doesNotContain("MISSED");
+        assertThat(results.goals())
+                .map(Goal::describe)
+                .contains(
+                        "MISSED  default get through the SDK: p50, ms (a): not measured, at most 1.50",
+                        "met     default get through the SDK: p50, ms (c): 1, at most 1.50",
+                        "MISSED  GET through the Redis port: p99 above that of bounded reads, ms (c): 2, at most 1",
+                        "MISSED  kill -9 of the leader: time until writes resume, ms (all): 2,900, at most 2,800",
+                        "MISSED  kill -9 of the leader: failed operations (all): 18, at most 0")
+                .noneMatch(goal -> goal.contains("p50, ms (b)") || goal.contains("kill -9 of a holder"));
         assertThat(results.goals())
                 .filteredOn(goal -> goal.name().startsWith("write"))
                 .extracting(Goal::met)
@@ -136,8 +146,8 @@ assertThat(results.goals()).map(Goal::describe).contains("MISSED  default get th
     }
 
     @Test
-    void fastWritesAreJudgedByTheRoundTripsOfTheMatrix() throws Exception {
-        RoundTrips gcp3 = Matrix.of("gcp3").roundTrips();
+    void earlyCommitGoalsDeriveFromTheConfiguredRoundTrips() throws Exception {
+        RttTable gcp3 = Matrix.of("gcp3").roundTrips();
         FastWrites features = new FastWrites(true, List.of("config/"));
         List<RegionFigures> figures = List.of(
                 figures(FastWrites.writesWithLeasedWrites().get(0), "europe-west1", 96),
@@ -167,25 +177,26 @@ assertThat(results.goals()).map(Goal::describe).contains("MISSED  default get th
     }
 
     @Test
-    void roundsOfOneFaultAreOneLine() {
+    void repeatedFaultsAreReportedAsOneRowOfMedians() {
         String page = GeoReport.of(results(crash(900, "b"), crash(100, "c"), crash(300, "b")), "geo.png")
                 .markdown();
         assertThat(page).contains("| crash: it ends, median of 3 | 300 / 567 | 300 / 567 | 300 / 567 | b, c | 27 |");
     }
 
     @Test
-    void filesHoldAllOfIt() throws Exception {
-        ResultFiles.write(folder, results());
-        assertThat(folder.resolve("geo.html")).content().contains("<td>1,234 / 567</td>", "<img src=\"geo.png\"");
-        assertThat(folder.resolve(ResultFiles.PICTURE)).isNotEmptyFile();
-        assertThat(folder.resolve(ResultFiles.SUMMARY)).isNotEmptyFile();
-        GeoResults read = new ObjectMapper().readValue(Files.readString(folder.resolve("geo.json")), GeoResults.class);
+    void resultsAreWrittenAsHtmlJsonChartsAndHistograms() throws Exception {
+        ResultFiles.write(directory, results());
+        assertThat(directory.resolve("geo.html")).content().contains("<td>1,234 / 567</td>", "<img src=\"geo.png\"");
+        assertThat(directory.resolve(ResultFiles.PICTURE)).isNotEmptyFile();
+        assertThat(directory.resolve(ResultFiles.SUMMARY)).isNotEmptyFile();
+        GeoResults read =
+                new ObjectMapper().readValue(Files.readString(directory.resolve("geo.json")), GeoResults.class);
         assertThat(read).isEqualTo(results());
-        assertThat(folder.resolve("geo.json")).content().doesNotContain("holders", "goals");
+        assertThat(directory.resolve("geo.json")).content().doesNotContain("holders", "goals");
         assertThat(read.systems().get(0).figures().get(0).latencies().getTotalCount())
                 .isEqualTo(50);
         try (HistogramLogReader log =
-                new HistogramLogReader(folder.resolve("geo.hlog").toFile())) {
+                new HistogramLogReader(directory.resolve("geo.hlog").toFile())) {
             Histogram first = (Histogram) log.nextIntervalHistogram();
             assertThat(first.getTag()).isEqualTo("Tenure/SET/a");
             assertThat(first.getValueAtPercentile(50)).isBetween(41_900_000L, 42_100_000L);

@@ -2,7 +2,7 @@ package io.tenure.bench.measure.geo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.measure.geo.Timeline.Step;
+import io.tenure.bench.measure.geo.FaultTimeline.Step;
 import org.junit.jupiter.api.Test;
 
 final class SuccessTimesTest {
@@ -21,33 +21,33 @@ final class SuccessTimesTest {
     }
 
     @Test
-    void aGapThatHasBegunWhenTheFaultStrikesCounts() {
+    void aGapThatBeganBeforeTheFaultIsCounted() {
         succeeded(-100, -10, 500, 520, 900);
         assertThat(gap(0, 1_000, false, 1_000)).isEqualTo(510);
         assertThat(gap(0, 1_000, true, 1_000)).as("of those that begin inside").isEqualTo(380);
     }
 
     @Test
-    void aGapThatBeginsInsideCountsToItsEnd() {
+    void aGapThatOutlastsTheFaultIsCountedInFull() {
         succeeded(-10, 10, 700, 2_000);
         assertThat(gap(0, 1_000, false, 3_000)).isEqualTo(1_300);
     }
 
     @Test
-    void whatNothingEndsLastsToTheEnd() {
+    void anUnfinishedGapLastsUntilTheEndOfTheRecording() {
         succeeded(-10);
         assertThat(gap(0, 1_000, false, 3_000)).isEqualTo(3_010);
         assertThat(gap(1_000, 3_000, true, 3_000)).as("nothing at all after it").isEqualTo(2_000);
     }
 
     @Test
-    void whatIsUsualEndsWhereTheFaultStrikes() {
+    void theBaselineGapIsCutOffWhenTheFaultStarts() {
         succeeded(-100, -60, -10, 5_000);
         assertThat(gap(-100, 0, true, 0)).isEqualTo(50);
     }
 
     @Test
-    void stepsAreTenthsOfASecond() {
+    void successesAreGroupedByTenthsOfASecond() {
         times.add(-1, 7 * MILLI);
         times.add(0, 3 * MILLI);
         times.add(99 * MILLI, 8 * MILLI);

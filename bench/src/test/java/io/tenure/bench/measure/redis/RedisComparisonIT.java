@@ -19,13 +19,13 @@ final class RedisComparisonIT {
     private static final String REDIS = "redis-server";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void everyFigureIsMeasuredAndReported() throws Exception {
         boolean hasRedis = Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, REDIS)));
-        ClusterPlan tenure = ClassArchive.plan(3, folder, "lan");
+        ClusterPlan tenure = ClassArchive.plan(3, directory, "lan");
         RedisComparison.Plan plan =
                 new RedisComparison.Plan(tenure, REDIS, RedisServers.Fsync.ALWAYS, 1000, 1, 0.1, 0, 0.1);
 

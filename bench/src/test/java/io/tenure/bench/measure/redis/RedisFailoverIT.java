@@ -3,7 +3,7 @@ package io.tenure.bench.measure.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.api.redis.RespClient;
-import io.tenure.bench.measure.redis.Caller.Answer;
+import io.tenure.bench.measure.redis.PipelineClient.RecordedReply;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.process.ProcessCluster;
@@ -15,7 +15,6 @@ import io.tenure.history.Operation.Outcome;
 import io.tenure.history.Verdict;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,14 +40,14 @@ final class RedisFailoverIT {
      */
     private static final int SURVIVOR = 0;
 
-    private static final int PIPELINES_A_PHASE = 30;
+    private static final int PIPELINES_PER_PHASE = 30;
     private static final int READ_AT_ONCE = 100;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final Map<Caller, Integer> nodeOf = new HashMap<>();
+    private final Map<PipelineClient, Integer> nodeOf = new HashMap<>();
     private final List<Future<Void>> running = new ArrayList<>();
     private RedisPorts ports;
     private ProcessCluster cluster;
@@ -56,20 +55,20 @@ final class RedisFailoverIT {
     @BeforeEach
     void start() throws Exception {
         ports = new RedisPorts(NODES, id -> List.of("timeoutMillis: " + (id == SURVIVOR ? 25_000 : 200)));
-        cluster = new ProcessCluster(ClassArchive.plan(NODES, folder, "lan"), ports);
+        cluster = new ProcessCluster(ClassArchive.plan(NODES, directory, "lan"), ports);
         cluster.startAll();
         cluster.awaitLeader(Await.TIMEOUT);
     }
 
     @AfterEach
     void stop() {
-        nodeOf.keySet().forEach(Caller::stop);
+        nodeOf.keySet().forEach(PipelineClient::stop);
         threads.shutdownNow();
         cluster.close();
     }
 
     @Test
-    void whatClientsWereToldHoldsAcrossKills() throws Exception {
+    void repliesStayLinearizableWhenNodesAreKilled() throws Exception {
         cluster.ids().forEach(this::startCallers);
         awaitSuccesses();
         int leader = leaderOtherThanSurvivor();
@@ -80,7 +79,7 @@ final class RedisFailoverIT {
         awaitSuccesses();
         cluster.kill(cluster.awaitLeader(Await.TIMEOUT).id() == 1 ? 2 : 1);
         awaitSuccesses();
-        nodeOf.keySet().forEach(Caller::stop);
+        nodeOf.keySet().forEach(PipelineClient::stop);
         for (Future<Void> caller : running) {
             caller.get();
         }
@@ -106,19 +105,19 @@ final class RedisFailoverIT {
     }
 
     private void startCallers(int id) {
-        List<Caller> callers = new ArrayList<>();
+        List<PipelineClient> callers = new ArrayList<>();
         for (int pipeline : List.of(1, 8)) {
-            callers.add(new RegisterCaller("node" + id + "-by" + pipeline, ports.of(id), pipeline, true));
+            callers.add(new RegisterClient("node" + id + "-by" + pipeline, ports.of(id), pipeline, true));
         }
         // An unpipelined SET has its own code path. These clients keep some in flight whenever a node dies.
         for (int writer = 0; writer < 3; writer++) {
-            callers.add(new RegisterCaller("node" + id + "-writer" + writer, ports.of(id), 1, false));
+            callers.add(new RegisterClient("node" + id + "-writer" + writer, ports.of(id), 1, false));
         }
         // With many clients, the leader is likely to die between appending an INCR and replying.
         for (int pipeline : id == SURVIVOR ? List.of(1, 1, 1, 1, 1, 1, 4, 4) : List.of(1, 4)) {
-            callers.add(new CountingCaller("counter-" + id, ports.of(id), pipeline));
+            callers.add(new CountingClient("counter-" + id, ports.of(id), pipeline));
         }
-        for (Caller caller : callers) {
+        for (PipelineClient caller : callers) {
             nodeOf.put(caller, id);
             running.add(threads.submit(caller));
         }
@@ -126,9 +125,9 @@ final class RedisFailoverIT {
 
     /** Waits until every client of a running node has made progress. */
     private void awaitSuccesses() throws InterruptedException, ExecutionException {
-        Map<Caller, Long> wanted = new HashMap<>();
-        nodeOf.forEach(
-                (caller, id) -> wanted.put(caller, cluster.isRunning(id) ? caller.successes() + PIPELINES_A_PHASE : 0));
+        Map<PipelineClient, Long> wanted = new HashMap<>();
+        nodeOf.forEach((caller, id) ->
+                wanted.put(caller, cluster.isRunning(id) ? caller.successes() + PIPELINES_PER_PHASE : 0));
         Await.until(
                 () -> {
                     boolean hasAll = wanted.keySet().stream().allMatch(one -> one.successes() >= wanted.get(one));
@@ -146,7 +145,7 @@ final class RedisFailoverIT {
     /** The history ends with a read of every key, so that no loss goes unseen. */
     private void checkRegisters(RespClient client) {
         History history = new History();
-        callers(RegisterCaller.class, -1).forEach(caller -> caller.operations().forEach(history::add));
+        callers(RegisterClient.class, -1).forEach(caller -> caller.operations().forEach(history::add));
         List<String[]> reads = history.operations().stream()
                 .map(Operation::key)
                 .distinct()
@@ -154,10 +153,10 @@ final class RedisFailoverIT {
                 .toList();
         for (int from = 0; from < reads.size(); from += READ_AT_ONCE) {
             List<String[]> some = reads.subList(from, Math.min(reads.size(), from + READ_AT_ONCE));
-            List<Answer> answers = Caller.exchange(client, some);
-            assertThat(answers).allMatch(answer -> answer.outcome() == Outcome.OK);
+            List<RecordedReply> responses = PipelineClient.exchange(client, some);
+            assertThat(responses).allMatch(response -> response.outcome() == Outcome.OK);
             IntStream.range(0, some.size())
-                    .forEach(i -> history.add(RegisterCaller.operation("audit", some.get(i), answers.get(i))));
+                    .forEach(i -> history.add(RegisterClient.operation("audit", some.get(i), responses.get(i))));
         }
         Verdict verdict = Linearizability.STANDARD.check(history);
         assertThat(verdict.isGood()).as(verdict.toString()).isTrue();
@@ -167,7 +166,7 @@ final class RedisFailoverIT {
         List<Long> sums = new ArrayList<>();
         long lost = 0;
         long unknown = 0;
-        for (CountingCaller caller : callers(CountingCaller.class, id)) {
+        for (CountingClient caller : callers(CountingClient.class, id)) {
             sums.addAll(caller.sums);
             lost += caller.lost;
             unknown += caller.unknown;
@@ -188,7 +187,7 @@ final class RedisFailoverIT {
     }
 
     /** Returns the clients of one node, or of all nodes if {@code id} is -1. */
-    private <C extends Caller> List<C> callers(Class<C> kind, int id) {
+    private <C extends PipelineClient> List<C> callers(Class<C> kind, int id) {
         return nodeOf.keySet().stream()
                 .filter(caller -> kind.isInstance(caller) && (id < 0 || nodeOf.get(caller) == id))
                 .map(kind::cast)

@@ -3,8 +3,8 @@ package io.tenure.bench.measure.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.bench.measure.redis.Traffic.Verb;
-import io.tenure.bench.measure.redis.Traffic.Wait;
+import io.tenure.bench.measure.redis.RedisTraffic.Verb;
+import io.tenure.bench.measure.redis.RedisTraffic.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,56 +16,56 @@ import org.junit.jupiter.api.Test;
 
 /** A generator that counted wrong answers would make any server look fast. */
 final class RespLoadTest {
-    private static final Traffic SETS = new Traffic(Verb.SET, 2, Wait.AFTER_PIPELINE);
+    private static final RedisTraffic SETS = new RedisTraffic(Verb.SET, 2, Wait.AFTER_PIPELINE);
 
     @Test
-    void rightAnswersPass() throws IOException {
-        assertThat(answer(SETS, "+OK\r\n+OK\r\n:1\r\n")).isTrue();
-        assertThat(answer(new Traffic(Verb.SET, 2, Wait.AFTER_EACH), "+OK\r\n:2\r\n+OK\r\n:1\r\n"))
+    void correctRepliesCountAsSuccesses() throws IOException {
+        assertThat(respond(SETS, "+OK\r\n+OK\r\n:1\r\n")).isTrue();
+        assertThat(respond(new RedisTraffic(Verb.SET, 2, Wait.AFTER_EACH), "+OK\r\n:2\r\n+OK\r\n:1\r\n"))
                 .isTrue();
-        assertThat(answer(new Traffic(Verb.GET, 2, Wait.NEVER), value(0) + value(1)))
+        assertThat(respond(new RedisTraffic(Verb.GET, 2, Wait.NEVER), value(0) + value(1)))
                 .isTrue();
     }
 
     @Test
-    void anErrorIsNotDone() throws IOException {
-        assertThat(answer(SETS, "+OK\r\n-CLUSTERDOWN no leader\r\n:1\r\n")).isFalse();
+    void anErrorReplyDoesNotCountAsASuccess() throws IOException {
+        assertThat(respond(SETS, "+OK\r\n-CLUSTERDOWN no leader\r\n:1\r\n")).isFalse();
     }
 
     @Test
-    void aWrongAnswerEndsTheLoad() {
-        Traffic gets = new Traffic(Verb.GET, 2, Wait.NEVER);
-        assertThatThrownBy(() -> answer(SETS, "+OK\r\n+OK\r\n:0\r\n")).hasMessage("unexpected reply to SET: :0");
-        assertThatThrownBy(() -> answer(SETS, "+OK\r\n+OK\r\n:1\r\n+OK\r\n")).hasMessageContaining("unexpected reply");
-        assertThatThrownBy(() -> answer(gets, value(0) + "$-1\r\n")).hasMessageContaining("unexpected reply");
-        assertThatThrownBy(() -> answer(gets, value(0) + value(0))).hasMessageContaining("unexpected reply");
-        assertThatThrownBy(() -> answer(gets, value(0) + value(1).replaceFirst("[a-z]\r", "?\r")))
+    void anUnexpectedReplyAbortsTheLoad() {
+        RedisTraffic gets = new RedisTraffic(Verb.GET, 2, Wait.NEVER);
+        assertThatThrownBy(() -> respond(SETS, "+OK\r\n+OK\r\n:0\r\n")).hasMessage("unexpected reply to SET: :0");
+        assertThatThrownBy(() -> respond(SETS, "+OK\r\n+OK\r\n:1\r\n+OK\r\n")).hasMessageContaining("unexpected reply");
+        assertThatThrownBy(() -> respond(gets, value(0) + "$-1\r\n")).hasMessageContaining("unexpected reply");
+        assertThatThrownBy(() -> respond(gets, value(0) + value(0))).hasMessageContaining("unexpected reply");
+        assertThatThrownBy(() -> respond(gets, value(0) + value(1).replaceFirst("[a-z]\r", "?\r")))
                 .hasMessageContaining("unexpected reply");
     }
 
     @Test
-    void aPartOfAnAnswerIsNone() {
+    void aTruncatedReplyIsReportedAsIncomplete() {
         byte[] bytes = value(1).getBytes(StandardCharsets.US_ASCII);
         for (int limit = 0; limit < bytes.length; limit++) {
-            assertThat(Wire.endOfAnswer(bytes, 0, limit)).isEqualTo(-1);
+            assertThat(RespMessages.endOfReply(bytes, 0, limit)).isEqualTo(-1);
         }
-        assertThat(Wire.endOfAnswer(bytes, 0, bytes.length)).isEqualTo(bytes.length);
+        assertThat(RespMessages.endOfReply(bytes, 0, bytes.length)).isEqualTo(bytes.length);
     }
 
     /** Returns a key's value as a bulk string, which is the same in a SET and in the reply to a GET. */
     private static String value(int key) {
-        ByteBuffer set = ByteBuffer.allocate(Wire.BYTES_MAX);
-        new Wire(2).putSet(set, key, new SplittableRandom());
+        ByteBuffer set = ByteBuffer.allocate(RespMessages.BYTES_MAX);
+        new RespMessages(2).putSet(set, key, new SplittableRandom());
         String text = StandardCharsets.US_ASCII.decode(set.flip()).toString();
         return text.substring(text.lastIndexOf('$'));
     }
 
     /** Sends these replies to a pipeline for two keys, and returns whether the load counts them as successful. */
-    private static boolean answer(Traffic traffic, String answers) throws IOException {
+    private static boolean respond(RedisTraffic traffic, String responses) throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 RespLoad load = new RespLoad(server.getLocalPort(), 1, 2, traffic);
                 Socket socket = server.accept()) {
-            socket.getOutputStream().write(answers.getBytes(StandardCharsets.US_ASCII));
+            socket.getOutputStream().write(responses.getBytes(StandardCharsets.US_ASCII));
             return load.coverAllKeys();
         }
     }

@@ -19,7 +19,7 @@ final class StallsIT {
     private static final double STALL_MILLIS_MAX = 100;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void largeBinaryValuesAndCostlyPatternsDoNotHoldTheNetworkThread() throws Exception {
@@ -31,7 +31,7 @@ final class StallsIT {
                 "-XX:TieredStopAtLevel=1",
                 ClassArchive.NODE.option());
         try (Stalls stalls = new Stalls(
-                new ClusterPlan(3, ClusterPlan.nodeJarOfThisBuild(), folder, List.of("profile: geo"), options))) {
+                new ClusterPlan(3, ClusterPlan.nodeJarOfThisBuild(), directory, List.of("profile: geo"), options))) {
             stalls.start();
             for (String name : List.of("set-binary", "redis-keys-pattern")) {
                 Stalls.Row row = stalls.measure(name, Duration.ofSeconds(2), Duration.ofSeconds(3));

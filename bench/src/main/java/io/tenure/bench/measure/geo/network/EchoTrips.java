@@ -38,27 +38,27 @@ public final class EchoTrips {
      * @param samples the number of round trips per route
      * @param quantile the sample to report: 0 is the shortest, and 0.5 the median
      */
-    public static RoundTrips measure(Wan wan, int samples, double quantile) throws IOException, InterruptedException {
+    public static RttTable measure(Wan wan, int samples, double quantile) throws IOException, InterruptedException {
         List<String> regions = wan.matrix().regions();
         ExecutorService threads = Executors.newCachedThreadPool(EchoTrips::daemon);
         try (ServerSocket echo =
                 new ServerSocket(0, regions.size() * regions.size(), InetAddress.getLoopbackAddress())) {
             threads.execute(() -> serve(echo, threads));
-            Map<Matrix.Way, Future<Double>> measuring = new HashMap<>();
+            Map<Matrix.Route, Future<Double>> measuring = new HashMap<>();
             int neighbour = wan.openForClients(regions.get(0), regions.get(0), echo.getLocalPort());
             millis(neighbour, WARMUP_SAMPLES, Duration.ZERO, quantile);
             for (String from : regions) {
                 for (String to : regions) {
                     int port = wan.openForClients(from, to, echo.getLocalPort());
-                    Callable<Double> way = () -> millis(port, samples, BETWEEN, quantile);
-                    measuring.put(new Matrix.Way(from, to), threads.submit(way));
+                    Callable<Double> route = () -> millis(port, samples, BETWEEN, quantile);
+                    measuring.put(new Matrix.Route(from, to), threads.submit(route));
                 }
             }
-            Map<Matrix.Way, Double> millis = new HashMap<>();
-            for (Map.Entry<Matrix.Way, Future<Double>> each : measuring.entrySet()) {
+            Map<Matrix.Route, Double> millis = new HashMap<>();
+            for (Map.Entry<Matrix.Route, Future<Double>> each : measuring.entrySet()) {
                 millis.put(each.getKey(), each.getValue().get());
             }
-            return RoundTrips.of(regions, (from, to) -> millis.get(new Matrix.Way(from, to)));
+            return RttTable.of(regions, (from, to) -> millis.get(new Matrix.Route(from, to)));
         } catch (ExecutionException e) {
             throw new IOException(
                     "the network can't be measured: " + e.getCause().getMessage(), e);
@@ -98,7 +98,7 @@ public final class EchoTrips {
         while (!echo.isClosed()) {
             try {
                 Socket caller = echo.accept();
-                threads.execute(() -> answer(caller));
+                threads.execute(() -> respond(caller));
             } catch (IOException e) {
                 if (!echo.isClosed()) {
                     throw new UncheckedIOException(e);
@@ -107,7 +107,7 @@ public final class EchoTrips {
         }
     }
 
-    private static void answer(Socket caller) {
+    private static void respond(Socket caller) {
         try (caller) {
             caller.setTcpNoDelay(true);
             InputStream in = caller.getInputStream();

@@ -17,7 +17,7 @@ import java.util.Set;
  * @param routes the conditions from every region to every region, including itself
  * @param cuts the routes that the fault {@code cuts} blocks, in one direction only
  */
-public record Matrix(String name, List<String> regions, Map<Way, LinkConditions> ways, Set<Way> cuts) {
+public record Matrix(String name, List<String> regions, Map<Route, LinkConditions> routes, Set<Route> cuts) {
     /** The names of the built-in matrices. */
     public static final List<String> KNOWN = List.of("gcp3", "gcp3us", "gcp5");
 
@@ -25,11 +25,11 @@ public record Matrix(String name, List<String> regions, Map<Way, LinkConditions>
 
     public Matrix {
         regions = List.copyOf(regions);
-        ways = Map.copyOf(ways);
+        routes = Map.copyOf(routes);
         cuts = Set.copyOf(cuts);
     }
 
-    public record Way(String from, String to) {}
+    public record Route(String from, String to) {}
 
     /**
      * Loads a built-in matrix or a matrix file.
@@ -53,17 +53,17 @@ public record Matrix(String name, List<String> regions, Map<Way, LinkConditions>
         return MatrixFile.parse(name, nameOrFile, MatrixFile.lines(InputFile.read(file, MatrixFile.BYTES_MAX)));
     }
 
-    public LinkConditions way(String from, String to) {
-        return ways.get(new Way(from, to));
+    public LinkConditions route(String from, String to) {
+        return routes.get(new Route(from, to));
     }
 
     /** Returns the round-trip time without jitter. */
     public double roundTripMillis(String from, String to) {
-        return (way(from, to).delay().toNanos() + way(to, from).delay().toNanos()) / NANOS_PER_MILLI;
+        return (route(from, to).delay().toNanos() + route(to, from).delay().toNanos()) / NANOS_PER_MILLI;
     }
 
     /** Returns the configured round-trip times between all regions. */
-    public RoundTrips roundTrips() {
-        return RoundTrips.of(regions, this::roundTripMillis);
+    public RttTable roundTrips() {
+        return RttTable.of(regions, this::roundTripMillis);
     }
 }

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.geo.network;
 
-import io.tenure.bench.measure.geo.network.Matrix.Way;
+import io.tenure.bench.measure.geo.network.Matrix.Route;
 import io.tenure.bench.relay.Cut;
 import io.tenure.bench.relay.LinkConditions;
 import java.nio.charset.StandardCharsets;
@@ -20,12 +20,12 @@ final class MatrixFile {
 
     private static final List<String> OPTIONS = List.of("rtt", "delay", "jitter", "mbit", "life");
     private static final double BYTES_PER_MBIT = 125_000;
-    private static final double MORE_THAN_ANY = 1e6;
+    private static final double NUMBER_MAX = 1e6;
 
     private final String file;
     private final Set<String> regions = new LinkedHashSet<>();
-    private final Map<Way, LinkConditions> ways = new LinkedHashMap<>();
-    private final Set<Way> cuts = new LinkedHashSet<>();
+    private final Map<Route, LinkConditions> routes = new LinkedHashMap<>();
+    private final Set<Route> cuts = new LinkedHashSet<>();
     private int line;
 
     private MatrixFile(String file) {
@@ -56,7 +56,7 @@ final class MatrixFile {
             }
         }
         matrix.checkComplete();
-        return new Matrix(name, new ArrayList<>(matrix.regions), matrix.ways, matrix.cuts);
+        return new Matrix(name, new ArrayList<>(matrix.regions), matrix.routes, matrix.cuts);
     }
 
     private void take(List<String> words) {
@@ -69,7 +69,7 @@ final class MatrixFile {
         regions.add(from);
         regions.add(to);
         if (isOneWay && words.subList(2, words.size()).equals(List.of("cut"))) {
-            cuts.add(new Way(from, to));
+            cuts.add(new Route(from, to));
             return;
         }
         Map<String, Double> options = options(words.subList(2, words.size()));
@@ -83,9 +83,9 @@ final class MatrixFile {
                 Math.round(options.getOrDefault("mbit", 0.0) * BYTES_PER_MBIT),
                 millis(options.getOrDefault("life", 0.0) * 1e3),
                 Cut.NONE);
-        ways.put(new Way(from, to), conditions);
+        routes.put(new Route(from, to), conditions);
         if (!isOneWay) {
-            ways.put(new Way(to, from), conditions);
+            routes.put(new Route(to, from), conditions);
         }
     }
 
@@ -104,13 +104,13 @@ final class MatrixFile {
     private double number(String word, String digits) {
         try {
             double number = Double.parseDouble(digits);
-            if (number >= 0 && number <= MORE_THAN_ANY) {
+            if (number >= 0 && number <= NUMBER_MAX) {
                 return number;
             }
         } catch (NumberFormatException e) {
             throw wrong("'" + word + "' has no number");
         }
-        throw wrong("'" + word + "' is not in 0.." + (long) MORE_THAN_ANY);
+        throw wrong("'" + word + "' is not in 0.." + (long) NUMBER_MAX);
     }
 
     private static Duration millis(double millis) {
@@ -123,7 +123,7 @@ final class MatrixFile {
         }
         for (String from : regions) {
             for (String to : regions) {
-                if (!ways.containsKey(new Way(from, to))) {
+                if (!routes.containsKey(new Route(from, to))) {
                     throw new IllegalArgumentException(file + " has no route from " + from + " to " + to);
                 }
             }

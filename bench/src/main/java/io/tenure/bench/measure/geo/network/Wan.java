@@ -114,21 +114,21 @@ public final class Wan implements NodeEnvironment, AutoCloseable {
 
     /** Limits what each node can send to each other node, until {@link #restore}. */
     public void limitBandwidth(long bytesPerSecond) {
-        matrix.ways()
-                .forEach((way, usual) -> net.set(
-                        node(way.from()),
-                        node(way.to()),
+        matrix.routes()
+                .forEach((route, usual) -> net.set(
+                        node(route.from()),
+                        node(route.to()),
                         new LinkConditions(
                                 usual.delay(), usual.jitter(), bytesPerSecond, usual.meanLife(), usual.cut())));
     }
 
     /** Blocks the routes that the matrix marks as cut. The opposite directions still work. */
     public void cutOneWay() {
-        for (Matrix.Way way : matrix.cuts()) {
-            LinkConditions cut = matrix.way(way.from(), way.to()).with(Cut.HOLD);
-            net.set(node(way.from()), node(way.to()), cut);
-            net.set(clients(way.from()), node(way.to()), cut);
-            net.set(node(way.from()), clients(way.to()), cut);
+        for (Matrix.Route route : matrix.cuts()) {
+            LinkConditions cut = matrix.route(route.from(), route.to()).with(Cut.HOLD);
+            net.set(node(route.from()), node(route.to()), cut);
+            net.set(clients(route.from()), node(route.to()), cut);
+            net.set(node(route.from()), clients(route.to()), cut);
         }
     }
 
@@ -141,12 +141,12 @@ public final class Wan implements NodeEnvironment, AutoCloseable {
     private void cut(BiPredicate<String, String> isCut, boolean clientsAsNodes) {
         for (String from : matrix.regions()) {
             for (String to : matrix.regions()) {
-                LinkConditions way = matrix.way(from, to);
+                LinkConditions route = matrix.route(from, to);
                 boolean cutAmongNodes = isCut.test(from, to) || isCut.test(to, from);
                 boolean cutThere = clientsAsNodes ? cutAmongNodes : isCut.test(from, to);
-                net.set(node(from), node(to), cutAmongNodes ? way.with(Cut.HOLD) : way);
-                LinkConditions back = matrix.way(to, from);
-                net.set(clients(from), node(to), cutThere ? way.with(Cut.HOLD) : way);
+                net.set(node(from), node(to), cutAmongNodes ? route.with(Cut.HOLD) : route);
+                LinkConditions back = matrix.route(to, from);
+                net.set(clients(from), node(to), cutThere ? route.with(Cut.HOLD) : route);
                 net.set(node(to), clients(from), cutThere ? back.with(Cut.HOLD) : back);
             }
         }

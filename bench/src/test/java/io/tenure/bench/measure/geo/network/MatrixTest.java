@@ -19,39 +19,41 @@ final class MatrixTest {
 
     @ParameterizedTest
     @FieldSource("KNOWN")
-    void thoseThatComeWithTheProgramAreSymmetric(String name) throws Exception {
+    void builtInMatricesAreSymmetric(String name) throws Exception {
         Matrix matrix = Matrix.of(name);
         for (String from : matrix.regions()) {
             assertThat(matrix.roundTripMillis(from, from)).isEqualTo(0.3);
             for (String to : matrix.regions()) {
-                assertThat(matrix.way(from, to)).isEqualTo(matrix.way(to, from));
+                assertThat(matrix.route(from, to)).isEqualTo(matrix.route(to, from));
             }
         }
     }
 
     @Test
-    void leadersAreWhereTheLessonsPutThem() throws Exception {
-        RoundTrips wide = Matrix.of("gcp3").roundTrips();
+    void builtInMatricesYieldTheExpectedLeadersAndLowerBounds() throws Exception {
+        RttTable wide = Matrix.of("gcp3").roundTrips();
         assertThat(wide.regions()).containsExactly("us-east1", "europe-west1", "asia-northeast1");
         assertThat(wide.bestLeader()).isEqualTo("us-east1");
         assertThat(wide.toMajority("asia-northeast1", wide.regions())).isEqualTo(155.3);
-        RoundTrips five = Matrix.of("gcp5").roundTrips();
+        RttTable five = Matrix.of("gcp5").roundTrips();
         assertThat(five.bestLeader()).isEqualTo("us-central1");
         assertThat(five.toMajority("us-central1", five.regions())).isEqualTo(35.0);
         assertThat(five.toMajority("asia-northeast1", five.regions())).isEqualTo(126.9);
-        assertThat(Floor.TO_LEADER_AND_MAJORITY.millis(five, "europe-west1", "us-central1"))
+        assertThat(LowerBound.TO_LEADER_AND_MAJORITY.millis(five, "europe-west1", "us-central1"))
                 .isEqualTo(139.9);
-        assertThat(Floor.TO_LEADER.millis(five, "europe-west1", "us-central1")).isEqualTo(104.9);
-        assertThat(Floor.TO_NEAREST_AND_LEADER.millis(five, "europe-west1", "us-central1"))
+        assertThat(LowerBound.TO_LEADER.millis(five, "europe-west1", "us-central1"))
+                .isEqualTo(104.9);
+        assertThat(LowerBound.TO_NEAREST_AND_LEADER.millis(five, "europe-west1", "us-central1"))
                 .isEqualTo(105.2);
-        assertThat(Floor.TO_NEAREST_AND_LEADER.millis(five, "us-central1", "us-central1"))
+        assertThat(LowerBound.TO_NEAREST_AND_LEADER.millis(five, "us-central1", "us-central1"))
                 .isEqualTo(0.3);
-        assertThat(Floor.TO_NEAREST.millis(five, "europe-west1", "us-central1")).isEqualTo(0.3);
+        assertThat(LowerBound.TO_NEAREST.millis(five, "europe-west1", "us-central1"))
+                .isEqualTo(0.3);
         assertThat(Matrix.of("gcp3us").roundTrips().bestLeader()).isEqualTo("us-central1");
     }
 
     @Test
-    void aFileIsReadInWhateverFormItWasSaved() {
+    void aMatrixFileIsReadInCommonEncodingsAndLineEndings() {
         String text = "# of Zo\u00eb\na a rtt=0\n";
         List<String> lines = text.lines().toList();
         assertThat(MatrixFile.lines(text.getBytes(StandardCharsets.UTF_8))).isEqualTo(lines);
@@ -64,7 +66,7 @@ final class MatrixTest {
     }
 
     @Test
-    void aLineSaysAllOfAWay() {
+    void allRouteOptionsAreParsed() {
         Matrix matrix = MatrixFile.parse(
                 "m",
                 "m.matrix",
@@ -77,12 +79,12 @@ final class MatrixTest {
                         "b > a delay=3 jitter=1.5 mbit=8 life=60",
                         "a > b cut"));
         assertThat(matrix.regions()).containsExactly("a", "b");
-        assertThat(matrix.way("a", "b")).isEqualTo(LinkConditions.delayed(Duration.ofMillis(10)));
-        assertThat(matrix.way("b", "a"))
+        assertThat(matrix.route("a", "b")).isEqualTo(LinkConditions.delayed(Duration.ofMillis(10)));
+        assertThat(matrix.route("b", "a"))
                 .isEqualTo(new LinkConditions(
                         Duration.ofMillis(3), Duration.ofNanos(1_500_000), 1_000_000, Duration.ofMinutes(1), Cut.NONE));
         assertThat(matrix.roundTripMillis("b", "a")).isEqualTo(13);
-        assertThat(matrix.cuts()).containsExactly(new Matrix.Way("a", "b"));
+        assertThat(matrix.cuts()).containsExactly(new Matrix.Route("a", "b"));
     }
 
     @ParameterizedTest
@@ -100,14 +102,14 @@ final class MatrixTest {
                 "a b rtt=1     | m has no route from a to a",
                 "#             | m names no regions"
             })
-    void whatIsWrongIsSaid(String line, String complaint) {
+    void aMalformedMatrixIsRejectedWithTheReason(String line, String message) {
         assertThatThrownBy(() -> MatrixFile.parse("m", "m", List.of(line)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage(complaint);
+                .hasMessage(message);
     }
 
     @Test
-    void unknownOnesAreAnsweredWithThoseThatAreKnown() {
+    void theErrorForAnUnknownMatrixListsTheBuiltInOnes() {
         assertThatThrownBy(() -> Matrix.of("gcp4"))
                 .hasMessage("there is no matrix gcp4; known are gcp3, gcp3us, gcp5, or name a file");
         assertThat(Path.of("gcp4")).doesNotExist();

@@ -42,7 +42,7 @@ final class WanTest {
             Map<String, Double> leastExcessMillis = new TreeMap<>();
             long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
             do {
-                RoundTrips measured = EchoTrips.measure(wan, SAMPLES, 0);
+                RttTable measured = EchoTrips.measure(wan, SAMPLES, 0);
                 for (String from : matrix.regions()) {
                     for (String to : matrix.regions()) {
                         double excess = measured.between(from, to) - matrix.roundTripMillis(from, to);
@@ -68,7 +68,7 @@ final class WanTest {
     }
 
     @Test
-    void aRegionCutOffWorksInside() throws Exception {
+    void anIsolatedRegionKeepsOnlyItsInternalTraffic() throws Exception {
         try (Wan wan = new Wan(matrix, 1)) {
             wan.isolate("a");
             assertArrives(port -> wan.openForClients("a", "a", port));
@@ -80,7 +80,7 @@ final class WanTest {
     }
 
     @Test
-    void aSilentNodeHearsNobodyAndItsNeighboursDo() throws Exception {
+    void aSilencedNodeIsUnreachableButItsRegionsClientsReachOtherNodes() throws Exception {
         try (Wan wan = new Wan(matrix, 1)) {
             wan.silence("a");
             assertSilent(port -> wan.openForClients("a", "a", port));
@@ -93,7 +93,7 @@ final class WanTest {
     }
 
     @Test
-    void whatTheMatrixCutsIsCutInOneDirection() throws Exception {
+    void aOneWayCutLeavesTheOppositeDirectionOpen() throws Exception {
         try (Wan wan = new Wan(matrix, 1)) {
             wan.cutOneWay();
             assertSilent(port -> wan.openForNodes("b", "c", port));

@@ -1,0 +1,44 @@
+package io.tenure.bench.measure.baseline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class PausesTest {
+    /** Competing threads take three quarters of the CPU time, which must show up as pauses. */
+    @Test
+    void competingThreadsShowUpAsPauses() throws InterruptedException {
+        AtomicBoolean stop = new AtomicBoolean();
+        List<Thread> others = new ArrayList<>();
+        for (int i = 0; i < 3 * Runtime.getRuntime().availableProcessors(); i++) {
+            Thread other = new Thread(() -> {
+                while (!stop.get()) {
+                    Thread.onSpinWait();
+                }
+            });
+            other.setDaemon(true);
+            other.start();
+            others.add(other);
+        }
+        Pauses pauses = Pauses.measure(1);
+        stop.set(true);
+        for (Thread other : others) {
+            other.join();
+        }
+        assertThat(pauses.share()).isBetween(0.3, 1.0);
+        assertThat(pauses.p50Millis()).isGreaterThanOrEqualTo(1);
+        assertThat(pauses.perSecond()).isGreaterThan(10);
+        assertThat(pauses.describe()).contains("a busy core is paused").endsWith("% of the time");
+    }
+
+    @Test
+    void measuringPausesDuringFsyncsLeavesNoFiles(@TempDir Path directory) throws Exception {
+        assertThat(Pauses.measureDuringFsyncs(directory, 0.5).share()).isBetween(0.0, 1.0);
+        assertThat(directory).isEmptyDirectory();
+    }
+}
