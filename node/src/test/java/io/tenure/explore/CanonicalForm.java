@@ -22,23 +22,22 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Writes down all that decides what a node will do, and nothing else: two nodes with the same form behave the same from
- * here on. The fields of the core are found by reflection. A field that nobody has thought about is written as it is, which
- * can only tell too many states apart, never too few; a type that nobody has thought about is an error.
+ * Serializes exactly the state that determines a node's future behavior, so nodes with equal forms are equivalent. The
+ * core's fields are found by reflection. An unlisted field is included unchanged, which may distinguish too many states
+ * but never too few. An unknown type is an error.
  *
- * <p>What is not written as it is:
+ * <p>These values are normalized:
  *
  * <ul>
- *   <li>Points in time are written as distances from now, as the core only ever compares them with now, give or take a
- *       constant. One that has passed so long ago that no such comparison will ever turn out differently is "past".
- *   <li>Numbers of disk writes are written as distances from the next one, as the core only compares them with each other.
- *   <li>What a leader notes about itself in its lease is left out: it is set before every use.
- *   <li>Promises, and waits for them, that have run out are left out: the core removes them before it looks.
- *   <li>Messages that wait for a disk write are a set, as those on their way are.
- *   <li>The bytes that are not acknowledged are left out: no scope comes near a limit on them.
- *   <li>Stamps are written with their age. Their numbers are not random here ({@link Draw}). An echo that grants no read lease is
- *       left out, and so is everything about read leases in a scope without a holder.
- *   <li>Timers that may fire at any time, and the watch on the disk, which are out of scope, are left out.
+ * <li>Times are relative to now. Times too old to affect any comparison are equal.
+ * <li>Sequence numbers of disk writes are relative to the next one, since the core only compares them with each other.
+ * <li>A leader's own slot in its lease is omitted, because it is set before every use.
+ * <li>Expired promises and waits are omitted, because the core removes them before use.
+ * <li>Messages that wait for a disk write form a set, like those in flight.
+ * <li>Counts of unacknowledged bytes are omitted, because no scope approaches their limit.
+ * <li>Stamps are written with their age, and are not random here ({@link Draw}). Echoes that grant no read lease are
+ *     omitted, as is all read lease state in a scope without a holder.
+ * <li>Timers that may fire at any time, and the disk watchdog, are omitted.
  * </ul>
  */
 final class CanonicalForm {
@@ -63,7 +62,7 @@ final class CanonicalForm {
         this.scope = scope;
     }
 
-    /** Names of the fields that are treated in a way of their own, as {@code Class.field}. */
+    /** Returns the fields that are normalized or omitted, as {@code Class.field}. */
     static Set<String> treated() {
         return TREATMENTS.keySet();
     }
@@ -86,7 +85,6 @@ final class CanonicalForm {
         return Class.forName("io.tenure." + name);
     }
 
-    /** The form of a node. */
     byte[] of(NodeRun node) {
         length = 0;
         now = node.now;
@@ -122,7 +120,7 @@ final class CanonicalForm {
         return Arrays.copyOf(bytes, length);
     }
 
-    /** The form of a message, which knows no time. */
+    /** Serializes a message, which contains no clock readings to normalize. */
     byte[] of(int from, int to, Message message) {
         length = 0;
         number(from);
@@ -191,7 +189,7 @@ final class CanonicalForm {
         }
     }
 
-    /** Whether a field can't matter to this object, as it is or as the scope is. */
+    /** Returns whether a field is irrelevant in the object's current state or in this scope. */
     private boolean isIdleField(Object object, String name) {
         return switch (name) {
             case "lastHeardNanos", "hasHeard" -> !scope.preVotes;
@@ -212,7 +210,7 @@ final class CanonicalForm {
         return deadlines.values().stream().anyMatch(each -> deadline(each) - now > 0);
     }
 
-    /** A log answers from its entries; how it stores them is its own affair. */
+    /** Writes a log's entries, ignoring how the log stores them. */
     private void log(RaftLog log) {
         any(log.base());
         number(log.lastIndex());
@@ -222,7 +220,7 @@ final class CanonicalForm {
         }
     }
 
-    /** The ring is long, and only the slots of the stamps that this life has sent are in use. */
+    /** Writes only the ring slots of the stamps sent since the latest boot. */
     private void stamps(Object stamps) {
         long[] sentNanos = (long[]) get(stamps, "sentNanos");
         long last = (long) get(stamps, "last");
@@ -232,7 +230,7 @@ final class CanonicalForm {
         }
     }
 
-    /** Maps by node id: releases and reports, which are kept for good; promises and waits, of which those that have run out do not count. */
+    /** Writes a map by node ID, omitting expired promises and waits. */
     private void map(Map<?, ?> map) {
         List<Map.Entry<?, ?>> counting = new ArrayList<>(map.entrySet());
         counting.removeIf(each -> !(each.getValue() instanceof Release || each.getValue() instanceof Long)
@@ -248,7 +246,7 @@ final class CanonicalForm {
         return (long) get(promiseOrWait, "deadlineNanos");
     }
 
-    /** Messages that wait for the same write leave together, and of equal ones one arrives: they are a set. */
+    /** Writes held messages as a set, because their order and duplicates make no difference. */
     private void set(Collection<?> elements) {
         byte[] before = bytes;
         int lengthBefore = length;
@@ -270,7 +268,7 @@ final class CanonicalForm {
         }
     }
 
-    /** Trailing zeros of long arrays are room that has not been used. */
+    /** Writes an array. Trailing zeros in a long array are unused capacity, and are omitted. */
     private void array(Object array, Treatment treatment, int leftOut) {
         int used = Array.getLength(array);
         if (array instanceof long[] numbers) {

@@ -5,7 +5,7 @@ import io.tenure.raft.Message;
 import io.tenure.raft.Role;
 import io.tenure.sim.Violation;
 
-/** What must be on disk when a message leaves. */
+/** Checks that the state which a message depends on is durable when the message is sent. */
 final class Departure {
     private Departure() {}
 

@@ -3,8 +3,8 @@ package io.tenure.explore;
 import java.util.random.RandomGenerator;
 
 /**
- * Draws nothing. Every election timeout has run out when it begins, so that the timer may fire at any time. Stamps begin at a given
- * number, so that equal runs send equal stamps.
+ * Replaces the core's randomness with constants. Election timeouts are zero, so the timer may fire at any time. Stamps
+ * start at a given number, so equal runs send equal stamps.
  */
 final class Draw implements RandomGenerator {
     /** The core draws its first stamp below this bound, which no timeout has. */

@@ -6,7 +6,7 @@ import io.tenure.storage.entry.TaggedLines;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Entries of an exploration, and whole logs as one number: a byte an entry, the first one lowest. */
+/** Creates log entries, and packs a log into a long with one byte per entry, starting at the lowest byte. */
 final class Entries {
     static final int LOG_MAX = 8;
     /** The numbers of the two entries of a {@link MemberChange}. Writes have lower ones. */
@@ -38,7 +38,7 @@ final class Entries {
         return value == null ? 0 : Integer.parseInt(value.substring(1));
     }
 
-    /** Term and number of an entry, never 0. */
+    /** Encodes an entry's term and number as a nonzero byte. */
     static int code(Entry entry) {
         int number = isWrite(entry) ? (int) entry.number() : 0;
         if (entry.keyHash() == Entry.MANY_KEYS) {
@@ -78,7 +78,7 @@ final class Entries {
         return packed;
     }
 
-    /** {@code log} with {@code code} behind {@code length} entries. */
+    /** Appends an encoded entry to a packed log of {@code length} entries. */
     static long with(long log, int length, int code) {
         if (length >= LOG_MAX || code > 255) {
             throw new IllegalArgumentException("the scope makes logs longer than " + LOG_MAX + ", or too many terms");

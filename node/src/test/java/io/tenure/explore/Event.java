@@ -2,7 +2,7 @@ package io.tenure.explore;
 
 import io.tenure.raft.Message;
 
-/** What can happen to one node. Equal events do the same to equal nodes. */
+/** An input to one node. Its effect depends only on the node's state. */
 sealed interface Event {
     /** The node starts for the first time. {@code rate}: -1 if its clock is as slow as the bound allows, 1 if as fast, 0 if right. */
     record Boot(int node, int rate) implements Event {}
@@ -10,10 +10,10 @@ sealed interface Event {
     /** A message arrives. */
     record Deliver(int from, Message message) implements Event {}
 
-    /** The election timer fires: draws are such that it may at any time. */
+    /** The election timer fires, which is possible at any time. */
     record Timeout() implements Event {}
 
-    /** A leader gets round to what is due: heartbeat, end of a wait, stepping down. */
+    /** A leader's timer fires for a heartbeat, the end of a wait, or stepping down. */
     record Beat() implements Event {}
 
     /** A client's write arrives; its number is its value. */
@@ -29,23 +29,22 @@ sealed interface Event {
     record DiskDone() implements Event {}
 
     /**
-     * The process dies and another one starts. A node that is down does nothing, as one that is slow; so both can happen at
-     * the moment of the start.
+     * The process crashes and restarts in one step, since downtime is indistinguishable from slowness.
      *
-     * @param writes so many of the outstanding writes had reached the disk nevertheless
-     * @param torn of the next one the entries had, but not the hard state
-     * @param noted the commit index had been noted on disk, and not 0
+     * @param writes how many of the pending writes reached the disk
+     * @param torn whether the next write persisted its entries but not its hard state
+     * @param noted whether the commit index was persisted
      */
     record Crash(int writes, boolean torn, boolean noted) implements Event {}
 
     /** Real time passes; the node's clock counts it at its own rate. */
     record Pass(long millis) implements Event {}
 
-    /** Steps of a turn of the raft agent and of the applier, where these are explored one by one. */
+    /** Steps of a turn of the Raft agent and of the applier, where these are explored one by one. */
     enum Step implements Event {
         /** The turn's lease is published. */
         PUBLISH,
-        /** What depends on it leaves: messages, and committed entries for the applier. */
+        /** The turn's messages are sent, and its committed entries go to the applier. */
         HAND_OVER,
         /** The applier writes the next entry into the map. */
         APPLY_ENTRY,

@@ -12,16 +12,16 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Finds every state that can be reached within a scope, and checks the invariants in each. A state is a row of numbers:
- * history, three local states, and the messages on their way. A message that is lost is one that never arrives, so losing
- * needs no step of its own; of equal messages on their way at once all but one are lost.
+ * Finds every reachable state within a scope, and checks the invariants in each. A state is a row of IDs: the history,
+ * three node states, and the set of messages in flight. Message loss needs no step, since a lost message is one that is
+ * never delivered.
  *
- * <p>A state is <em>covered</em> by one that is the same but has more messages on their way: whatever can happen from the first
- * can happen from the second, where the rest is lost. So covered states need not be expanded, and those with many messages
- * come first. Steps that change nothing but that a message is gone lead to covered states, and are not taken.
+ * <p>A state is <em>covered</em> by an otherwise equal state with more messages in flight, which can do everything that
+ * the first can. Covered states are not expanded, so states with many messages go first. Steps that only consume a
+ * message are skipped.
  */
 final class Explorer {
-    /** What keeps a step from being taken. */
+    /** The limits of a scope that can rule out a step. */
     enum Bound {
         TERMS,
         ELECTIONS,
@@ -62,7 +62,7 @@ final class Explorer {
     private final Facts[] nextFacts = new Facts[NODES];
     private int stepNode;
     private int stepEvent;
-    /** The state that is looked for among those that follow, or {@link #NOTHING}: then all that follow are taken in. */
+    /** The successor to find while rebuilding a trace, or {@link #NOTHING} during the normal search. */
     private int soughtId = NOTHING;
 
     private int[] sought;
@@ -83,7 +83,7 @@ final class Explorer {
         }
     }
 
-    /** Explores until all is known, something is broken, or a limit is reached. */
+    /** Explores until the scope is exhausted, an invariant fails, or a limit is reached. */
     ExplorerResult run(int statesMax, long nanosMax, Consumer<String> progress) {
         long begin = System.nanoTime();
         long toldNanos = 0;
@@ -260,7 +260,7 @@ final class Explorer {
         return isWithin;
     }
 
-    /** One node takes one event; {@code arrived} is the place in the row of the message that is gone by it. */
+    /** Applies an event to a node. {@code arrived} is the position in the row of the message that it consumes. */
     private void take(int node, int event, int arrived, History before) {
         stepNode = node;
         stepEvent = event;
@@ -302,7 +302,7 @@ final class Explorer {
         offer(node, event);
     }
 
-    /** A message stays on its way, unless it can do nothing any more. */
+    /** Keeps a message in flight, unless it can no longer have any effect. */
     private void keep(int message, int node, Facts after, long endedTerm) {
         Event.Deliver deliver = (Event.Deliver) locals.event(message);
         if (locals.receiver(message) == node && LocalStates.isDead(deliver.message(), after)) {
@@ -334,7 +334,7 @@ final class Explorer {
         return false;
     }
 
-    /** Time passes, for all at once. */
+    /** Advances the time on all nodes. */
     private void pass(History history) {
         System.arraycopy(row, 0, next, 0, row.length);
         nextLength = row.length;
@@ -346,7 +346,7 @@ final class Explorer {
             next[1 + node] = outcome.state;
         }
         if (Arrays.equals(row, 1, FIRST_MESSAGE, next, 1, FIRST_MESSAGE)) {
-            return; // nobody waits for anything
+            return; // No node has a pending deadline.
         }
         next[0] = histories.id(history);
         transitions++;
@@ -369,7 +369,7 @@ final class Explorer {
         histories.get(next[0]).checkState(nextFacts);
     }
 
-    /** How it came to the step that broke something. */
+    /** Returns the steps that led to the violation. */
     private List<String> tell() {
         List<String> lines = new ArrayList<>();
         String last = stepText(stepNode, stepEvent);
@@ -384,7 +384,7 @@ final class Explorer {
         lines.add(last);
         return List.copyOf(lines);
     }
-    /** A state whose row was forgotten, made again from the one before it. */
+    /** Recomputes a discarded state from its predecessor. */
     private int[] followerOfRow(int id) {
         soughtId = id;
         sought = null;

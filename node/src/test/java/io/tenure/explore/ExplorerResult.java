@@ -5,21 +5,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What an exploration found.
+ * The result of an exploration.
  *
- * @param violation what is broken, or null
- * @param story the shortest way to it
- * @param states states that none of those found before covered; those that differ in the names of nodes alone are one
- * @param expanded those of them that were expanded; the rest was covered by others by then, or is waiting
- * @param waiting states that were not expanded because a limit was reached
- * @param configurations different states if messages did not count
- * @param represented the same with the names of nodes told apart
- * @param transitions steps taken
- * @param depth steps from the beginning to the farthest state
- * @param left by bound of the scope: how many steps it kept from being taken
- * @param localStates states of single nodes
+ * @param violation the failed invariant, or null
+ * @param trace the steps that lead to the violation
+ * @param states the states that no earlier state covered, ignoring permutations of node IDs
+ * @param expanded the states whose successors were computed
+ * @param waiting the states that were not expanded because a limit was reached
+ * @param configurations the distinct states, ignoring messages
+ * @param represented the configurations, counting permutations of node IDs separately
+ * @param transitions the steps taken
+ * @param depth the steps from the start to the farthest state
+ * @param left how many steps each bound of the scope ruled out
+ * @param localStates the distinct states of single nodes
  * @param runs how often the core was run
- * @param histories different pasts
+ * @param histories the distinct values of {@link History}
  */
 record ExplorerResult(
         Violation violation,

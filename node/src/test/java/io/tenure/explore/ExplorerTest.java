@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Small scopes, explored to the end; and that what makes states equal is sound. */
+/** Exhausts small scopes, and checks that the state reductions are sound. */
 @Tag("full")
 class ExplorerTest {
     private static final long NANOS_MAX = 600_000_000_000L;
@@ -40,7 +40,7 @@ class ExplorerTest {
         assertThat(result.isExhausted()).as("%s%n%s", arguments, result).isTrue();
     }
 
-    /** The lease read in steps, with publishing, handing over and applying in steps as well. */
+    /** Interleaves the steps of a lease read with those of the Raft agent and the applier. */
     @Test
     void aSteppedReadIsFreshWhateverHappensBetweenItsSteps() {
         ExplorerResult result = explore("--terms 1 --elections 1 --commands 1 --crashes 0 --ticks 0 --stepped-reads 1");
@@ -86,7 +86,7 @@ class ExplorerTest {
                 .isTrue();
     }
 
-    /** Were the core to care for names, some configuration would have no counterpart under another name. */
+    /** If the core's behavior depended on node IDs, some state would lack its permuted counterpart. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -101,7 +101,7 @@ class ExplorerTest {
         assertThat(merged.configurations()).isLessThan(apart.configurations());
     }
 
-    /** With the nearest states first, other ones are covered, and the same are found in the end. */
+    /** A breadth-first search prunes different states, but must find the same configurations. */
     @Test
     void theOrderDoesNotMatter() {
         String arguments = "--terms 2 --elections 2 --commands 0 --crashes 0 --ticks 0";
@@ -121,7 +121,7 @@ class ExplorerTest {
         assertThat(result.toString()).contains("not exhausted");
     }
 
-    /** A field of the core that is treated in a way of its own, and is renamed, would go back to being written as it is. */
+    /** Renaming a field of the core would otherwise silently turn off its normalization. */
     @Test
     void theFieldsThatTheCanonicalFormKnowsExist() throws ClassNotFoundException {
         for (String name : CanonicalForm.treated()) {

@@ -7,14 +7,14 @@ import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
 import io.tenure.sim.Violation;
 
-/** What the search and the invariants look at in one state of one node. */
+/** The properties of one node state that the search and the invariants use. */
 final class Facts {
     final MemberChange change;
     final int node;
     final long term;
     final long durableTerm;
     final Role role;
-    /** Term that it leads, or -1. */
+    /** The term that the node leads, or -1. */
     final long leads;
     /** Whether a leader waits for an old lease. */
     final boolean waiting;
@@ -32,7 +32,7 @@ final class Facts {
 
     final int writes;
     final long timeMillis;
-    /** Which of the disk writes under way have both entries and a hard state, as bits. */
+    /** Which of the disk writes in flight have both entries and a hard state, as bits. */
     final int tearable;
     /** Term of the lease that readers may use at this moment, or -1. */
     final long leaseTerm;
@@ -43,9 +43,9 @@ final class Facts {
     /** Term of the longest lease ever published, if that has not run out; or -1. */
     final long claimTerm;
 
-    /** For how much real time the lease that readers may use goes on; 0 if there is none. */
+    /** The remaining real time of the published lease, or 0. */
     final double leaseRealNanos;
-    /** By node, for how much real time this one owes its lease. */
+    /** By holder: the remaining real time of this node's lease promise. */
     final double[] owedRealNanos = new double[Scope.NODES];
 
     final boolean reading;
@@ -116,7 +116,10 @@ final class Facts {
         return bits;
     }
 
-    /** Until a leader has committed an entry of its own, its lease covers no key that an unknown commit may touch. */
+    /**
+     * Until a leader has committed an entry of its term, its lease covers no key written by an inherited entry that may
+     * be committed. Later lease reads see all inherited entries.
+     */
     private void checkLimbo(NodeRun run) {
         if (leaseTerm < 0 || leads != leaseTerm || Entries.termAt(log, commit) == term) {
             return;

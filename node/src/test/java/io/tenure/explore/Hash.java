@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** 128 bits by which things are recognised. */
+/** A 128-bit hash that identifies a state or a message. */
 record Hash(long high, long low) {
     static final Hash NONE = new Hash(0, 0);
 

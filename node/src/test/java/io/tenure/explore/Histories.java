@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** All histories that were met, by number. */
+/** Assigns an ID to each distinct history. */
 final class Histories {
     private final Map<History, Integer> ids = new HashMap<>();
     private final List<History> histories = new ArrayList<>();
@@ -27,7 +27,7 @@ final class Histories {
         return histories.get(id);
     }
 
-    /** The history with nothing used up of the scope. */
+    /** Returns the ID of the history with its counters reset. */
     int spared(int id) {
         if (spared.get(id) == 0) {
             spared.set(id, id(histories.get(id).spared()) + 1);
@@ -35,7 +35,7 @@ final class Histories {
         return spared.get(id) - 1;
     }
 
-    /** The history under other names. */
+    /** Returns the history with permuted node IDs. */
     int renamed(int id, int renaming) {
         int known = renamed.get(id)[renaming];
         if (known == 0) {

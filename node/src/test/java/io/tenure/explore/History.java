@@ -3,16 +3,16 @@ package io.tenure.explore;
 import io.tenure.sim.Violation;
 
 /**
- * What a god remembers of a run: as much of the past as the invariants need, and what has been used up of the scope. A part of
- * the state, as a different past may make the same future right or wrong.
+ * The past events that the invariants need, and counters for the bounds of the scope. It is part of the state, because
+ * whether a step is correct depends on the past.
  *
- * @param leaders who led each term: a byte a term, lowest first, 0 for nobody, else id + 1
- * @param committed all entries that any node has called committed, as a log
- * @param inTerms term of the node that first did so, plus 1: a byte an entry
- * @param seen index of the newest write that was acknowledged to, or could have been read by, anybody
- * @param quorumFloor {@code seen} when the read by quorum that is under way was asked, or -1
- * @param steppedFloor the same of the lease read that is under way
- * @param timeMillisMax the cluster time that the first write's deadline counts from, and the time that has passed since; -1 before
+ * @param leaders each term's leader ID plus 1, or 0, with one byte per term
+ * @param committed all committed entries, as a packed log
+ * @param inTerms the term in which each entry was first committed, plus 1, with one byte per entry
+ * @param seen the index of the newest write that any client may have seen
+ * @param quorumFloor {@code seen} at the start of the pending quorum read, or -1
+ * @param steppedFloor {@code seen} at the start of the pending lease read, or -1
+ * @param timeMillisMax the cluster time of the first write plus the time since then, or -1 before that write
  */
 record History(
         long leaders,
@@ -31,7 +31,7 @@ record History(
         long timeMillisMax) {
     static final History BEGIN = new History(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, 0, -1, -1);
 
-    /** The same with the nodes renamed. */
+    /** Returns the history with permuted node IDs. */
     History renamed(int[] names) {
         long renamed = 0;
         for (int shift = 0; shift < 64; shift += 8) {
@@ -55,7 +55,7 @@ record History(
                 timeMillisMax);
     }
 
-    /** The same with nothing used up of the scope; but for commands and reads, as what comes next depends on them. */
+    /** Resets the counters, except those of commands and reads, which affect later steps. */
     History spared() {
         return new History(
                 leaders,
@@ -74,7 +74,7 @@ record History(
                 timeMillisMax);
     }
 
-    /** Whether no more of the scope is used up than in another history. */
+    /** Returns whether none of this history's counters exceeds the other's. */
     boolean leavesAsMuchAs(History other) {
         return elections <= other.elections
                 && crashes <= other.crashes
@@ -226,7 +226,7 @@ record History(
                 timeMillisMax);
     }
 
-    /** What is noted when {@code node} has gone from {@code before} to what it is now among {@code all}. */
+    /** Checks a step of {@code node}, and returns the history after it. */
     History after(Facts before, LocalStates.Outcome outcome, Facts[] all, int node) {
         Facts after = all[node];
         long newLeaders = leaders;
@@ -316,7 +316,7 @@ record History(
         return leaders | (leader.node + 1L) << shift;
     }
 
-    /** Something was committed that nobody had called committed before. */
+    /** Checks an entry that is committed for the first time. */
     private static void checkCommit(Facts before, Facts node, Facts[] all) {
         if (node.leads < 0 && node.watched == 0) {
             return;
@@ -358,7 +358,7 @@ record History(
         }
     }
 
-    /** Leases against commits, claims against promises, and log matching: they look at the present alone. */
+    /** Checks the invariants that apply to a state rather than to a step. */
     void checkState(Facts[] all) {
         int last = Entries.termAt(committed, Entries.length(committed));
         for (Facts each : all) {
@@ -400,7 +400,7 @@ record History(
         }
     }
 
-    /** As much as a lease claims, a majority owes. */
+    /** Checks that a majority has promised at least the remaining time of a lease. */
     private static void checkBacking(Facts holder, Facts[] all) {
         if (holder.leaseTerm < 0) {
             return;

@@ -13,15 +13,14 @@ import java.util.Map;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * All states that single nodes were found in, all events, and what each event does to each state: found out by running the
- * real core through the events that first led to the state, and remembered. This is sound because the core is deterministic
- * and nodes share nothing.
+ * Caches the states of single nodes, and the effect of each event on each state. An effect is computed by replaying the
+ * real core up to that state. This is sound because the core is deterministic and nodes share nothing.
  *
- * <p>Renaming the nodes is found out in the same way: the renamed state is where the renamed events lead the renamed node.
- * It is sound to call states equal that differ in names alone as far as the core does not care for names; a test counts.
+ * <p>A state with permuted node IDs is computed by replaying the permuted events. Merging such states is sound if the
+ * core treats all IDs alike, which {@code ExplorerTest} checks.
  */
 final class LocalStates {
-    /** What an event does to a node and around it. */
+    /** The result of applying an event to a node. */
     static final class Outcome {
         /** State of the node afterwards; -1 if that is out of scope. */
         int state = -1;
@@ -29,9 +28,9 @@ final class LocalStates {
         int[] sent = new int[0];
 
         NodeRun.Effects effects;
-        /** What it breaks, or null. */
+        /** The invariant that the event violates, or null. */
         Violation violation;
-        /** Whether anything changes that the history notes. */
+        /** Whether the event affects the {@link History}. */
         boolean noted;
     }
 
@@ -147,7 +146,7 @@ final class LocalStates {
         }
     }
 
-    /** The node itself, brought into a state. */
+    /** Rebuilds a node by replaying the events that led to the state. */
     private NodeRun replay(int state) {
         ArrayList<Event> path = new ArrayList<>();
         for (int at = state; at >= 0; at = origins.get(at)[0]) {
@@ -207,7 +206,7 @@ final class LocalStates {
         return events.size() - 1;
     }
 
-    /** The state under other names. */
+    /** Returns the state with permuted node IDs. */
     int renamedState(int state, int renaming) {
         if (renaming == 0) {
             return state;
@@ -231,7 +230,7 @@ final class LocalStates {
         return renamed;
     }
 
-    /** The event under other names. */
+    /** Returns the event with permuted node IDs. */
     int renamedEvent(int event, int renaming) {
         if (renaming == 0 || receivers.get(event) == NOT_A_MESSAGE) {
             return event;
@@ -271,12 +270,12 @@ final class LocalStates {
         return new Release(names[release.holder()], release.term(), release.epochUpTo());
     }
 
-    /** Voters tell known holders by their ids, and the unknown one last. */
+    /** Voters report leases in the order of their holders' IDs, with the unknown holder last. */
     private static int order(OldLease lease) {
         return lease.holder() < 0 ? Integer.MAX_VALUE : lease.holder();
     }
 
-    /** The same AppendEntry of a leader that leads no more: nobody will look at the number that comes back. */
+    /** Normalizes the sequence number in a former leader's AppendEntry, because the reply will be ignored. */
     int withoutNumber(int message) {
         Event.Deliver deliver = (Event.Deliver) events.get(message);
         if (!(deliver.message() instanceof Message.AppendEntry append) || append.seq() == 1) {
@@ -296,8 +295,8 @@ final class LocalStates {
     }
 
     /**
-     * Whether a message can do nothing any more, whatever happens: it answers a question that its receiver can never again
-     * wait for, in a term that its receiver has on disk. A node leads a term at most once, and asks for its votes once.
+     * Returns whether a message can never have an effect again: its receiver has persisted its term, and will never
+     * wait for this reply. A node campaigns and leads at most once per term.
      */
     static boolean isDead(Message message, Facts receiver) {
         long disk = receiver.durableTerm;
@@ -306,7 +305,7 @@ final class LocalStates {
         }
         boolean follows = receiver.role == Role.FOLLOWER && receiver.term == disk;
         boolean noMoreWait =
-                receiver.leads == disk && !receiver.waiting; // all it could tell is that its sender has stopped
+                receiver.leads == disk && !receiver.waiting; // A reply could only end a wait for an old lease.
         if (message instanceof Message.AppendEntryReply reply) {
             boolean ofItsOwnTerm = reply.seq() > 0 || reply.success();
             return ofItsOwnTerm

@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * One node that runs: the real core, driven in the order in which the raft agent drives it, with a disk, a store of one key,
- * and a god's notes. Deterministic: the same events make the same node.
+ * Runs the real core of one node as the Raft agent would, with a model disk and a store of one key. The same events
+ * always produce the same state.
  */
 final class NodeRun {
     /** What an event did to the world outside the node. */
@@ -36,7 +36,7 @@ final class NodeRun {
         final List<Long> acknowledged = new ArrayList<>();
         /** Values that reads by quorum were answered with. */
         final List<Integer> quorumAnswers = new ArrayList<>();
-        /** Reads by quorum that were sent elsewhere. */
+        /** The number of quorum reads that were refused. */
         int quorumRefusals;
         /** Value that a lease read was answered with, -1 if none was. */
         int leaseAnswer = -1;
@@ -52,7 +52,7 @@ final class NodeRun {
 
     record Batch(List<Entry> entries, List<Output.Ready> ready) {}
 
-    /** Before it, time is not: so no time that the core notes is 0. */
+    /** The clock starts here, so that the core never records a time of 0. */
     static final long BOOT_NANOS = 1L << 40;
 
     static final long QUORUM_READ_TICKET = 1000;
@@ -63,7 +63,7 @@ final class NodeRun {
     final int id;
     final int rate;
     Raft raft;
-    /** Of the last turn, if it is not handed over yet; else null. */
+    /** The output of the last turn, or null once it has been dispatched. */
     Output output;
 
     long now = BOOT_NANOS;
@@ -72,7 +72,7 @@ final class NodeRun {
 
     // The disk.
     HardState hardState = HardState.INITIAL;
-    /** The most that a node may note; to note less is always safe. */
+    /** The highest cluster time that the node may persist. A lower one is always safe. */
     TimeReading notedTime = TimeReading.ZERO;
 
     final List<Entry> platter = new ArrayList<>();
@@ -86,15 +86,15 @@ final class NodeRun {
     final ArrayDeque<Batch> batches = new ArrayDeque<>();
     int entriesSet;
 
-    /** What a condition has found that waits to be confirmed. */
+    /** The value that a failed condition has seen, while it waits for confirmation. */
     int judgedValue;
 
     LeaseReadSteps read;
 
-    /** The first stamp of this life. It is above all stamps of earlier lives. */
+    /** The first stamp of this boot. It is above all stamps of earlier boots. */
     long firstStamp = 1;
 
-    // The god's notes: the longest lease ever published.
+    // For the invariants: the longest lease ever published.
     long claimTerm = -1;
     long claimEndNanos;
 
@@ -105,7 +105,7 @@ final class NodeRun {
         start(0);
     }
 
-    /** Lets {@code event} happen; what it does outside is in {@link #effects}. */
+    /** Applies an event, and records its outputs in {@link #effects}. */
     void take(Event event) {
         effects = new Effects();
         if (event instanceof Event.Deliver deliver) {
@@ -176,7 +176,7 @@ final class NodeRun {
         }
     }
 
-    /** The turn of RaftAgent, with one input: a tick if due, then everything is handed on. */
+    /** Runs a turn like RaftAgent: one input, a tick if one is due, and then the outputs. */
     private void turn(Input input) {
         raft.step(now, input);
         if (scope.offers && input instanceof Input.Propose) {
@@ -356,7 +356,10 @@ final class NodeRun {
         }
     }
 
-    /** A core sends stamps only if it is told what is applied. Those of other nodes than the holder would only add states. */
+    /**
+     * Reports the applied index, which makes the core send stamps. Stamps of nodes other than the holder would only add
+     * states.
+     */
     private void tellApplied() {
         // With offers, reads at followers count, so a leader must know when its applier lags.
         if ((scope.holder && id == Scope.HOLDER) || (scope.offers && scope.steppedReads > 0)) {
@@ -386,7 +389,6 @@ final class NodeRun {
         }
     }
 
-    /** What it owes and claims now. */
     Owed owed() {
         return new Owed(this, scope.clockDriftMax);
     }

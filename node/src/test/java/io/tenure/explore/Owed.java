@@ -3,7 +3,7 @@ package io.tenure.explore;
 import io.tenure.raft.lease.Release;
 import java.util.Map;
 
-/** What a node owes to holders of leases, and claims itself, in real time: the clocks of nodes can't be compared. */
+/** Converts a node's lease and promises to real time, because the clocks of different nodes cannot be compared. */
 final class Owed {
     private final NodeRun run;
     private final double rate;
@@ -13,7 +13,10 @@ final class Owed {
         this.rate = 1 + run.rate * clockDriftMax;
     }
 
-    /** For how long this node will still tell every candidate of the lease of {@code holder}; that of an unknown one is everybody's. */
+    /**
+     * Returns how long this node will still report the holder's lease to candidates. A promise to an unknown holder
+     * counts for all.
+     */
     double realNanos(int holder) {
         Object promises = CanonicalForm.get(CanonicalForm.get(run.raft, "node"), "promises");
         Object promise = byHolder(promises).get(holder);

@@ -5,21 +5,21 @@ import io.tenure.raft.Timing;
 import io.tenure.raft.lease.ClockDrift;
 import java.util.List;
 
-/** What is explored: everything that can happen within these bounds. */
+/** The bounds of an exploration. */
 final class Scope {
     static final int NODES = 3;
     /** The node that holds a read lease, if the scope has one. */
     static final int HOLDER = 0;
-    /** As many as there may be. */
+    /** Stands for an unlimited count. */
     static final int ANY = -1;
 
-    /** By their numbers on the command line. */
+    /** The changes of members, indexed by the value of {@code --change}. */
     private static final List<MemberChange> CHANGES = List.of(MemberChange.values());
 
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long NEVER_NANOS = 1_000_000_000_000_000L;
 
-    /** Terms: 0 up to below this. */
+    /** The number of terms, which start at 0. */
     int terms = 2;
     /** Writes that clients may ask for, all of one key. */
     int commands = 1;
@@ -29,26 +29,28 @@ final class Scope {
     int crashes = 1;
     /** Messages that arrive and stay in the network, to arrive again; {@link #ANY} for no bound. */
     int duplicates = ANY;
-    /** Steps of real time. Whatever else happens takes none. */
+    /** How often time may advance. All other events take no time. */
     int ticks = 2;
-    /** Steps of real time in a lease. */
+    /** The lease length in ticks. */
     int leaseTicks = 1;
     /** Clocks are as slow or as fast as the bound allows; otherwise all are right. */
     boolean skew;
-    /** Pre-votes are asked for and given by messages; otherwise everybody who asks is told yes, which is more than can happen. */
+    /**
+     * Whether pre-votes use messages. Otherwise all are granted, which allows more behavior than a real cluster has.
+     */
     boolean preVotes;
     /** Disk writes take time; otherwise they are complete before anything else happens to the node. */
     boolean slowDisk;
     /** Reads by ReadIndex. */
     int quorumReads;
 
-    /** Whether those are conditions that do not hold: judged by the end of the log, and confirmed. */
+    /** Whether the quorum reads are failed conditions, which are evaluated at the end of the log and then confirmed. */
     boolean conditions;
     /** Whether cluster time runs, and the first write has a deadline. */
     boolean deadlines;
-    /** Lease reads step by step; turns of the raft agent and of the applier then come in steps as well. */
+    /** The number of lease reads whose steps interleave with those of the Raft agent and the applier. */
     int steppedReads;
-    /** Neither reads nor writes without a lease. */
+    /** Whether the nodes use {@code strictLease}. */
     boolean strict;
 
     /** Whether the first configuration names {@link #HOLDER} as the holder of a read lease. */
@@ -67,9 +69,9 @@ final class Scope {
     MemberChange change = MemberChange.NONE;
 
     double clockDriftMax = 0.1;
-    /** The nearest states first, for a short story; otherwise those with the most messages, which cover others. */
+    /** Whether to search breadth-first, for a short trace. Otherwise the states with the most messages go first. */
     boolean broad;
-    /** Nodes that are the same but for their ids are told apart. */
+    /** Whether states that differ only in node IDs count as different. */
     boolean distinct;
 
     private static final long TICK_MILLIS = 100;
@@ -86,17 +88,17 @@ final class Scope {
         return distinct ? 1 : holder ? 2 : LocalStates.RENAMINGS.length;
     }
 
-    /** What a clock of this rate counts in one step of real time. */
+    /** Returns the length of a tick on a clock of this rate. */
     long tickNanos(int rate) {
         return countedNanos(tickMillis(), rate);
     }
 
-    /** What a clock of this rate counts in so much real time. */
+    /** Converts real time to the time on a clock of this rate. */
     long countedNanos(long millis, int rate) {
         return Math.round(millis * NANOS_PER_MILLI * (1 + rate * clockDriftMax));
     }
 
-    /** The most that a clock counts in one. */
+    /** Returns the length of a tick on the fastest clock. */
     long tickMillisMax() {
         return tickNanos(skew ? 1 : 0) / NANOS_PER_MILLI;
     }
@@ -123,7 +125,7 @@ final class Scope {
                 Parameters.SENT_MAX);
     }
 
-    /** Sets a bound by its name on the command line; whether there is one of this name. */
+    /** Sets a bound from a command-line option. Returns false if the option is invalid. */
     boolean set(String name, int value) {
         switch (name) {
             case "--terms" -> terms = value;

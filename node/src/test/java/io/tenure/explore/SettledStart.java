@@ -5,7 +5,7 @@ import java.util.Arrays;
 
 /**
  * Brings three nodes that have just booted to where a healthy cluster spends its time: node 1 leads, all know that its first entry is
- * committed, a holder has its read lease, and no message is on its way. A scope that begins there leaves out the many orders of the
+ * committed, a holder has its read lease, and no message is in flight. A scope that begins there leaves out the many orders of the
  * first election, and so can afford more of what follows.
  */
 final class SettledStart {

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The states that were found, but for those that others cover: of the same history and local states, with the same messages
- * on their way or more, and as much left of the scope or more. States that differ in the names of nodes alone are one.
+ * The states found so far, without covered ones. A state covers an otherwise equal state if it has at least the same
+ * messages in flight and has used no more of the scope. Permutations of node IDs count as one state.
  */
 final class StateSet {
-    /** Local states, and what is noted of the past: a state without its messages, and without what is left of the scope. */
+    /** A state without its messages and without the counters for the scope's bounds. */
     private record Configuration(int history, int first, int second, int third) {}
 
-    /** The messages of a state, by number, in ascending order, under the names that stand for all; and what is left of the scope. */
+    /** A state's sorted message IDs under the canonical permutation, and its history. */
     private static final class Messages {
         private final int state;
         private final int[] ids;
@@ -103,7 +103,7 @@ final class StateSet {
         waiting++;
     }
 
-    /** The names under which a state is noted: those that make the numbers of its configuration least. */
+    /** Returns the canonical permutation of node IDs, which gives the lexicographically smallest configuration. */
     private int leastRenaming(int[] row) {
         int least = 0;
         rename(row, 0, leastNumbers);
@@ -175,7 +175,7 @@ final class StateSet {
         return false;
     }
 
-    /** The next one, after {@link #hasNext}; {@link #expanded} ends it. */
+    /** Returns the next state to expand. Call {@link #hasNext} before, and {@link #expanded} afterwards. */
     int next() {
         waiting--;
         return queues.get(queues.size() - 1).poll();
@@ -186,7 +186,7 @@ final class StateSet {
         return steps.row(id);
     }
 
-    /** What follows from this state is known: of it is kept only how it was reached. */
+    /** Discards an expanded state, keeping only the step that led to it. */
     void expanded(int id) {
         steps.forget(id);
     }
@@ -205,12 +205,12 @@ final class StateSet {
         return waiting;
     }
 
-    /** Different histories and local states, whatever the messages. */
+    /** Returns the number of distinct states, ignoring messages. */
     int configurations() {
         return found.size();
     }
 
-    /** The same with the names of nodes told apart. */
+    /** Returns the number of configurations, counting permutations of node IDs separately. */
     long represented() {
         return represented;
     }

@@ -7,8 +7,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * For each state, by the order in which they were found: the step that led to it. The state itself is kept only while it is
- * needed to go on from there, as there are tens of millions; {@link #wayTo} and the steps make it again.
+ * Stores the step that led to each state. There are tens of millions of states, so each is discarded after its
+ * expansion, and can be recomputed along {@link #pathTo}.
  */
 final class Steps {
     private static final int FIRST_CAPACITY = 1 << 12;
@@ -22,7 +22,7 @@ final class Steps {
     private int size;
     private int depth;
 
-    /** Adds a state; which number it has. */
+    /** Adds a state, and returns its ID. */
     int add(int[] row, int parent, int node, int event) {
         if (size == parents.length) {
             grow();
@@ -52,12 +52,12 @@ final class Steps {
         return size;
     }
 
-    /** The state, or null if it was forgotten. Where a way begins it never is. */
+    /** Returns the state, or null if it was discarded. Initial states are always kept. */
     int[] row(int id) {
         return rows[id];
     }
 
-    /** Keeps only how the state was reached; true. */
+    /** Discards a state but keeps the step that led to it. Always returns true. */
     boolean forget(int id) {
         if (parents[id] >= 0) {
             rows[id] = null;
@@ -65,7 +65,7 @@ final class Steps {
         return true;
     }
 
-    /** The node that took the step, negative if all did or it is a beginning. */
+    /** Returns the node that took the step, or a negative number for a tick or an initial state. */
     int node(int id) {
         return nodes[id];
     }
@@ -74,12 +74,12 @@ final class Steps {
         return events[id];
     }
 
-    /** Whether this is what was found as state {@code id}. */
+    /** Returns whether the row has the hash of state {@code id}. */
     boolean matches(int id, int[] row) {
         return Arrays.hashCode(row) == hashes[id];
     }
 
-    /** The states on the way on which this one was found, from the beginning up to it. */
+    /** Returns the states from an initial state up to this one. */
     List<Integer> wayTo(int id) {
         Deque<Integer> way = new ArrayDeque<>();
         for (int at = id; at >= 0; at = parents[at]) {
@@ -88,7 +88,7 @@ final class Steps {
         return new ArrayList<>(way);
     }
 
-    /** Steps from the beginning to the state that is farthest from it on the way on which it was found. */
+    /** Returns the length of the longest path found. */
     int depth() {
         return depth;
     }

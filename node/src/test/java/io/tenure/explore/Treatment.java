@@ -4,19 +4,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What {@link CanonicalForm} makes of a field of the core. */
+/** How {@link CanonicalForm} normalizes a field of the core. */
 enum Treatment {
     PLAIN,
     LEFT_OUT,
-    /** Distance from now; all that have passed are equal. */
+    /** A time relative to now. All past times are equal. */
     TIME,
-    /** Distance from now, or 0 if it is not set. */
+    /** A time relative to now, or 0 if it is not set. */
     TIME_AS_IT_IS,
-    /** Distance from now; all that have passed for longer than a lease are equal. */
+    /** A time relative to now. All times more than a lease ago are equal. */
     TIME_WITHIN_LEASE,
-    /** Distance from now; all that have passed for longer than a leader counts a read lease are equal. */
+    /** A time relative to now. All times more than a read lease ago are equal. */
     TIME_WITHIN_READ_LEASE,
-    /** Distance from the number of the next disk write; all that are complete are equal. */
+    /** A sequence number relative to the next disk write. All completed writes are equal. */
     WRITE_NUMBER;
 
     /** The fields that are not written as they are, by {@code Class.field}. */
@@ -73,7 +73,7 @@ enum Treatment {
                 "NodeState.parameters",
                 "NodeState.random",
                 "NodeState.stamps", // written as a part of the read lease
-                "NodeState.appliedIndex", // as the store's, if the core is told of it at all
+                "NodeState.appliedIndex", // duplicates the store's applied index
                 "NodeState.unapplied", // no scope comes near the limit on it
                 "NodeState.acknowledgedInTerm", // matters only if an applier lags
                 "Raft.reads",
@@ -82,20 +82,20 @@ enum Treatment {
                 "LeaderReads.node",
                 "Replication.isCommitIndexCurrent",
                 "NodeState.entries",
-                "ConfigurationLog.log", // as the node's own
+                "ConfigurationLog.log", // duplicates a field of NodeState
                 "ConfigurationLog.view", // derived from the rest
-                "LeaderLease.quorum", // as the newest configuration
+                "LeaderLease.quorum", // derived from the newest configuration
                 "Followers.node",
                 "Followers.voters",
                 "NodeState.now",
                 "NodeState.uncommittedBytes",
-                "NodeState.adaptiveTiming", // as told, in every scope
+                "NodeState.adaptiveTiming", // every scope has fixed timing
                 "QuickElection.timing",
                 "QuickElection.gone", // moves timers only, which may fire at any time
                 "QuickElection.candidaciesLeft",
                 "LeaderLease.clock",
                 "Leader.roundTrips",
-                "Leader.notice", // only beats, as the heartbeat does whenever time passes
+                "Leader.notice", // only triggers heartbeats, as every tick does anyway
                 "Progress.sentCommitIndex",
                 "Progress.inflight",
                 "Progress.inflightBytes",
@@ -107,7 +107,7 @@ enum Treatment {
                 "Leader.node",
                 "Leader.parameters",
                 "Leader.diskCheckDueNanos",
-                "Leader.replication", // as the leader itself
+                "Leader.replication", // duplicates state of the leader
                 "Leader.disks",
                 "Leader.commitWatchdog", // only steps down, which may happen at any time
                 "Progress.reportedNanos", // this and the next two matter only to the watchdog
@@ -119,13 +119,13 @@ enum Treatment {
                 "QuickElection.random",
                 "LeadershipTransfer.node",
                 "Voter.bootstrap", // every scope begins after the first election of a cluster
-                "OldLeaseWait.releases", // as the node's own
+                "OldLeaseWait.releases", // duplicates a field of NodeState
                 "OldLeaseWait.self",
                 "OldLeaseWait.clock",
                 "Promises.releases",
                 "Promises.clock",
                 "NodeState.promised", // leases have one length in every scope
-                "NodeState.memory", // nobody looks at it here
+                "NodeState.memory", // no scope has a memory limit
                 "Durability.pendingSinceNanos",
                 "Outstanding.sinceNanos",
                 "LeaseRead.published",
@@ -136,7 +136,7 @@ enum Treatment {
 
     private static List<String> leftOutOfEarlyCommit() {
         return List.of(
-                "LeaderReads.offers", // as the leader's own
+                "LeaderReads.offers", // duplicates state of the leader
                 "NodeState.earlyCommits", // only metrics
                 "Offers.node",
                 "Offers.followers",
@@ -150,7 +150,7 @@ enum Treatment {
 
     private static List<String> leftOutOfReadLeases() {
         return List.of(
-                "HeldLease.members", // as the node's own
+                "HeldLease.members", // duplicates a field of NodeState
                 "HeldLease.limbo", // this and the next two only cache what the log says
                 "HeldLease.limboCommitIndex",
                 "HeldLease.limboLast",

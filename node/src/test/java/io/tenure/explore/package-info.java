@@ -1,26 +1,23 @@
 /**
- * Exhaustive exploration of the real core at small scope (docs/internals/lease.md, 13): every order in which messages arrive, arrive
- * again or are lost, timers fire, time passes, disks answer and nodes crash, with the invariants checked in every state.
+ * A model checker for the real core at a small scope (docs/internals/lease.md, 13). It tries every order of deliveries,
+ * duplicates, losses, timers, disk writes and crashes, and checks the invariants in every state.
  *
- * <p>Nodes share nothing, so a state is three nodes, the messages on their way, and as much of the past as the invariants need
- * ({@link io.tenure.explore.History}). What one node does on one event is found out by running the core, once, and remembered
- * ({@link io.tenure.explore.LocalStates}); the search ({@link io.tenure.explore.Explorer}) only puts numbers together. What
- * makes the number of states bearable, and why it is sound:
+ * <p>A state consists of three nodes, the messages in flight and a {@link io.tenure.explore.History}. The effect of an
+ * event on a node is computed once ({@link io.tenure.explore.LocalStates}), so the search
+ * ({@link io.tenure.explore.Explorer}) only combines IDs. These reductions keep the number of states manageable:
  *
  * <ul>
- *   <li>States of a node are equal if all that can decide what it does is ({@link io.tenure.explore.CanonicalForm}).
- *   <li>Messages stay on their way after they have arrived. That is every number of duplicates, and a loss is a message that
- *       never arrives: so one step covers arrival, loss and duplication, and more can happen than in any real network.
- *   <li>A state with more messages on their way, and more left of the scope, covers one with less: whatever can happen from the
- *       second can happen from the first ({@link io.tenure.explore.StateSet}).
- *   <li>Messages that can do nothing any more, whatever happens, are dropped (LocalStates.isDead).
- *   <li>Nodes that differ in name alone are interchangeable. A renamed state is one that the real core comes to under the
- *       renamed events; that none is missing is tested by counting.
- *   <li>A crash and the restart after it are one step: a node that is down is one to which nothing happens.
- *   <li>Election timers may fire at any time; real ones fire less often. The same goes for pre-votes that are all given.
+ * <li>Node states with the same future behavior are equal ({@link io.tenure.explore.CanonicalForm}).
+ * <li>Messages stay in flight after delivery, so one kind of step covers delivery, duplication and loss.
+ * <li>A state with more messages in flight and more of the scope left covers one with less
+ *     ({@link io.tenure.explore.StateSet}).
+ * <li>Messages that can no longer have any effect are dropped.
+ * <li>States that differ only in node IDs are equal.
+ * <li>A crash and its restart are one step, because nothing happens to a node that is down.
+ * <li>Election timers may fire at any time and all pre-votes may be granted, which includes all real behavior.
  * </ul>
  *
- * <p>Out of scope: more than one input in a turn of the raft agent, entries that are in no memory, snapshots, stalled
- * disks, a leader's proof of its disk, and links that are known to be lost.
+ * <p>Not explored are turns with several inputs, evicted entries, snapshots, stalled disks, the leader's disk check,
+ * and notifications of lost links.
  */
 package io.tenure.explore;

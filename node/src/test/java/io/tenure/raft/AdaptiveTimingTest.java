@@ -37,7 +37,7 @@ final class AdaptiveTimingTest {
         assertThat(timing.electionTimeoutMaxNanos() / MILLI).isEqualTo(electionMax);
     }
 
-    /** The settings refuse a lease in which two heartbeats don't fit; so none is ever chosen, by any drift. */
+    /** The settings require two heartbeats to fit into a lease, so adaptive timing must keep that rule at any drift. */
     @ParameterizedTest
     @ValueSource(doubles = {0, 0.01, 0.2})
     void twoHeartbeatsFitIntoEveryLease(double drift) {
@@ -49,7 +49,7 @@ final class AdaptiveTimingTest {
         }
     }
 
-    /** The lease length is all that a follower learns of its leader's timing. */
+    /** A follower learns its leader's timing only from the lease length. */
     @Test
     void theRoundTripCanBeDerivedFromTheLease() {
         for (long micros = 0; micros <= 1_000_000; micros += 777) {
@@ -195,7 +195,7 @@ final class AdaptiveTimingTest {
         assertThat(lease.endNanos(11, -1)).isEqualTo(1 + new ClockDrift(0.01).trustedNanos(1200));
     }
 
-    /** A shorter promise made later takes nothing back. */
+    /** A later, shorter promise does not shorten an earlier one. */
     @Test
     void theLongestPromiseCounts() {
         LeaderLease lease = new LeaderLease(
@@ -315,7 +315,9 @@ final class AdaptiveTimingTest {
         return Peers.elect(TestNode.of(0, tuning), 1);
     }
 
-    /** Both followers answer everything, each after its time, until the farther one has answered so many heartbeats. */
+    /**
+     * Lets both followers reply with their latencies, until the distant one has answered {@code heartbeats} heartbeats.
+     */
     private static void answer(TestNode leader, int heartbeats, long nearMillis, long farMillis) {
         ArrayDeque<Answer> near = new ArrayDeque<>();
         ArrayDeque<Answer> far = new ArrayDeque<>();

@@ -7,9 +7,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Defects seen in public solutions of the assignment: what they made go wrong must not be possible here. Two are not the core's: (a), a
- * term read from the wrong field of a line, is the line format's, and (k), a leader's commit printed as a follower's, is dump.txt's. Of
- * (m), no fsync, the core's half is here; the journal's is to fsync.
+ * Guards against defects seen in public solutions of the assignment. Two lie outside the core: (a) reading the term
+ * from the wrong field of a log line, and (k) printing a leader's commit as a follower's in dump.txt. For (m), a
+ * missing fsync, this covers only the core's part.
  */
 final class AssignmentDefectsTest {
     /** (b) The election timer forgets the vote of the present term, which is then given twice. */
@@ -71,7 +71,7 @@ final class AssignmentDefectsTest {
         assertThat(candidate.raft().role()).as("a vote that comes too late").isEqualTo(Role.FOLLOWER);
     }
 
-    /** (f) A majority that answers heartbeats commits all that the leader has, whoever holds it and of whatever term. */
+    /** (f) Heartbeat replies from a majority commit the leader's whole log, regardless of replication and terms. */
     @Test
     void heartbeatSuccessesCommitNothing() {
         TestNode leader = TestNode.of(0, Tuning.of(3)).with(new HardState(1, -1, 0), 0, Lines.set("a", "1", 1));

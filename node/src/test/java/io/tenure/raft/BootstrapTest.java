@@ -37,7 +37,7 @@ final class BootstrapTest {
         assertThat(node.raft().awaitedMembers()).containsExactly(2);
     }
 
-    /** It need not be at the same time: an empty member that goes away again was empty. */
+    /** The members need not be up at the same time. */
     @Test
     void eachMemberMustShowAnEmptyLogOnlyOnce() {
         node.wake();
@@ -64,7 +64,7 @@ final class BootstrapTest {
         assertThat(campaigns()).isTrue();
     }
 
-    /** There has been a leader: a majority is enough for the next. */
+    /** Entries prove that the cluster has had a leader, so a majority is enough to elect the next. */
     @Test
     void aNodeWithEntriesWaitsForNobody() {
         node.with(new HardState(0, -1, 0), 0, Lines.noOp(0));

@@ -6,11 +6,10 @@ import io.tenure.storage.entry.KeyValue;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A read of one key that a client asks of one node, by that node's lease alone: the product's own read path over what the
- * node has applied. In steps, so that the world can change in between.
+ * Runs the product's lease read for one key on a test node, step by step, so that a test can interleave other events.
  */
 final class ClientRead {
-    /** What a read that the lease does not cover ends as; it would go on to ask a majority. */
+    /** The result of a read that the lease does not cover. Production would fall back to a quorum read. */
     static final String NOT_BY_LEASE = "not by lease";
 
     static final String ABSENT = "absent";
@@ -34,7 +33,7 @@ final class ClientRead {
         return new ClientRead(node, key, new Applied(node, Long.MAX_VALUE));
     }
 
-    /** The same while the state machine has not come further than {@code appliedIndex}. */
+    /** Begins a read on a state machine that has applied only up to {@code appliedIndex}. */
     static String at(TestNode node, String key, long appliedIndex) {
         return new ClientRead(node, key, new Applied(node, appliedIndex)).finish();
     }
@@ -55,7 +54,7 @@ final class ClientRead {
         return steps.value() == null ? ABSENT : steps.value();
     }
 
-    /** The map that a node's applied entries make, up to some index. */
+    /** The store that results from applying a node's entries up to an index. */
     private record Applied(TestNode node, long indexMax) implements StoreReader {
         @Override
         public long appliedIndex() {

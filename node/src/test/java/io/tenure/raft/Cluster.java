@@ -9,9 +9,9 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Several cores in memory, joined by a network that the test cuts, holds, doubles and empties, under one clock of the world that each node
- * sees at its own rate. Messages take no time unless held; writes are synced at once unless a node's {@code diskIsFast} is false. Nothing
- * happens between the test's calls.
+ * Several cores on an in-memory network whose messages a test can drop, delay and duplicate. Each node's clock has its
+ * own rate. Messages arrive at once unless held, and writes are synced at once unless {@code diskIsFast} is false.
+ * Nothing happens between the test's calls.
  */
 final class Cluster {
     /** A message in flight. */
@@ -29,7 +29,7 @@ final class Cluster {
     private final Set<Link> held = new HashSet<>();
     private Predicate<Packet> heldIf = packet -> false;
     private final Set<Integer> paused = new HashSet<>();
-    /** Time of the world. */
+    /** The true time, from which the nodes' clocks are derived. */
     private long worldNanos = Tuning.nanos(10_000);
 
     /** Node 0 has the shortest election timeouts, the last node the longest. */
@@ -41,7 +41,7 @@ final class Cluster {
         }
     }
 
-    /** Nodes that all draw from {@code random}. */
+    /** Creates nodes that share one random generator. */
     Cluster(Tuning tuning, RandomGenerator random) {
         this.tuning = tuning;
         for (int id = 0; id < tuning.nodes; id++) {
@@ -79,7 +79,7 @@ final class Cluster {
         return worldNanos;
     }
 
-    /** From now on this node's clock runs at {@code rate} of the world's. */
+    /** Sets the rate of a node's clock relative to true time. */
     Cluster skew(int id, double rate) {
         long before = clock(id);
         rates.put(id, rate);
@@ -135,7 +135,7 @@ final class Cluster {
         }
     }
 
-    /** Delivers everything that may be delivered, until nobody has anything more to say. */
+    /** Delivers messages until no deliverable ones remain. */
     void settle() {
         collect();
         for (Packet next = nextToDeliver(); next != null; next = nextToDeliver()) {
@@ -164,7 +164,7 @@ final class Cluster {
         return null;
     }
 
-    /** Delivers one message, whatever is held or cut. */
+    /** Delivers one message, even over a held or cut link. */
     void deliver(Packet packet) {
         wire.remove(packet);
         TestNode to = nodes.get(packet.to);
@@ -227,7 +227,7 @@ final class Cluster {
         heldIf = packet -> false;
     }
 
-    /** Stops a process without killing it: time and messages pass it by until {@link #resume}. */
+    /** Pauses a process, which handles no timers or messages until {@link #resume}. */
     void pause(int id) {
         paused.add(id);
     }
@@ -251,7 +251,7 @@ final class Cluster {
         draws.forEach((other, draw) -> draw.position = other == id ? 0 : 1);
     }
 
-    /** Waits for a leader that a majority follows, {@code id} if it can be; with its first entry committed. */
+    /** Waits until a leader, preferably {@code id}, has committed its first entry. */
     TestNode elect(int id) {
         favour(id);
         advanceUntil(cluster -> cluster.node(id).isLeader(), 20 * tuning.electionMaxMillis);

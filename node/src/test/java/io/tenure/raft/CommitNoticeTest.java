@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.raft.lease.Lease;
 import org.junit.jupiter.api.Test;
 
-/** Followers learn soon of what is committed, so that little is in limbo if their leader goes (docs/internals/lease.md, 5.2). */
+/**
+ * Followers learn of commits promptly, so that few keys are blocked after a failover (docs/internals/lease.md, 5.2).
+ */
 final class CommitNoticeTest {
     private final Cluster cluster = Cluster.of(3);
     private final TestNode leader = cluster.elect(0);
@@ -32,7 +34,7 @@ final class CommitNoticeTest {
         assertThat(cluster.node(2).raft().commitIndex()).isEqualTo(index);
     }
 
-    /** The leader's applier does not ask for a turn of the core: the notice has to wait for it by itself. */
+    /** The applier does not wake the core, so the commit notice needs its own timer. */
     @Test
     void aCommitIsAnnouncedOnceTheLeaderHasAppliedIt() {
         cluster.advanceMillis(5);

@@ -17,7 +17,7 @@ final class CommitWatchdogTest {
         Peers.ackLast(leader, 1);
     }
 
-    /** A full queue, or a path that loses large packets, drops what has entries; heartbeats pass. */
+    /** A full queue or a wrong MTU drops messages with entries, but lets heartbeats pass. */
     @Test
     void aLeaderWhoseEntriesNeverArriveStepsDown() {
         long ticket = leader.propose("x", "1");
@@ -146,7 +146,7 @@ final class CommitWatchdogTest {
         assertThat(ofFive.eventKinds()).contains(Event.Kind.COMMITS_NOTHING);
     }
 
-    /** Node 1 answers only pulses, and reports the bytes that have arrived after so many milliseconds. */
+    /** Node 1 answers only pulses, and reports the bytes that have arrived after the given number of milliseconds. */
     private static void answerPulses(TestNode node, long millis, LongUnaryOperator arrivedBytes) {
         for (long passed = 0; passed < millis; passed += 50) {
             node.advanceMillis(50);

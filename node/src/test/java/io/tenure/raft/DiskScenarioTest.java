@@ -68,8 +68,8 @@ final class DiskScenarioTest {
     }
 
     /**
-     * The disk of the leader stalls for ten election timeouts while its network works. It gives up after the deadline, another one leads
-     * within an election timeout, and whatever was acknowledged is there.
+     * The leader's disk stalls while its network works. It steps down after the disk deadline, and a successor with all
+     * acknowledged writes is elected within an election timeout.
      */
     @Test
     void aBusyLeaderWhoseDiskStallsIsReplaced() {
@@ -111,8 +111,8 @@ final class DiskScenarioTest {
     }
 
     /**
-     * A follower whose disk is slow, though not yet past its deadline, hears its leader all the same, and does not help a node that
-     * has lost the leader to replace it.
+     * A follower with a slow disk still receives heartbeats, so it does not help a disconnected node to replace the
+     * leader.
      */
     @Test
     void aFollowerWithASlowDiskKnowsThatItsLeaderLives() {

@@ -15,7 +15,7 @@ final class DurabilityTest {
     private final Durability durability = new Durability(0);
     private final Output output = new Output();
 
-    /** The write of an entry that was replaced meanwhile does not make its successor durable. */
+    /** Completing the write of a truncated entry does not make its replacement durable. */
     @Test
     void aWriteOfReplacedEntriesAcknowledgesNothingOfTheirSuccessors() {
         append(3, 1);
@@ -33,7 +33,7 @@ final class DurabilityTest {
         assertThat(fresh.firstIndex()).isEqualTo(2);
     }
 
-    /** The same with the successors' write not even taken: they wait in the pending one. */
+    /** Here the write of the replacement entries has not even started. */
     @Test
     void entriesWrittenAgainBeforeTheNextWriteAreNotDurableEither() {
         append(3, 1);
@@ -53,7 +53,7 @@ final class DurabilityTest {
         assertThat(durability.durableIndex()).isEqualTo(2);
     }
 
-    /** The disk may end a write of the old log when the snapshot that replaces that log is already on its way there. */
+    /** A write to the old log may complete while a snapshot is already replacing that log. */
     @Test
     void aWriteOfTheOldLogMakesNoEntryAfterASnapshotDurable() {
         append(9, 1);
@@ -94,7 +94,7 @@ final class DurabilityTest {
         assertThat(durability.isIdle()).isTrue();
     }
 
-    /** Only the hard state holds messages back, and each waits for the one it was sent under. */
+    /** A message waits only for the hard state that was current when it was sent. */
     @Test
     void messagesWaitForTheHardStateTheyDependOn() {
         durability.changeHardState(0, new HardState(1, 1, 0));
@@ -125,7 +125,7 @@ final class DurabilityTest {
         assertThat(durability.oldestSinceNanos(60)).isEqualTo(40);
     }
 
-    /** Any mix of appends, truncations, takes and completions, against a disk that does what it is told. */
+    /** Compares random appends, truncations and disk writes with a model disk. */
     @Property(tries = 500)
     void whatCountsAsDurableIsOnTheDisk(@ForAll @Size(max = 60) List<@IntRange(max = 99) Integer> steps) {
         Durability tested = new Durability(0);

@@ -7,7 +7,7 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/** Clusters that might be kept from having a leader for ever, or have one too many. */
+/** Scenarios that could leave a cluster without a leader, or with two. */
 final class ElectionScenarioTest {
     private static final long LEASE_MILLIS = 350;
     private static final long ELECTION_MAX_MILLIS = 700;
@@ -37,8 +37,8 @@ final class ElectionScenarioTest {
     }
 
     /**
-     * A node has been in terms that the others know nothing of, and its log is behind theirs. It can't lead and won't follow an
-     * earlier term; the others meet it in a later one, within two election timeouts.
+     * A node with a higher term and an older log can neither lead nor follow. The others must move to a later term
+     * within two election timeouts.
      */
     @Test
     void aNodeWithAHigherTermAndAnOlderLogCatchesUp() {
@@ -59,10 +59,7 @@ final class ElectionScenarioTest {
         assertThat(cluster.nodes()).allMatch(node -> node.lines().equals(leader.lines()));
     }
 
-    /**
-     * A majority has voted for a candidate, but the answers are late and come twice, when it campaigns again in a later term. They elect
-     * nobody there.
-     */
+    /** A majority's votes arrive late and twice, when the candidate is already campaigning in a later term. */
     @Test
     void votesOfAnEarlierTermElectNobody() {
         Cluster cluster = Cluster.of(5);
@@ -93,9 +90,8 @@ final class ElectionScenarioTest {
     }
 
     /**
-     * Five nodes start at the same instant with the same timers, and each message takes a millisecond, so that all campaign at once; with
-     * two messages in five lost, and with none. Somebody leads, and writes are acknowledged, all the same; and once nothing is lost,
-     * without delay.
+     * Five nodes with equal timers campaign at the same instant, with 40% message loss or none. They still elect a
+     * leader and acknowledge writes, promptly once the loss ends.
      */
     @Test
     void fiveSimultaneousCandidatesElectALeaderDespiteMessageLoss() {
@@ -117,7 +113,7 @@ final class ElectionScenarioTest {
         }
     }
 
-    /** What was sent in the last millisecond arrives; whoever leads is asked to write. */
+    /** Delivers the messages of the last millisecond, and sends a write to the leader. */
     private static void passMillisecond(Cluster cluster) {
         cluster.inFlight().forEach(cluster::deliver);
         cluster.advanceMillis(1);
@@ -133,7 +129,7 @@ final class ElectionScenarioTest {
                 .orElseThrow();
     }
 
-    /** The first draws are equal, whoever draws. */
+    /** Gives all nodes the same first random numbers. */
     private static final class SameAtFirst implements RandomGenerator {
         private final RandomGenerator later;
         private int equalDraws = 5;

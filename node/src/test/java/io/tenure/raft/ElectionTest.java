@@ -6,7 +6,7 @@ import io.tenure.raft.lease.OldLease;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Corners of elections that the paper leaves to the reader; its own rules are in {@link PaperTest}. */
+/** Edge cases of elections that the paper leaves open. {@link PaperTest} covers the paper's own rules. */
 final class ElectionTest {
 
     /** A vote that comes after its election was given up says nothing about whether a new one would have a chance. */
@@ -68,7 +68,7 @@ final class ElectionTest {
         assertThat(leader.sentOf(Message.LeaseRelease.class)).isEmpty();
     }
 
-    /** A leader whom no majority answers is one no longer, also while it waits for an old lease. */
+    /** A leader without replies from a majority steps down, even while it waits for an old lease. */
     @Test
     void aStrictLeaderWithoutAnswersStepsDownWhileItWaits() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3).strict()), 1, new OldLease(2, -1, 0, 10_000));
@@ -82,8 +82,8 @@ final class ElectionTest {
     }
 
     /**
-     * The journal writes entries before the hard state, and may die in between. Whoever holds an entry of a term is in it,
-     * without having voted there: a vote would have been on disk before it left.
+     * The journal may crash after writing entries and before writing the hard state. The node then starts in the term
+     * of its last entry without a vote, which is safe because votes are persisted before they are sent.
      */
     @Test
     void aTermThatOnlyTheLogKnowsIsEnteredAtStart() {
@@ -102,7 +102,7 @@ final class ElectionTest {
                 .containsExactly(2L);
     }
 
-    /** A disk that does not answer costs messages, which Raft tolerates, not memory. */
+    /** With a stalled disk, a node drops replies rather than queueing them without limit. */
     @Test
     void repliesThatWaitForAStalledDiskAreLimited() {
         TestNode node = TestNode.of(0, Tuning.of(3));
@@ -126,7 +126,7 @@ final class ElectionTest {
         assertThat(voter.raft().wakeAtNanos() - voter.now).isEqualTo(Tuning.nanos(400));
     }
 
-    /** What was found equal to one leader's log says nothing about the next one's. */
+    /** A log that matches one leader's need not match the next leader's. */
     @Test
     void aNewLeadersCommitIndexDoesNotReachEntriesOfTheOldOne() {
         TestNode node = TestNode.of(0, Tuning.of(3));

@@ -2,7 +2,7 @@ package io.tenure.raft;
 
 import java.util.List;
 
-/** Makes what the core publishes, for tests of other packages. */
+/** Creates the freshness values that the core publishes, for tests in other packages. */
 public final class FreshnessOf {
     private FreshnessOf() {}
 

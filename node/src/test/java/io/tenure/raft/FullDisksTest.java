@@ -44,7 +44,7 @@ final class FullDisksTest {
         assertThat(leader.outcomeOf(read)).isEqualTo("READY");
     }
 
-    /** The others take over, and the full node, whose timeouts are the shortest, lets them. */
+    /** The node with the full disk lets another node win, although its own timeouts are the shortest. */
     @Test
     void aFullLeaderYieldsToNodesWithFreeSpace() {
         TestNode full = leaderWithWrite();
@@ -206,7 +206,7 @@ final class FullDisksTest {
         assertThat(full.raft().commitIndex()).isEqualTo(leader.raft().commitIndex());
     }
 
-    /** Certainly not done is better than a wait without an answer; a follower that is gone stores nothing either. */
+    /** A definite refusal is better than a timeout. A follower that is down cannot store the write either. */
     @Test
     void writesAreRefusedIfFullDisksLeaveNoMajority() {
         TestNode leader = leaderWithWrite();

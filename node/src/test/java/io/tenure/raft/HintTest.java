@@ -112,7 +112,7 @@ final class HintTest {
         return packet.message() instanceof Message.RequestVote request && !request.preVote();
     }
 
-    /** Across regions both have asked before either has heard of the other: one gives way, and there is no second election. */
+    /** Across regions, two pre-vote requests cross in flight. One node yields, so no second election is needed. */
     @Test
     void simultaneousPreVotesDoNotSplitTheVote() {
         cluster.advanceMillis(10);
@@ -139,7 +139,7 @@ final class HintTest {
         assertThat(cluster.node(1).raft().leader()).isZero();
     }
 
-    /** Alone with its hint, a node goes back to its usual pace. */
+    /** If no other node suspects the leader, the node returns to its normal election timeout. */
     @Test
     void quickRetriesAreLimited() {
         cluster.advanceMillis(10);

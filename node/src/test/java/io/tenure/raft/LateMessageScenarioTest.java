@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Messages of the same leader that overtake each other, or come without what goes with them. */
+/** Scenarios in which one leader's messages are reordered or partly lost. */
 final class LateMessageScenarioTest {
     private static final long LEASE_MILLIS = 350;
 
     private final Cluster cluster = Cluster.of(3);
 
     /**
-     * A heartbeat, and an AppendEntry with the first of two entries, come after both entries were acknowledged. The log does not
-     * get shorter, and no answer takes back what the leader counts on.
+     * A heartbeat and an AppendEntry with the first of two entries arrive after both were acknowledged. Neither the log
+     * nor the acknowledged index may shrink.
      */
     @Test
     void aDelayedAppendEntryDoesNotUndoALaterOne() {
@@ -44,8 +44,8 @@ final class LateMessageScenarioTest {
     }
 
     /**
-     * A follower holds entries of an old leader that nobody else has, as many as the new leader has committed. All AppendEntries
-     * with entries are lost; heartbeats that name the commit index arrive. It commits nothing of its own tail.
+     * A follower has uncommitted entries of an old leader, up to the new leader's commit index. It receives only
+     * heartbeats, and must not commit those entries.
      */
     @Test
     void heartbeatsDoNotCommitADivergentTail() {

@@ -68,7 +68,7 @@ final class LeadershipTransferTest {
     void aTransferToANodeFarBehindIsRefused() {
         Cluster small = new Cluster(Tuning.of(3).logWindowBytesMax(64).inflightBytesMax(64));
         TestNode node = small.elect(0);
-        // Answers, but what it is sent does not arrive.
+        // The follower replies, but receives no entries.
         small.holdIf(packet -> packet.to() == 2
                 && packet.message() instanceof Message.AppendEntry append
                 && !append.entries().isEmpty());
@@ -230,7 +230,7 @@ final class LeadershipTransferTest {
                 .contains(new Message.LeaseRelease(0, new Release(0, 0, 1)));
     }
 
-    /** It still serves lease reads while it brings a successor up to date. */
+    /** A stopping leader still serves lease reads while its successor catches up. */
     @Test
     void aLeaderThatStopsReleasesNothingWhileItHasALease() {
         TestNode stopping = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
@@ -300,7 +300,7 @@ final class LeadershipTransferTest {
         assertThat(fresh.sentOf(Message.LeaseRelease.class)).isEmpty();
     }
 
-    /** It does not know in which terms it led. */
+    /** A rejoining node does not know in which terms it led. */
     @Test
     void aRejoiningNodeReleasesNothing() {
         TestNode lost = TestNode.of(1, Tuning.of(3)).with(HardState.forgotten(LEASE_MILLIS), 0);

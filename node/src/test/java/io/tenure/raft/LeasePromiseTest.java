@@ -37,7 +37,10 @@ final class LeasePromiseTest {
         assertThat(oldLeases()).as("run out").isEmpty();
     }
 
-    /** A voter whose clock may be fast counts for longer, and reports what may really be left: after a restart, too. */
+    /**
+     * A voter lengthens its promise by its drift bound, and reports the longest time that may remain, even after a
+     * restart.
+     */
     @Test
     void aPromiseIsStretchedByTheVotersOwnDrift() {
         TestNode fast = TestNode.of(2, Tuning.of(5).drift(0.1));
@@ -59,7 +62,7 @@ final class LeasePromiseTest {
         return oldLeases().get(0).remainingMillis();
     }
 
-    /** A shorter lease takes nothing back of a longer one. */
+    /** A later, shorter promise does not shorten an earlier one. */
     @Test
     void aPromiseIsNeverShortened() {
         voter.receive(0, Peers.heartbeat(1, 350, 1));
@@ -123,7 +126,7 @@ final class LeasePromiseTest {
         assertThat(reply()).returns(5L, Message.AppendEntryReply::term).returns(0L, Message.AppendEntryReply::seq);
     }
 
-    /** A longer promise than ever before waits until its length is durable; later ones of that length wait for nothing. */
+    /** A promise waits for an fsync only if it is longer than the persisted length. */
     @Test
     void theLongestPromiseIsDurableBeforeTheReplyIsSent() {
         voter.receive(0, Peers.append(1, EntryId.NONE, 0));
@@ -146,7 +149,7 @@ final class LeasePromiseTest {
         assertThat(reply().seq()).isEqualTo(4);
     }
 
-    /** After a restart all that may have been promised is owed to an unknown holder; no vote is refused. */
+    /** A restarted voter assumes that it made the longest promise to an unknown leader, but still votes. */
     @Test
     void aRestartedVoterOwesTheLongestPromiseToAnUnknownHolder() {
         voter.receive(0, Peers.heartbeat(1, 350, 1));

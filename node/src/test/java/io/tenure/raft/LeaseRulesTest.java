@@ -27,7 +27,7 @@ final class LeaseRulesTest {
         assertCommitsAfter(leader, 200);
     }
 
-    /** The own promises count as a voter's. */
+    /** A candidate's own promises count like those that voters report. */
     @Test
     void theWaitCoversTheCandidatesOwnPromises() {
         TestNode leader = TestNode.of(0, Tuning.of(5).leaseMillis(900));
@@ -62,7 +62,7 @@ final class LeaseRulesTest {
         assertThat(leader.raft().commitIndex()).isEqualTo(1);
     }
 
-    /** Proof of stop: the vote reply of the holder itself, granted or not, and in whatever order. */
+    /** Any vote reply from the old leader, granted or not, proves that it has stepped down. */
     @Test
     void aVoteReplyProvesThatItsSenderHasStopped() {
         for (boolean granted : new boolean[] {true, false}) {
@@ -84,7 +84,7 @@ final class LeaseRulesTest {
         }
     }
 
-    /** Proof of stop: an answer to AppendEntry in this term. */
+    /** A reply to an AppendEntry of this term proves that the old leader has stepped down. */
     @Test
     void anAppendReplyProvesThatItsSenderHasStopped() {
         TestNode leader = Peers.elect(three(), 1, LEASE_OF_2);
@@ -120,7 +120,9 @@ final class LeaseRulesTest {
         assertThat(leader.raft().commitIndex()).isEqualTo(1);
     }
 
-    /** Until then the unknown holder is waited for like any other; the candidate's own restart counts as well. */
+    /**
+     * A lease with an unknown holder is awaited too, including one that the candidate assumes after its own restart.
+     */
     @Test
     void theUnknownHolderIsWaitedFor() {
         TestNode leader = TestNode.of(0, Tuning.of(5).leaseMillis(900)).with(new HardState(-1, -1, 900), 0);
@@ -144,7 +146,7 @@ final class LeaseRulesTest {
         assertThat(leader.appliedLines()).containsExactly("NO-OP 0", "SET x 1 0");
     }
 
-    /** The end of the wait is a time to wake up for; the next heartbeat would come 27 ms later. */
+    /** The leader must wake up when the wait ends, and not 27 ms later with the next heartbeat. */
     @Test
     void theEndOfTheWaitWakesTheLeader() {
         TestNode leader = Peers.elect(three(), 1, new OldLease(2, -1, 0, 123));
@@ -172,9 +174,12 @@ final class LeaseRulesTest {
         assertThat(leader.raft().commitIndex()).isEqualTo(1);
     }
 
-    // The own lease.
+    // The leader's own lease.
 
-    /** A slow clock must not make the lease longer than the promise; nor may a voter whose clock is 1 % fast, and who doesn't say so. */
+    /**
+     * The lease must not outlast the promise, even if the leader's clock is slow or a voter's is 1% faster than
+     * declared.
+     */
     @Test
     void theLeaseIsShortenedByTheLeadersOwnDriftAndGranularity() {
         assertThat(new ClockDrift(0).trustedNanos(350)).isEqualTo(344_534_653);
@@ -264,7 +269,9 @@ final class LeaseRulesTest {
         assertThat(early.isLeased()).as("on a clock that is below zero").isFalse();
     }
 
-    /** A leader steps down when the promises of a majority are older than L; an idle lease runs out before. */
+    /**
+     * A leader steps down when a majority's promises are older than the lease length. Its lease expires before that.
+     */
     @Test
     void aLeaderWithoutRenewalStepsDownAfterTheLeaseLength() {
         TestNode leader = Peers.elect(three(), 1);
@@ -361,7 +368,7 @@ final class LeaseRulesTest {
         return node;
     }
 
-    /** Nodes 1 and 2, or 2 and 4, store what they were sent: a majority, and none of them a holder. */
+    /** Lets a majority acknowledge that includes no holder of an old lease: nodes 1 and 2, or 2 and 4. */
     private static void acknowledgeOf5(TestNode leader) {
         Peers.ackLast(leader, leader.id == 1 ? 4 : 1);
         Peers.ackLast(leader, 2);

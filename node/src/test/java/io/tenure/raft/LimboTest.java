@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 /**
- * What readers may use a lease for (docs/internals/lease.md, 5.2 and 8.1): limbo, read index, {@code strictLease}, and life without a
- * lease.
+ * Which reads a lease allows (docs/internals/lease.md, 5.2 and 8.1). A key is in limbo, and cannot be read, while a new
+ * leader does not know whether a write to it is committed.
  */
 final class LimboTest {
     private static final OldLease LEASE_OF_2 = new OldLease(2, 1, 0, 300);
@@ -27,7 +27,7 @@ final class LimboTest {
         assertThat(lease.limbo().contains(0)).as("a NO-OP's hash").isFalse();
     }
 
-    /** A set of more keys than the limit would cost more than it is worth: then it is all keys. */
+    /** Above the limit, tracking single keys costs too much, so all keys are blocked. */
     @Test
     void tooManyEntriesPutAllKeysInLimbo() {
         assertThat(ledWithOldEntries(Tuning.of(3).limboKeysMax(3))
@@ -42,7 +42,7 @@ final class LimboTest {
                 .isTrue();
     }
 
-    /** Parsing them would delay the first heartbeat. */
+    /** Parsing long transactions would delay the first heartbeat. */
     @Test
     void longTransactionsPutAllKeysInLimbo() {
         assertThat(isOtherKeyInLimboAfter("v")).isFalse();
@@ -69,7 +69,10 @@ final class LimboTest {
         return leader.usableLease().limbo();
     }
 
-    /** One round of heartbeats gives a new leader its own lease, by which it reads what is not in limbo, long before it may commit. */
+    /**
+     * A new leader has a lease after one round of heartbeats, and serves the keys outside limbo long before it may
+     * commit.
+     */
     @Test
     void aWaitingLeaderReadsAtTheCommitIndexOfItsElection() {
         TestNode leader = ledWithOldEntries(Tuning.of(3));
@@ -100,7 +103,7 @@ final class LimboTest {
         assertThat(leader.sentOf(Message.ReadIndexReply.class)).containsExactly(new Message.ReadIndexReply(2, 7, 5));
     }
 
-    /** Clients that ask a new leader before its first round is over are served by it, too, but for keys in limbo. */
+    /** Reads that arrive before a new leader has a lease are served once it has one, except for keys in limbo. */
     @Test
     void theFirstLeaseServesReadsThatWereWaiting() {
         TestNode leader = electedWithOldEntries(Tuning.of(3));
@@ -142,7 +145,7 @@ final class LimboTest {
         assertThat(leader.usableLease().limbo().contains(Lines.hash("last"))).isTrue();
     }
 
-    /** A majority's copies prove a write without any lease; reads ask a majority when there is none. */
+    /** Writes need only a majority, and reads fall back to a quorum check. */
     @Test
     void withoutALeaseWritesGoOnAndReadsAskTheMajority() {
         TestNode leader = lapsed(Tuning.of(3));
@@ -168,8 +171,8 @@ final class LimboTest {
     }
 
     /**
-     * With {@code strictLease} a new leader opens its term only when old leases have run out; until then it asks for no
-     * promise and serves nobody.
+     * With {@code strictLease}, a new leader appends nothing, requests no promise and serves no client until old leases
+     * have expired.
      */
     @Test
     void strictLeaseAppendsTheNoOpAfterOldLeasesEnd() {
@@ -192,7 +195,7 @@ final class LimboTest {
         assertThat(leader.isLeased()).isTrue();
     }
 
-    /** Without an old lease there is nothing to wait for, and proof of stop ends the wait early. */
+    /** The wait is skipped if there is no old lease, and ends early if the old leader has provably stepped down. */
     @Test
     void strictLeaseAppendsTheNoOpAtOnceWithoutOldLeases() {
         assertThat(Peers.elect(TestNode.of(0, Tuning.of(3).strict()), 1).lines())
@@ -203,8 +206,8 @@ final class LimboTest {
     }
 
     /**
-     * Clocks as wrong as allowed: the old leader's slow by rho, the voters' fast by rho. Nothing is committed by the new leader
-     * while the old one is leased.
+     * The old leader's clock is as slow, and the voters' clocks as fast, as the drift bound allows. The new leader
+     * still commits nothing during the old lease.
      */
     @Test
     void noOwnTermCommitWhileAnOldLeaseIsValid() {
@@ -230,7 +233,10 @@ final class LimboTest {
         }
     }
 
-    /** Leased in term 2 with entries of term 1, one of them known committed; node 2 may hold a lease for 300 ms. */
+    /**
+     * Returns a leader of term 2 with a lease and with entries of term 1, one known to be committed. Node 2 may hold a
+     * lease for 300 ms.
+     */
     private static TestNode ledWithOldEntries(Tuning tuning) {
         TestNode leader = electedWithOldEntries(tuning);
         Peers.ackLast(leader, 1);
@@ -238,7 +244,7 @@ final class LimboTest {
         return leader;
     }
 
-    /** The same before anybody has promised anything. */
+    /** Returns a leader of term 2 that waits for an old lease, and has no promises yet. */
     private static TestNode electedWithOldEntries(Tuning tuning) {
         TestNode leader = TestNode.of(0, tuning);
         leader.with(
@@ -251,7 +257,7 @@ final class LimboTest {
         return Peers.elect(leader, 1, LEASE_OF_2);
     }
 
-    /** Leads term 0 with its NO-OP committed; the lease has run out, the leadership has not. */
+    /** Returns a leader of term 0 whose NO-OP is committed and whose lease has expired. */
     private static TestNode lapsed(Tuning tuning) {
         TestNode leader = Peers.elect(TestNode.of(0, tuning), 1);
         Peers.ackLast(leader, 1);

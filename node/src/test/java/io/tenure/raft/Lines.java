@@ -14,7 +14,7 @@ final class Lines {
         return TaggedLines.one(term, 0, Entry.NO_SESSION, 0, line, 0, line.length);
     }
 
-    /** {@code SET key value term}; the number of the request is of no interest here. */
+    /** Returns the entry {@code SET key value term}, with an arbitrary request ID. */
     static Entry set(String key, String value, long term) {
         byte[] line = ("SET " + key + " " + value + " " + term + "\n").getBytes(StandardCharsets.UTF_8);
         return TaggedLines.one(term, hash(key), Entry.NO_SESSION, 0, line, 0, line.length);

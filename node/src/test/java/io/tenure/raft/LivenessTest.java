@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Nothing spins, and nothing waits for what never comes: timers, probes, fetches, heartbeats, disk proofs. */
+/** Timers, probes, fetches, heartbeats and disk checks neither spin nor wait forever. */
 final class LivenessTest {
     private static final Entry A = Lines.set("a", "1", 0);
     private static final Entry B = Lines.set("b", "2", 0);
@@ -32,7 +32,7 @@ final class LivenessTest {
         }
     }
 
-    /** Heartbeats keep their rhythm under load; a lost probe is sent again by one. */
+    /** Heartbeats stay periodic under load, and resend a lost probe. */
     @Test
     void readsInEveryTurnDoNotStopHeartbeatsAndProbes() {
         TestNode leader = leaderWithOwnEntryCommitted(Tuning.of(3));
@@ -51,7 +51,7 @@ final class LivenessTest {
         assertThat(probes).as("the NO-OP, once a heartbeat").isBetween(2L, 3L);
     }
 
-    /** However many turns have reads, an answer that takes a round trip still finds the send time of its message. */
+    /** Frequent reads must not overwrite a message's send time before its reply arrives. */
     @Test
     void manyReadRoundsDoNotMakeTheLeaseFail() {
         TestNode leader = leaderWithOwnEntryCommitted(Tuning.of(3));
@@ -89,7 +89,7 @@ final class LivenessTest {
         assertThat(leader.sentTo(1, Message.AppendEntry.class).get(0).prev()).isEqualTo(new EntryId(1, 0));
     }
 
-    /** Entries that the disk can't give are asked for again by a heartbeat, not at once and for ever. */
+    /** A failed read of entries from disk is retried at the next heartbeat, not in a busy loop. */
     @Test
     void aFetchThatFoundNothingIsRepeatedByTheNextHeartbeatOnly() {
         TestNode leader = leaderThatMustFetch();
@@ -149,7 +149,7 @@ final class LivenessTest {
         assertThat(leader.sentTo(1, Message.AppendEntry.class).get(0).entries()).containsExactly(A, B);
     }
 
-    /** Leads term 1 with two committed entries of term 0 on disk alone; node 1 turned out to have none of them. */
+    /** Returns a leader of term 1 with two committed entries that are only on disk, and that node 1 lacks. */
     private static TestNode leaderThatMustFetch() {
         TestNode leader = TestNode.of(0, Tuning.of(3).logWindowBytesMax(1));
         leader.fetchesAreFast = false;
@@ -162,7 +162,7 @@ final class LivenessTest {
         return leader;
     }
 
-    /** Leads term 0 of three; node 1 has the NO-OP, node 2 has never answered. */
+    /** Returns the leader of three nodes in term 0. Node 1 has the NO-OP, and node 2 has never replied. */
     private static TestNode leaderWithOwnEntryCommitted(Tuning tuning) {
         TestNode leader = Peers.elect(TestNode.of(0, tuning), 1);
         Peers.ackLast(leader, 1);

@@ -34,7 +34,7 @@ final class LongestPromiseTest {
         assertThat(persisted()).isEqualTo(350);
     }
 
-    /** Each change is a write that answers wait for. */
+    /** Each change costs an fsync that delays replies. */
     @Test
     void aSmallReductionIsNotPersisted() {
         voter.receive(0, Peers.heartbeat(1, 400, 1));

@@ -9,8 +9,8 @@ final class LostWriteScenarioTest {
     private final Cluster cluster = new Cluster(Tuning.of(3).leaseMillis(2_000).electionMillis(400, 5_000));
 
     /**
-     * A leader that is cut off appends a write; the next leader commits another one at the same index, and the first, which has
-     * not even noticed, learns of both at once. The index is committed, the write is not.
+     * An isolated leader appends a write, and then learns that its successor has committed a different entry at that
+     * index.
      */
     @Test
     void aWriteIsUnknownIfAnotherEntryCommitsAtItsIndex() {

@@ -37,7 +37,7 @@ final class MemoryLimitsTest {
                 .isEqualTo(new MemoryUse(MIB, 5 * MIB, 2));
     }
 
-    /** It is expected back, and could never catch up with data that does not fit. */
+    /** The member is expected to return, and could never catch up with data that exceeds its memory. */
     @Test
     void aMemberThatIsDownKeepsItsLastReportedLimit() {
         TestNode leader = leaderOfMembersWith(9 * MIB, 3 * MIB, 5 * MIB);

@@ -11,8 +11,8 @@ final class OldLeaseScenarioTest {
     private static final long ELECTION_MAX_MILLIS = 700;
 
     /**
-     * The leader keeps one follower, which is killed and back at once, having forgotten its promise; then it helps to elect
-     * another leader. That one commits nothing while the first may read by its lease.
+     * The leader's only follower restarts, forgets whom it promised, and helps to elect another leader. The new leader
+     * must commit nothing during the old lease.
      */
     @Test
     void anOldLeaseIsAwaitedAfterItsOnlyVoterRestarts() {
@@ -30,9 +30,8 @@ final class OldLeaseScenarioTest {
     }
 
     /**
-     * The other way round: a promise that nobody remembers must not keep a cluster from electing. After a restart of everything
-     * a leader is there within an election timeout, and serves at once: either the longest promise has run out by then, or all
-     * voters have answered, so that no holder is left.
+     * After all nodes restart, a leader is elected within an election timeout and serves at once. Either the longest
+     * promise has expired by then, or all voters have replied, so none can hold a lease.
      */
     @Test
     void aClusterThatWasRestartedIsNotKeptWaiting() {
@@ -82,8 +81,8 @@ final class OldLeaseScenarioTest {
     }
 
     /**
-     * Between the promise and the election there is a later term that nobody won. The voter that entered it still owes its
-     * promise, to itself as candidate.
+     * A voter passes through a term without a leader, and then campaigns itself. It must still honor its earlier
+     * promise.
      */
     @Test
     void aFailedElectionDoesNotEndAPromise() {
@@ -99,7 +98,7 @@ final class OldLeaseScenarioTest {
         assertCommitsOnlyAfterLeaseOf(cluster, old, next);
     }
 
-    /** Nobody writes for ten leases; the lease is there all the time, and a lapsed one comes back as well. */
+    /** An idle leader keeps its lease for ten lease lengths, and regains it after it has expired. */
     @Test
     void anIdleLeaderIsLeasedAndBecomesLeasedAgain() {
         Cluster cluster = Cluster.of(3);
@@ -124,8 +123,8 @@ final class OldLeaseScenarioTest {
     }
 
     /**
-     * The leader dies when its log and another one's are snapshots to the last entry, and nothing else. Nothing that elections
-     * or leases need has gone with the entries.
+     * The leader dies when its log and a follower's are fully compacted. Elections and leases must work without the
+     * entries.
      */
     @Test
     void aSnapshotThatEndsTheLogStopsNeitherElectionNorLease() {

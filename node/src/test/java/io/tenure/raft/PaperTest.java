@@ -369,7 +369,7 @@ final class PaperTest {
         assertThat(node.appliedLines()).containsExactly("NO-OP 0");
     }
 
-    /** 5.5: "Raft RPCs are idempotent": a repeated or overtaken message takes nothing away. */
+    /** 5.5: "Raft RPCs are idempotent", so a duplicated or reordered message removes no entry. */
     @Test
     void messagesMayBeRepeatedAndReordered() {
         TestNode node = TestNode.of(0, Tuning.of(3));

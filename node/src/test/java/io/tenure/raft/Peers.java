@@ -33,7 +33,7 @@ final class Peers {
         return new Message.AppendEntry(term, EntryId.NONE, List.of(), 0, leaseMillis, 0, seq);
     }
 
-    /** All of it has arrived and is durable, and the promise is made. */
+    /** Returns a reply that acknowledges all entries and grants the lease. */
     static Message.AppendEntryReply ack(Message.AppendEntry append) {
         long last = append.prev().index() + append.entries().size();
         return ack(append, last, last);

@@ -10,7 +10,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** {@link LeaderReads} and {@link PendingWrites}: every ticket is answered, exactly once, on every path. */
+/** {@link LeaderReads} and {@link PendingWrites} answer every request exactly once. */
 final class PendingTest {
     private final NodeState node = new NodeState(
             Tuning.of(3).parametersOf(0),
@@ -35,7 +35,7 @@ final class PendingTest {
         assertThat(writes.size()).isEqualTo(2);
     }
 
-    /** What was appended and then lost its leader is unknown, never "not done". */
+    /** An appended write has an unknown outcome after a loss of leadership, because it may still commit. */
     @Test
     void pendingWritesAreUnknownWhenLeadershipIsLost() {
         PendingWrites writes = new PendingWrites();
@@ -80,7 +80,7 @@ final class PendingTest {
         assertThat(reads.size()).isZero();
     }
 
-    /** A named limit; what is refused as BUSY was never appended. */
+    /** A write that is refused as BUSY is never appended. */
     @Test
     void tooManyUncommittedBytesAreRefusedAsBusy() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3).uncommittedBytesMax(30)), 1);
@@ -151,8 +151,8 @@ final class PendingTest {
     }
 
     /**
-     * A cluster with crashes of the network, long leases and requests to whoever is there: nobody is answered twice, nobody is
-     * forgotten, and what was done or refused is or is not in the log.
+     * Under random partitions, every request gets exactly one response. Successful writes are in the log, and refused
+     * ones are not.
      */
     @Property(tries = 60)
     void everyTicketIsAnsweredExactlyOnce(@ForAll long seed) {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** {@link Progress}: probing, pipelining within a window, and what ends either; then the same through a leader. */
+/** Tests probing and pipelining in {@link Progress}, both directly and through a leader. */
 final class ProgressTest {
     private final Progress progress = new Progress(1, 5, 100);
 
@@ -103,9 +103,9 @@ final class ProgressTest {
         assertThat(progress.maySend()).as("they are asked for anew").isTrue();
     }
 
-    // Through a leader.
+    // The following tests use a whole leader.
 
-    /** Several AppendEntry in flight, each linked to the one before; after a reject one probes. */
+    /** Several consecutive AppendEntry messages are in flight. After a rejection, the leader probes with one. */
     @Test
     void aLeaderPipelinesOnceTheLogsMatch() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);

@@ -10,7 +10,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** {@link RaftLog} against a list of everything that it ever held. */
+/** Compares {@link RaftLog} with a plain list of all its entries. */
 final class RaftLogTest {
     private RaftLog log = new RaftLog();
     /** The whole log, evicted entries too. */
@@ -58,7 +58,7 @@ final class RaftLogTest {
         assertThat(log.entries(11, 1000, 10)).isEmpty();
     }
 
-    /** Appends, truncations and evictions in any order; everything that can be asked agrees with the model. */
+    /** After random appends, truncations and evictions, every query agrees with the model. */
     @Property(tries = 300)
     void itAgreesWithAListOfAllEntries(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One follower with a read lease, and the messages of its leader by hand. The simulator has the schedules of whole clusters. */
+/** Tests one follower with a read lease against hand-written messages. The simulator covers whole clusters. */
 final class ReadLeaseTest {
     private static final long MILLI = 1_000_000;
     private static final long TERM = 1;
@@ -193,7 +193,7 @@ final class ReadLeaseTest {
                 0, new Message.AppendEntry(TERM, holder.log().last(), List.of(entries), commitIndex, 0, 0, 1, echo)));
     }
 
-    /** The disk is done at once. */
+    /** Disk writes complete immediately. */
     private void turn(Input... inputs) {
         holder.step(now, new Input.DiskLeft(DiskRoom.PLENTY));
         List.of(inputs).forEach(input -> holder.step(now, input));

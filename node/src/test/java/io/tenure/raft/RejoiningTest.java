@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A node that has forgotten what it voted for, promised and acknowledged ({@link Rejoining}). */
+/** Tests a node that has lost its votes, promises and acknowledged entries ({@link Rejoining}). */
 final class RejoiningTest {
     private static final long LEASE_MILLIS_MAX = 2000;
     private static final EntryId LONG_LOG = new EntryId(9, 9);
@@ -15,7 +15,7 @@ final class RejoiningTest {
     /** The term in the node's pre-vote requests: one more than its term at boot. */
     private long preVoteTerm;
 
-    /** It would neither campaign nor vote, so it must not be the target of a transfer. */
+    /** A rejoining node neither campaigns nor votes, so it must not be the target of a transfer. */
     @Test
     void aRejoiningNodeReportsThatItCannotLead() {
         answerAll(3);
@@ -74,7 +74,7 @@ final class RejoiningTest {
         assertThat(node.sentTo(1, Message.AppendEntryReply.class)).anyMatch(Message.AppendEntryReply::success);
     }
 
-    /** Its sender may have voted for this node between that reply and the restart. */
+    /** The peer may have voted for this node between that reply and the restart. */
     @Test
     void aReplyToAnEarlierBootIsIgnored() {
         node.receive(0, answer(3));
@@ -175,7 +175,7 @@ final class RejoiningTest {
         assertThat(node.raft().isRejoining()).isFalse();
     }
 
-    /** An acknowledgement is of what is durable now, in a term that no forgotten vote is later than. */
+    /** Acknowledging is safe, because the entries are durable and the term is at least that of any lost vote. */
     @Test
     void aRejoiningNodeAcknowledgesEntriesAndPromisesLeases() {
         answerAll(3);
@@ -185,7 +185,7 @@ final class RejoiningTest {
         assertThat(replies.get(replies.size() - 1).matchIndex()).isEqualTo(2);
     }
 
-    /** A node loses its disk right after it has acknowledged: a leader that counts on it notices. */
+    /** The leader notices when a follower loses its disk just after an acknowledgement. */
     @Test
     void aLeaderResetsTheMatchIndexOfAFollowerThatLostEntries() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);

@@ -55,7 +55,9 @@ final class SnapshotSendingTest {
         assertThat(leader.snapshotTasks).containsExactly(new Output.SnapshotFetch(2, first.last(), 4096, 4096, 0));
     }
 
-    /** Between regions a round trip for each chunk would take hours; but heartbeats are not to wait behind all of it. */
+    /**
+     * One round trip per chunk would take hours between regions, but sending all chunks at once would delay heartbeats.
+     */
     @Test
     void aLimitedNumberOfChunksIsPipelined() {
         TestNode leader = leaderWithout(5);
@@ -75,7 +77,7 @@ final class SnapshotSendingTest {
         assertThat(sendAhead(leader, 2)).isEqualTo(3);
     }
 
-    /** Leadership came back to a node that had sent most of it: what is there already is not sent again. */
+    /** A re-elected leader does not resend the chunks that the follower already has. */
     @Test
     void aTransferResumesAtTheFollowersOffset() {
         TestNode leader = leaderWithout(5);

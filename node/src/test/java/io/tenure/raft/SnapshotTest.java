@@ -152,7 +152,7 @@ final class SnapshotTest {
         return replies.get(replies.size() - 1);
     }
 
-    /** What is found complete must still be there when it is installed, whoever leads by then. */
+    /** A complete snapshot must not be overwritten before it is installed, even by a new leader. */
     @Test
     void oneChunkIsStoredAtATime() {
         withLog(1, Lines.noOp(1));
@@ -197,7 +197,7 @@ final class SnapshotTest {
         assertThat(follower.raft().durableIndex()).isEqualTo(2);
     }
 
-    /** Entries that this log has no more are committed: an old message may speak of them. */
+    /** A delayed message may contain entries that the follower has already committed and compacted. */
     @Test
     void anAppendEntryMayOverlapCompactedEntries() {
         withLog(3, Lines.noOp(1), Lines.noOp(1), Lines.noOp(1)).compactTo(2);
@@ -225,7 +225,7 @@ final class SnapshotTest {
                         new Output.StoreChunk(chunk(LAST, 30, 20, 10)));
     }
 
-    /** It holds the whole log and could be elected, but nobody could read or be answered before the snapshot is loaded. */
+    /** The node could win an election, but could serve no client until the snapshot is loaded. */
     @Test
     void aNodeDoesNotCampaignWhileItLoadsASnapshot() {
         withLog(1, Lines.noOp(1));

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Reads at leaders that have been, or are about to be, replaced: whatever is delayed, paused or restarted, no client reads a value older
  * than one that was acknowledged before it asked. Leases are five times as long as election timeouts, so that the next leader is always
- * elected while the old one may still be leased.
+ * elected while the old one may still have a lease.
  */
 final class StaleReadScenarioTest {
     private static final long LEASE_MILLIS = 2_000;
@@ -70,8 +70,8 @@ final class StaleReadScenarioTest {
     }
 
     /**
-     * The last entry that the old leader acknowledged is the only one of which the next leader does not know that it is
-     * committed. Its key is not read there by lease before it is; every other key is.
+     * The new leader does not know that the last acknowledged write is committed. Until it does, it serves lease reads
+     * of all other keys only.
      */
     @Test
     void theLastAcknowledgedWriteIsInLimboAtTheNextLeader() {
@@ -97,8 +97,8 @@ final class StaleReadScenarioTest {
     }
 
     /**
-     * The process is stopped at any point of a read; another leader is elected and acknowledges a write; then the read goes
-     * on. It answers only if it had looked at the clock before, so that it overlaps that write.
+     * A read is paused at each of its steps while a new leader acknowledges a write. It may succeed only if it checked
+     * the clock before the pause, and so is concurrent with the write.
      */
     @Test
     void aReadIsPausedWhileAnotherLeaderWrites() {
@@ -118,8 +118,8 @@ final class StaleReadScenarioTest {
     }
 
     /**
-     * Between two steps of a read its node learns that another one leads a later term, long before the end of its lease. That
-     * term may commit at once, as its leader has proof that this one has stopped.
+     * Between two steps of a read, the node learns of a later term while its lease is still valid. The new leader may
+     * commit at once, because it knows that this node has stepped down.
      */
     @Test
     void aReadIsOvertakenByALaterTerm() {
@@ -141,8 +141,8 @@ final class StaleReadScenarioTest {
     }
 
     /**
-     * Reads wait for a round when the leadership ends; the same node leads again, uses the numbers of that round once more, and
-     * only then the answers to it arrive. They confirm nothing, neither for the old reads nor for new ones.
+     * A node is re-elected and reuses the sequence numbers of an earlier read round. Late replies to that round must
+     * confirm neither old nor new reads.
      */
     @Test
     void repliesToAnOldReadRoundConfirmNothingInALaterTerm() {
@@ -175,9 +175,8 @@ final class StaleReadScenarioTest {
     }
 
     /**
-     * The assumption, shown. A leader's clock runs at half the speed of the others', and the bound says 1 %: it reads by a lease
-     * that the others have seen run out. With a bound that covers its clock it does not; and a read that asks a majority needs no
-     * clock at all.
+     * A negative control: a leader whose clock runs at half speed, with a drift bound of 1%, serves a stale read. A
+     * sufficient bound prevents that, and quorum reads do not depend on clocks.
      */
     @Test
     void aClockOutsideItsDriftBoundCausesStaleReads() {
@@ -197,8 +196,8 @@ final class StaleReadScenarioTest {
     }
 
     /**
-     * All processes are killed and start again, and their disks know less of what is committed than was acknowledged. The
-     * next leader reads nothing before its state machine has caught up with all that.
+     * All nodes restart with an outdated commit index on disk. The next leader serves no read until it has applied all
+     * acknowledged writes.
      */
     @Test
     void aRestartedLeaderReadsOnlyWhatItHasReplayed() {
@@ -223,7 +222,7 @@ final class StaleReadScenarioTest {
         assertThat(ClientRead.at(next, "x", 4)).isEqualTo("new");
     }
 
-    /** Node 0 leads term 0, is leased, and has acknowledged a value of x, which all know to be committed. */
+    /** Node 0 leads term 0, has a lease, and has acknowledged a value of x, which all know to be committed. */
     private TestNode leaderWithValue(String value) {
         TestNode leader = cluster.elect(0);
         write(leader, value);

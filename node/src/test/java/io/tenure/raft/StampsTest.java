@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** How new a follower's data are (docs/internals/lease.md, 8.4). */
+/** Tests how a follower measures the staleness of its data (docs/internals/lease.md, 8.4). */
 class StampsTest {
     private static final long MILLI = 1_000_000;
 

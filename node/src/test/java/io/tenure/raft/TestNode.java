@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * One core with a disk and a clock that the test turns by hand. Alone it is fed messages of peers that do not exist; {@link Cluster} joins
- * several. Each input method runs a whole turn of the loop: inputs, then {@code finishTurn}, then the output is taken.
+ * One core with a disk and a clock that the test controls. A test feeds it hand-written messages, or connects several
+ * in a {@link Cluster}. Each input method runs a whole turn and collects its output.
  */
 final class TestNode {
     final int id;
@@ -28,7 +28,7 @@ final class TestNode {
     boolean fetchesAreFast = true;
 
     private HardState durableHardState = HardState.INITIAL;
-    /** What the log on disk begins after; what comes before is in a snapshot. */
+    /** The last entry that the snapshot covers. The log on disk starts after it. */
     private EntryId durableBase = EntryId.NONE;
 
     private final List<Entry> durableLog = new ArrayList<>();
@@ -63,7 +63,7 @@ final class TestNode {
         return new TestNode(id, tuning, new Draw(0), Tuning.nanos(1_000));
     }
 
-    /** Starts from what the disk holds, as if nothing else had ever been. */
+    /** Starts a new core from the state on disk. */
     void boot(long bootNanos) {
         RaftLog log = new RaftLog(durableBase);
         durableLog.forEach(log::append);
@@ -81,7 +81,7 @@ final class TestNode {
         lease = null;
     }
 
-    /** Puts a history on the disk, and starts from it. */
+    /** Writes a log to the disk, and starts from it. */
     TestNode with(HardState hardState, long commitIndex, Entry... log) {
         durableHardState = hardState;
         durableLog.clear();
@@ -91,7 +91,7 @@ final class TestNode {
         return this;
     }
 
-    /** Process death: what was not synced is lost. The commit index is known to the disk. */
+    /** Simulates a crash, which loses unsynced writes but keeps the commit index. */
     void crash() {
         durableCommit = Math.min(raft.commitIndex(), raft.durableIndex());
         writing.clear();
@@ -155,12 +155,12 @@ final class TestNode {
         now = target;
     }
 
-    /** Waits for this node's own timer, whatever it is for. */
+    /** Advances the clock to this node's next timer. */
     void wake() {
         advanceTo(Math.max(now, raft.wakeAtNanos()));
     }
 
-    /** A client's write; its ticket. */
+    /** Submits a write, and returns its ticket. */
     long propose(String key, String value) {
         turn(new Input.Propose(++ticket, Lines.set(key, value, raft.currentTerm())));
         return ticket;
@@ -171,19 +171,19 @@ final class TestNode {
         return ticket;
     }
 
-    /** A client's read that must ask a majority. */
+    /** Submits a quorum read. */
     long read() {
         turn(new Input.Read(++ticket, Entry.NO_KEY));
         return ticket;
     }
 
-    /** A client's read that found no lease. */
+    /** Submits a read that found no valid lease. */
     long read(String key) {
         turn(new Input.Read(++ticket, Lines.hash(key)));
         return ticket;
     }
 
-    /** The journal takes a write, if one waits and it is idle. */
+    /** Starts the next disk write, unless one is in progress. */
     boolean takeWrite() {
         Persist persist = writing.isEmpty() ? raft.takePersist() : null;
         if (persist != null) {
@@ -192,7 +192,7 @@ final class TestNode {
         return persist != null;
     }
 
-    /** The journal takes another write though it has not finished the one before. */
+    /** Starts another disk write while one is still in progress. */
     Persist takeAnotherWrite() {
         Persist persist = raft.takePersist();
         if (persist != null) {
@@ -214,14 +214,14 @@ final class TestNode {
         turn(new Input.Persisted(syncedSeq));
     }
 
-    /** All that waits reaches the disk. */
+    /** Completes all pending disk writes. */
     void syncAll() {
         while (isWriting() || takeWrite()) {
             sync();
         }
     }
 
-    /** The oldest write reaches the disk, but nobody learns of it. */
+    /** Completes the oldest disk write without notifying the core. */
     void syncWithoutNotice() {
         Persist persist = writing.remove();
         if (persist.install() != null) {
@@ -265,7 +265,7 @@ final class TestNode {
         return this;
     }
 
-    /** What the disk has for a fetch, at most ten entries of it. */
+    /** Reads at most ten entries from disk for a fetch. */
     Input.Fetched fetched(Output.Fetch fetch) {
         int first = (int) (fetch.firstIndex() - durableBase.index());
         List<Entry> entries = durableLog.subList(first - 1, Math.min(durableLog.size(), first + 9));
@@ -360,7 +360,7 @@ final class TestNode {
         return applied.stream().map(Lines::text).toList();
     }
 
-    /** What became of a ticket: {@code ready}, a refusal, or nothing yet. More than one answer is an error. */
+    /** Returns the outcome of a request: {@code ready}, a refusal, or nothing yet. Fails if there is more than one. */
     String outcomeOf(long asked) {
         List<String> outcomes = new ArrayList<>();
         ready.stream().filter(each -> each.ticket() == asked).forEach(each -> outcomes.add("READY"));

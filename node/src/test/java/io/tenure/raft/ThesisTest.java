@@ -151,8 +151,8 @@ final class ThesisTest {
     }
 
     /**
-     * etcd#8501: a higher term with a shorter log against a lower term with a longer log. The refusal of a pre-vote carries the
-     * voter's term, so that the two meet.
+     * etcd#8501: one node has the higher term, and another the longer log. A refused pre-vote carries the voter's term,
+     * so their terms converge.
      */
     @Test
     void aHigherTermWithAShorterLogDoesNotBlockElections() {

@@ -6,15 +6,12 @@ import io.tenure.raft.lease.Release;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Leadership on the move, and the lease that must neither outlive it nor hold it up (docs/internals/lease.md, 6). */
+/** A lease must neither outlast a leadership transfer nor delay it (docs/internals/lease.md, 6). */
 final class TransferScenarioTest {
     private static final long LEASE_MILLIS = 2_000;
     private static final long ELECTION_MIN_MILLIS = 400;
 
-    /**
-     * The successor leads and commits at once, though the old leader's lease would have lasted for long; and by the time it is asked to
-     * campaign, nobody reads at the old leader any more.
-     */
+    /** The old leader stops serving reads before it sends TimeoutNow, so the successor need not wait for the lease. */
     @Test
     void theSuccessorCommitsAtOnceAndTheOldLeaderReadsNoMore() {
         Cluster cluster = new Cluster(Tuning.of(3).leaseMillis(LEASE_MILLIS));
@@ -113,7 +110,7 @@ final class TransferScenarioTest {
         assertThat(next.eventKinds()).doesNotContain(Event.Kind.WAITING_FOR_OLD_LEASE);
     }
 
-    /** Proof of stop: once the old leader is back and answers in the new term, nobody waits for its lease. */
+    /** A reply in the new term proves that the old leader has stepped down, which ends the wait for its lease. */
     @Test
     void anOldLeaderThatAnswersInTheNewTermIsWaitedForNoLonger() {
         Cluster cluster = new Cluster(Tuning.of(3).leaseMillis(LEASE_MILLIS));

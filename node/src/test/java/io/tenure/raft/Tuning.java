@@ -13,7 +13,7 @@ final class Tuning {
     long electionMaxMillis = 700;
     long heartbeatMillis = 50;
     long leaseMillis = 350;
-    /** Perfect clocks, unless a test is about others: then times are what they say. */
+    /** Clocks have no drift by default, so that tests can assert exact durations. */
     double drift;
 
     boolean strict;

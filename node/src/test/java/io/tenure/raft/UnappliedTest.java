@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
-/** A node whose applier stalls, as while a snapshot is loaded, is not sent all that comes meanwhile. */
+/** A node whose applier stalls, for example while it loads a snapshot, limits how many entries it is sent. */
 final class UnappliedTest {
     private static final int INFLIGHT_BYTES_MAX = 200;
 
@@ -13,7 +13,7 @@ final class UnappliedTest {
     private final Entry entry = Lines.set("a", "1", 0);
     private long received;
 
-    /** Another entry, which the leader calls committed; what is acknowledged then. */
+    /** Delivers another committed entry, and returns the index that the follower acknowledges. */
     private long receive() {
         EntryId prev = received == 0 ? EntryId.NONE : new EntryId(received, 0);
         received++;

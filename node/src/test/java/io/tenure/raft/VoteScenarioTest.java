@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Votes and processes that end between any two of their steps: nobody ever votes twice in a term. */
+/** No node votes twice in a term, wherever it crashes. */
 final class VoteScenarioTest {
     private final Cluster cluster = Cluster.of(3);
 
     /**
-     * A voter loses power after it was asked for its vote and before its disk has it, and another one after that. A second candidate of the
-     * same term gets the vote of the first one, which never sent its vote, and not that of the other. Term and vote are one write: no crash
-     * leaves the one without the other.
+     * One voter loses power before its vote is durable, and another afterwards. Only the first, which never sent its
+     * vote, may vote for a second candidate. Term and vote are persisted atomically.
      */
     @Test
     void aVoterLosesPowerBeforeAndAfterItsVoteIsDurable() {
@@ -41,8 +40,8 @@ final class VoteScenarioTest {
     }
 
     /**
-     * A candidate has asked for votes when it crashes. Back again, another candidate of the same term asks it; its vote is its
-     * own, so it refuses, and the term keeps the one leader that the others have made.
+     * A candidate crashes after requesting votes. After its restart, it refuses another candidate of that term, because
+     * it has voted for itself.
      */
     @Test
     void aCandidateThatCrashedRemembersItsVoteForItself() {

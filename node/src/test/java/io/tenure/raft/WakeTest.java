@@ -205,7 +205,7 @@ final class WakeTest {
         }
     }
 
-    /** With nothing to do there are heartbeats and their answers, and the leader's disk checks. */
+    /** An idle cluster wakes only for heartbeats, their replies and the leader's disk checks. */
     private static void assertIdle(World world) {
         world.messages = 0;
         world.writes = 0;

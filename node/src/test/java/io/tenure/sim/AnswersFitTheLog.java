@@ -26,9 +26,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * What a client is told of a transaction, or a read of many keys, is what the {@link KeyModel} says at one place of the committed log: not
- * before anything that anybody was told when it was asked, and at its own line if it has changed something. What was told to have changed nothing
- * never does.
+ * The response to a transaction or a multi-key read matches the {@link KeyModel} at one index of the committed log.
+ * That index is at least the floor at the time of the request, and is the request's own entry if it changed a key. A
+ * request that was reported as having no effect never takes effect later.
  */
 final class AnswersFitTheLog extends Invariant {
     private final Committed committed;
@@ -43,12 +43,12 @@ final class AnswersFitTheLog extends Invariant {
         this.model = committed.model();
     }
 
-    /** What is asked from now on must reflect the log up to here. */
+    /** Returns the lowest log index that a request sent from now on may observe. */
     long floor() {
         return floor;
     }
 
-    /** Transactions that were answered. */
+    /** Returns how many responses to transactions were checked. */
     int judged() {
         return judged;
     }
@@ -83,8 +83,8 @@ final class AnswersFitTheLog extends Invariant {
     }
 
     /**
-     * The answer to a resend does not tell the time. Then any will do by which a deadline that it asks for is one that the log has at
-     * {@code afterIndex}, or that it compares with.
+     * Evaluates a transaction on the model. The response to a retry has no cluster time, so this tries each time that
+     * would explain the expiry times at {@code afterIndex} or in the conditions.
      */
     private KeyModel.Played play(
             TransactionRequest request, long index, long afterIndex, long revision, TransactionReply told) {
@@ -125,7 +125,7 @@ final class AnswersFitTheLog extends Invariant {
         return times;
     }
 
-    /** Those around which a condition on the rest of a key's life begins or ceases to hold. */
+    /** Adds the cluster times around which a condition on a key's remaining TTL changes its result. */
     private void addTurningTimes(KeyCondition condition, long index, long laterMax, List<Long> times) {
         if (condition.hasExpiresWithinMillis() || condition.hasOutlastsMillis()) {
             long turning = model.at(condition.getKey(), index).getDeadlineMillis()
@@ -135,7 +135,7 @@ final class AnswersFitTheLog extends Invariant {
         }
     }
 
-    /** A page is the state at the very index that it tells. */
+    /** Checks that a page of a scan equals the state at the index that the response names. */
     void onScanned(ScanRequest request, long askedFloor, long index, ScanReply told) {
         boolean mayTrail = (mayTrail(askedFloor) || committed.hasHadPrefixes())
                 && request.getMode() != ReadMode.QUORUM
@@ -156,7 +156,10 @@ final class AnswersFitTheLog extends Invariant {
         require(expected.build().equals(told), "{} at {} was told {}, not {}", request, index, told, expected);
     }
 
-    /** A write is done at {@code index}, and should have left that. */
+    /**
+     * Checks that the entry at {@code index} belongs to this write alone, and has produced the versions in
+     * {@code after}.
+     */
     void onWritten(long askedFloor, long index, Map<ByteString, KeyVersion> after) {
         require(index > askedFloor && claimed.add(index), "entry {} is another write's", index);
         after.forEach((key, expected) -> require(
@@ -191,7 +194,9 @@ final class AnswersFitTheLog extends Invariant {
         return askedFloor <= committed.highestOffer();
     }
 
-    /** The earliest place that explains an answer binds later ones least. */
+    /**
+     * Raises the floor to the earliest index that explains a response, because that constrains later responses least.
+     */
     private void explain(long from, long index, LongPredicate fitsAt, Supplier<String> what) {
         long to = mayTrail(from) ? Math.max(from, index) : index;
         long at = from;

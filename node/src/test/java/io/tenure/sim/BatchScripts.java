@@ -1,6 +1,6 @@
 package io.tenure.sim;
 
-/** Schedules about writes that share a frame; played by {@link Script}. */
+/** Scripts about writes that share a frame. */
 final class BatchScripts {
     private BatchScripts() {}
 

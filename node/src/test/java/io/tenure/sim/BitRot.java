@@ -8,9 +8,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Turns a bit in a file of a node, or loses a sector. A bit turns in what is known there to have been forced, since above that
- * nobody can tell rot from the torn end of a write; nor is a sector of the text lost above that, as the node would have forgotten
- * what it acknowledged ({@link Forgetting} does so).
+ * Corrupts a node's files by flipping a bit or making a sector unreadable. Only data that the node has recorded as
+ * synced is chosen. Corruption beyond that looks like a torn write and loses acknowledged entries, which
+ * {@link Forgetting} covers.
  */
 final class BitRot {
     private static final Pattern COMMITTED = Pattern.compile("(?m)^committed (\\d+)$");
@@ -20,7 +20,7 @@ final class BitRot {
     private static final String TEXT = "logs.txt";
     private static final String INDEX = "logs.idx";
 
-    /** So many times rot is a bit, and once a sector. */
+    /** One in this many corruptions destroys a whole sector. The others flip a bit. */
     private static final int SECTORS_ONE_IN = 4;
 
     private record Place(String file, int bytes) {}
@@ -33,7 +33,7 @@ final class BitRot {
         this.random = random;
     }
 
-    /** What has turned: the file up to there, as it is since. */
+    /** One injected corruption, with the file's content up to and including the corrupt bytes. */
     static final class Turned {
         private final String file;
         private final byte[] upTo;
@@ -56,9 +56,9 @@ final class BitRot {
     }
 
     /**
-     * Turns one, or loses a sector; null if there is nothing that could rot.
+     * Flips a bit or destroys a sector. Returns null if no file is suitable.
      *
-     * @param isDown whether the node's next start will read everything; its scrub looks no further than to what is known
+     * @param isDown whether the node is stopped; a restart reads more of the files than a scrub does
      */
     Turned turn(boolean isDown) {
         boolean isSector = random.nextInt(SECTORS_ONE_IN) == 0;
@@ -72,7 +72,8 @@ final class BitRot {
         Place place = places.get(random.nextInt(places.size()));
         int at = random.nextInt(place.bytes);
         int sector = at / SimInode.SECTOR_BYTES;
-        // Who runs goes on in the last sector of either file. A disk would have to read it first, or write it whole.
+        // A running node still appends to the last sector of both files, which a real disk would have to read or
+        // rewrite first.
         boolean goesOn = place.file.equals(TEXT) || (place.file.equals(INDEX) && !isDown);
         boolean isShared = goesOn && (sector + 1) * SimInode.SECTOR_BYTES > place.bytes;
         if (isSector && !isShared) {
@@ -90,11 +91,12 @@ final class BitRot {
         return new Turned(file, Arrays.copyOf(bytes, end), "sector " + sector);
     }
 
-    /** Whether the platter still has that, under whatever name. */
+    /** Returns whether the corrupt bytes are still on disk, even in a renamed file. */
     boolean isThere(Turned turned) {
         String kind = turned.file.substring(turned.file.length() - 3);
         for (String name : node.disk.durableNames(node.folder)) {
-            // A log may have been rolled; other files may begin as the rotten one does by chance.
+            // A log segment may have been rolled. Other files are skipped, because they could start with the same bytes
+            // by chance.
             boolean mayBeIt = name.equals(turned.file)
                     || (name.startsWith("logs") && turned.file.startsWith("logs") && name.endsWith(kind));
             byte[] bytes = mayBeIt ? bytes(name) : new byte[0];
@@ -107,7 +109,7 @@ final class BitRot {
         return false;
     }
 
-    /** Turns one in each copy of the metadata. */
+    /** Flips a bit in each copy of the metadata. */
     void turnBitsOfMetadata() {
         for (String name : METADATA) {
             node.disk.inode(node.folder + '/' + name).turnBit(random.nextInt(bytes(name).length), random.nextInt(8));
@@ -122,7 +124,7 @@ final class BitRot {
         }
     }
 
-    /** Cuts the log short, below what is known there to have been forced; false if nothing is. */
+    /** Truncates the log within the part that the node has recorded as synced. Returns false if that part is empty. */
     boolean cutEndOfLog() {
         List<Place> places = new ArrayList<>();
         addCurrent(places, node.logStart()[0]);
@@ -154,7 +156,7 @@ final class BitRot {
         return places;
     }
 
-    /** Of the current pair, what the noted commit length covers. */
+    /** Adds the part of the current log segment that the persisted commit index covers. */
     private void addCurrent(List<Place> places, long start) {
         long before = start;
         for (String name : node.disk.durableNames(node.folder)) {

@@ -3,9 +3,8 @@ package io.tenure.sim;
 import java.util.random.RandomGenerator;
 
 /**
- * Has large frames vanish on some ways, for long, while small ones pass: as behind a queue that is full, or where a path takes
- * smaller packets than its ends believe. Heartbeats arrive then, and entries do not. One way at a time, all that lead to or from a
- * node, or those of the leader.
+ * Drops large frames on some links of one node, usually the leader, as a full queue or a wrong MTU would. Heartbeats
+ * still arrive, but entries do not.
  */
 final class Chokes {
     private static final long MILLI = 1_000_000;
@@ -27,7 +26,7 @@ final class Chokes {
         }
     }
 
-    /** Nothing new from now on. */
+    /** Starts no further faults. */
     void end() {
         ended = true;
     }
@@ -46,7 +45,7 @@ final class Chokes {
         int node = leader >= 0 && random.nextInt(3) > 0 ? leader : world.anyInService(random);
         boolean out = random.nextInt(4) > 0;
         boolean all = random.nextBoolean();
-        // A heartbeat has some 50 bytes; an entry more has as many again.
+        // A heartbeat has about 50 bytes, and each entry adds about 50 more.
         int bytesMax = 60 + random.nextInt(random.nextBoolean() ? 60 : 1000);
         long nanos = MILLI * scenario.electionMillisMax * (1 + random.nextInt(10));
         world.story()

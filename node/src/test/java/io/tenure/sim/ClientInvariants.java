@@ -7,14 +7,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What clients may rely on. */
+/** The guarantees that clients rely on. */
 final class ClientInvariants {
     private ClientInvariants() {}
 
     /**
-     * A read sees at least the newest version of the key that was acknowledged to, or read by, anybody before it was
-     * asked. The version of a key is the log index of the write that made it. The full check of the history comes at the
-     * end; this one tells at once.
+     * A read returns at least the newest version that any client had written or read before the read began. A version
+     * is the log index of a write. This check fails at once, whereas the linearizability check runs only at the end.
      */
     static final class ReadsAreFresh extends Invariant {
         private final Timeline timeline;
@@ -27,12 +26,12 @@ final class ClientInvariants {
             this.committed = committed;
         }
 
-        /** The version that a read which is asked now must see at least. */
+        /** Returns the oldest version that a read which starts now may return. */
         long floor(String key) {
             return floors.getOrDefault(key, 0L);
         }
 
-        /** A write was acknowledged; its version. */
+        /** Checks an acknowledged write, and returns its version. */
         long acknowledged(String key, String value, long index) {
             long version = committed.indexOfValue(value);
             require(version > 0, "the write of {} to {} was acknowledged, and no node has it committed", value, key);
@@ -46,14 +45,14 @@ final class ClientInvariants {
             return version;
         }
 
-        /** What a read that was asked at {@code time} had to see at least. */
+        /** Returns the oldest version that a read which started at {@code time} may return. */
         long floorAt(String key, long time) {
             Map.Entry<Long, Long> last =
                     floorsSince.getOrDefault(key, new TreeMap<>()).floorEntry(time);
             return last == null ? 0 : last.getValue();
         }
 
-        /** Somebody has seen this version: from now on nobody may see less who asks for the newest. */
+        /** Records that a client has seen this version, so later linearizable reads must not return an older one. */
         private void raise(String key, long version) {
             if (version > floor(key)) {
                 floors.put(key, version);
@@ -61,7 +60,7 @@ final class ClientInvariants {
             }
         }
 
-        /** The version of a key that was read; nobody reads what is not committed. */
+        /** Returns the version of a value that was read, and checks that it is committed. */
         long versionRead(String key, String value, int node) {
             long version = value == null ? 0 : committed.indexOfValue(value);
             require(
@@ -73,7 +72,7 @@ final class ClientInvariants {
             return version;
         }
 
-        /** A read that need not be fresh was answered. */
+        /** Records the result of a read that is allowed to be stale. */
         void seen(String key, long version) {
             raise(key, version);
         }
@@ -94,20 +93,20 @@ final class ClientInvariants {
     }
 
     /**
-     * A bounded read is told an age that is no larger than it asked for, and has everything that anybody was told so long before it was
-     * asked.
+     * A bounded-staleness read reports an age within the requested bound, and reflects everything that any client had
+     * seen that long before the read began.
      */
     static final class AgeIsTrue extends Invariant {
         private final ReadsAreFresh reads;
         private final boolean clocksKeepBound;
 
-        /** Without {@code clocksKeepBound}, ages are looked at, and not believed. */
+        /** If {@code clocksKeepBound} is false, the reported age is compared only with the requested bound. */
         AgeIsTrue(ReadsAreFresh reads, boolean clocksKeepBound) {
             this.reads = reads;
             this.clocksKeepBound = clocksKeepBound;
         }
 
-        /** A read that was asked at {@code invoke} found that version. */
+        /** Checks a read that started at time {@code invoke} and returned {@code version}. */
         void answered(String key, long version, long invoke, long ageMillis, long ageMillisMax, int node) {
             require(
                     ageMillis >= 0 && ageMillis <= ageMillisMax,
@@ -129,7 +128,7 @@ final class ClientInvariants {
 
     /** A session reads its own writes, and never an older version than before, whichever node answers and whoever leads. */
     static final class SessionsGoForward extends Invariant {
-        /** A read found that version, and the client had seen {@code floor} when it asked. */
+        /** Checks a read that returned {@code version} to a client that had already seen version {@code floor}. */
         void answered(int client, String key, long version, long floor, int node) {
             require(
                     version >= floor,
@@ -142,7 +141,7 @@ final class ClientInvariants {
         }
     }
 
-    /** What a client is told is visible to every reader of that node by then. */
+    /** A node acknowledges a write only after it has applied the write. */
     static final class VisibleBeforeAnswer extends Invariant {
         /** A node acknowledges a write, which is its entry {@code index}. */
         void onWritten(SimNode node, long index) {
@@ -151,9 +150,9 @@ final class ClientInvariants {
         }
     }
 
-    /** Readers see a lease end before anything that may depend on its end leaves the core. */
+    /** A node withdraws its lease from readers before the core emits anything that depends on the end of that lease. */
     static final class LeasePublishedFirst extends Invariant {
-        /** Something leaves the raft agent of a node now: a message, or work for the stage of this name. */
+        /** Called when the Raft agent emits a message, or work for the stage that {@code what} names. */
         void onOutput(SimNode node, Object what) {
             Lease published = node.lease.get();
             if (published == null) {

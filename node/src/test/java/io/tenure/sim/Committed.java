@@ -9,9 +9,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** All entries that any node has ever called committed, and what they wrote. */
+/** All entries that any node has ever committed, and the values that they wrote. */
 final class Committed {
-    /** @param inTerm term of the node that first called it committed */
+    /** A committed entry. {@code inTerm} is the current term of the node that committed it first. */
     record Item(long term, long inTerm, Entry entry) {}
 
     private final List<Item> items = new ArrayList<>();
@@ -45,14 +45,14 @@ final class Committed {
         return items.get((int) index - 1);
     }
 
-    /** Whether this log has another entry there than the committed one. */
+    /** Returns whether the log's entry at {@code index} differs from the committed entry. */
     boolean contradicts(LogMirror log, long index) {
         return index <= log.lastIndex()
                 && index <= lastIndex()
                 && log.term(index) != get(index).term();
     }
 
-    /** Index of the entry that wrote this value, the values of a run being unique; 0 if none did. */
+    /** Returns the index of the entry that wrote this value, or 0. Values are unique within a run. */
     long indexOfValue(String value) {
         return indexByValue.getOrDefault(value, 0L);
     }

@@ -2,7 +2,7 @@ package io.tenure.sim;
 
 import io.tenure.protocol.proto.ReadMode;
 
-/** Schedules about provisional responses; played by {@link Script}. Node 0 leads, and the writing client is on the machine of node 1. */
+/** Scripts about provisional responses. Node 0 leads, and the writing client is on the machine of node 1. */
 final class ConfirmationScripts {
     private static final long MILLI = 1_000_000;
 

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
-/** Schedules with old copies and clones of data directories, played by {@link Script}. */
+/** Scripts with old copies and clones of data directories. */
 final class CopyScripts {
     private static final long MILLI = 1_000_000;
 

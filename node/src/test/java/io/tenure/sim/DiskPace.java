@@ -3,8 +3,8 @@ package io.tenure.sim;
 import java.util.random.RandomGenerator;
 
 /**
- * How long the operations of a disk take. One operation at a time: the next begins when the last is done. A force takes
- * a time around the median, now and then much longer; a stalled disk does nothing until the stall is over.
+ * Models the latency of a disk that runs one operation at a time. An fsync usually takes about the median time, and
+ * occasionally much longer. A stalled disk does nothing until the stall ends.
  */
 final class DiskPace {
     private static final long OPERATION_NANOS = 5_000;
@@ -18,19 +18,19 @@ final class DiskPace {
     private double slowdown = 1;
     private double forceSlowdown = 1;
 
-    /** @param slowForceShare share of forces that take ten to a hundred times the median */
+    /** {@code slowSyncShare} is the fraction of fsyncs that take 10 to 100 times the median. */
     DiskPace(RandomGenerator random, long forceNanosMedian, double slowForceShare) {
         this.random = random;
         this.forceNanosMedian = forceNanosMedian;
         this.slowForceShare = slowForceShare;
     }
 
-    /** What a force takes at most that is not slow. */
+    /** Returns the longest time that an ordinary fsync takes. */
     static long forceNanosMax(long forceNanosMedian) {
         return 3 * forceNanosMedian / 2;
     }
 
-    /** Nothing that begins before {@code time} is done before it. */
+    /** Lets no new operation complete before {@code time}. */
     void stallUntil(long time) {
         stalledUntil = Math.max(stalledUntil, time);
     }
@@ -45,7 +45,7 @@ final class DiskPace {
         forceSlowdown = factor;
     }
 
-    /** Is as fast as can be from now on, and not stalled after {@code now}. */
+    /** Ends all slowdowns and stalls. */
     void recover(long now) {
         slowdown = 1;
         forceSlowdown = 1;
@@ -53,12 +53,12 @@ final class DiskPace {
         stalledUntil = Math.min(stalledUntil, now);
     }
 
-    /** When an operation on so many bytes is done that begins at {@code begin}. */
+    /** Returns the completion time of an operation that starts at {@code begin}. */
     long endOfOperation(long begin, long bytes) {
         return end(begin, OPERATION_NANOS + bytes * NANOS_PER_BYTE);
     }
 
-    /** When a force is done that begins at {@code begin}. */
+    /** Returns the completion time of an fsync that starts at {@code begin}. */
     long endOfForce(long begin) {
         double nanos = forceSlowdown * forceNanosMedian * (0.5 + random.nextDouble());
         if (random.nextDouble() < slowForceShare) {

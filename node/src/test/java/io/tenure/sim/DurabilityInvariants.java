@@ -12,13 +12,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What must be on the platter before anything that depends on it leaves. */
+/** State must be on disk before a node sends anything that depends on it. */
 final class DurabilityInvariants {
     private DurabilityInvariants() {}
 
     /**
-     * No term is spoken of and no vote is given before both are durable; one vote a term, over crashes too. A vote that a node
-     * gave to itself alone, and then forgot, is none any more: the life that stood is over.
+     * A node persists a term or vote before it sends it, and votes once per term, even across crashes. The exception is
+     * a candidate that got only its own vote and then lost its state, because that campaign cannot succeed.
      */
     static final class VoteIsDurable extends Invariant {
         private record Ballot(int voter, long term) {}
@@ -26,7 +26,7 @@ final class DurabilityInvariants {
         private final DurableState durable;
         private final Map<Ballot, Integer> votes = new HashMap<>();
         private final Set<Integer> forgetful = new HashSet<>();
-        /** Given to oneself by a node that does not know it any more. */
+        /** Votes that candidates gave themselves and then lost with their state. */
         private final Set<Ballot> forgotten = new HashSet<>();
 
         VoteIsDurable(DurableState durable) {
@@ -93,12 +93,14 @@ final class DurabilityInvariants {
         }
     }
 
-    /** What is left of any promise is no longer than what a restart would assume. */
+    /**
+     * No outstanding lease promise is longer than the persisted length, which the node would assume after a restart.
+     */
     static final class PromiseIsRemembered extends Invariant {
         private static final double NANOS_PER_MILLI = 1e6;
 
         private final Timeline timeline;
-        /** What each node noted last in this life, in milliseconds. */
+        /** The promise length that each node has most recently recorded, in milliseconds. */
         private final long[] noted;
 
         private final DurableState durable;
@@ -149,7 +151,7 @@ final class DurabilityInvariants {
         }
     }
 
-    /** What any node calls committed is on the platters of a majority, whether their processes run or not. */
+    /** Every committed entry is on the disks of a majority, whether their processes are running or not. */
     static final class CommittedIsDurable extends Invariant {
         private final List<SimNode> nodes;
         private final StoredIsDurable stored;
@@ -186,9 +188,7 @@ final class DurabilityInvariants {
         }
     }
 
-    /**
-     * What a node counts as stored, for itself or in an acknowledgement, is on its platter, and there again after a crash.
-     */
+    /** An entry that a node acknowledges or counts as synced is on its disk, and survives a crash. */
     static final class StoredIsDurable extends Invariant {
         private final long[] stored;
         private final long[] verified;
@@ -209,11 +209,10 @@ final class DurabilityInvariants {
         void onStart(SimNode node) {
             rolledBytes.remove(node.id);
             changed.get(node.id).clear();
-            // What the recovered log lacks or has otherwise shows as a change below what was stored.
+            // Recovery has lost or changed acknowledged entries if this index is below the stored index.
             long kept = node.recoveredSame;
             if (node.raft.log().base().index() > kept || node.wasCut) {
-                // A leader's snapshot, or a peer's entries, which are committed, have taken the place of what
-                // contradicted them.
+                // A snapshot or a repair has replaced entries that conflicted with committed ones.
                 stored[node.id] = Math.min(stored[node.id], kept);
             }
             require(
@@ -246,8 +245,8 @@ final class DurabilityInvariants {
         @Override
         void onSend(SimNode from, int to, Message message) {
             if (message instanceof Message.AppendEntryReply reply && reply.success()) {
-                // One of an earlier term waited for the term to be durable, while what it speaks of was replaced
-                // perhaps.
+                // A reply from an earlier term may have waited for an fsync while the entries that it acknowledges were
+                // replaced.
                 long known = from.log.lastIndex();
                 for (long replaced :
                         changed.get(from.id).tailMap(reply.term(), false).values()) {
@@ -257,7 +256,7 @@ final class DurabilityInvariants {
             }
         }
 
-        /** The node's folder is lost: from now on it is another one. Up to where its log was stored. */
+        /** Resets a node that has lost its data directory. Returns the last index that it had stored. */
         long forget(SimNode node) {
             long had = stored[node.id];
             stored[node.id] = 0;
@@ -266,7 +265,7 @@ final class DurabilityInvariants {
             return had;
         }
 
-        /** A bit is about to turn on the node's disk: what is on it now has been stored. */
+        /** Records what is on the node's disk before a fault corrupts it. */
         void beforeRot(SimNode node) {
             isStored(node, node.log.lastIndex());
         }
@@ -281,7 +280,7 @@ final class DurabilityInvariants {
             stored[node.id] = Math.max(stored[node.id], index);
         }
 
-        /** Whether the node's log up to there, as its core has or had it, is on its platter. */
+        /** Returns whether the node's in-memory log is on its disk up to {@code index}. */
         boolean isStored(SimNode node, long index) {
             while (verified[node.id] < index && isOnPlatter(node, verified[node.id] + 1)) {
                 verified[node.id]++;
@@ -295,7 +294,7 @@ final class DurabilityInvariants {
             if (entry == null || begin < 0 || isDurable(node, index, begin, entry)) {
                 return true;
             }
-            // The text may have been rolled meanwhile; then the current file begins later.
+            // The segment may have been rolled since the last check, which moves the start of the current file.
             rolledBytes.put(node.id, node.bytesBeforeCurrent());
             return isDurable(node, index, begin, entry);
         }
@@ -307,7 +306,7 @@ final class DurabilityInvariants {
                 long firstIndex = node.firstIndexOfRolled(index);
                 long fileBegin = firstIndex == 0 ? -1 : node.log.begin(firstIndex);
                 if (fileBegin < 0) {
-                    // Compacted.
+                    // The entry has been compacted.
                     return true;
                 }
                 file = "logs-" + firstIndex + ".txt";

@@ -4,8 +4,8 @@ import io.tenure.raft.HardState;
 import java.util.Arrays;
 
 /**
- * Term, vote and longest promise as the platters of the nodes hold them. Looks only when what it saw last is not enough: terms
- * grow, and the vote of a term doesn't change; the longest promise may have become shorter if the node says so.
+ * Reads each node's term, vote and longest promise from its disk. A cached value is used if it already satisfies the
+ * caller, since terms only grow and votes do not change. The promise length is read again if the node has lowered it.
  */
 final class DurableState {
     private final HardState[] seen;
@@ -30,7 +30,7 @@ final class DurableState {
         return known >= millis && node.raft.leasePromisedMillisMax() >= known ? seen[node.id] : look(node);
     }
 
-    /** The node's folder is another one now. */
+    /** Clears the cache after the node's data directory was replaced. */
     void forget(SimNode node) {
         seen[node.id] = HardState.INITIAL;
     }

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A schedule for each rule of early commit (docs/internals/early-commit.md), played by {@link Script}. Node 0 leads first, and node 1 is
+ * A script for each rule of early commit (docs/internals/early-commit.md). Node 0 leads first, and node 1 is
  * the follower that commits early.
  */
 final class EarlyCommitScripts {
@@ -293,7 +293,7 @@ final class EarlyCommitScripts {
         index = cluster.node(0).log.lastIndex() + 1;
     }
 
-    /** Has node 1 commit a write that the leader does not know to be committed, and that the starved nodes lack. */
+    /** Makes node 1 commit a write that the leader does not know to be committed, and that the starved nodes lack. */
     private void commitEarly(Integer... starved) {
         starve(starved);
         loseAcknowledgements();

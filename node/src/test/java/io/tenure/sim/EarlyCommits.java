@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
  */
 final class EarlyCommits {
     /**
-     * What came of early commit.
+     * Counts of early commits.
      *
      * @param entries the entries that a follower committed before any other node
      */
@@ -32,7 +32,7 @@ final class EarlyCommits {
     private final World world;
     private final RandomGenerator random;
 
-    /** The share of a leader's batches for which it is asked. */
+    /** The fraction of a leader's batches for which an offer is requested. */
     private final double share;
 
     private final long[] lastIndexByNode;

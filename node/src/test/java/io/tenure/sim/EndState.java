@@ -8,16 +8,16 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Once writes have stopped and nothing is broken, everybody serves, nothing is under way any more, and all logs are equal, on
- * the platters, byte for byte; as far back as each of them still reaches.
+ * Checks that the cluster recovers after the faults end: every member serves, no request is pending, and the logs on
+ * disk are identical wherever they have not been compacted.
  */
 final class EndState {
     private static final long MILLI = 1_000_000;
-    /** In fair weather. */
+    /** The longest round trip on a healthy network. */
     private static final long ROUND_TRIP_MILLIS = 1;
-    /** A connection hangs for 3.1 s at most; then come the pauses between two attempts to connect, and before one that was told so. */
+    /** A connection hangs for at most 3.1 s. The client then backs off before it reconnects and before it retries. */
     private static final long CLIENT_PAUSE_MILLIS_MAX = 3100 + 1250;
-    /** Of a snapshot, without values. */
+    /** The largest size of a snapshot, not counting values. */
     private static final long STATE_BYTES_MAX = 16 << 10;
 
     private final World world;
@@ -34,10 +34,10 @@ final class EndState {
     }
 
     /**
-     * Sees a leader that can serve, and then a client that is told of a write, each in its time after the last fault.
+     * Waits for a leader that can serve and then for an acknowledged write, each within its time limit.
      *
-     * @param isWritten whether a client was told
-     * @return how long it took until there was the leader
+     * @param isWritten whether a write has been acknowledged
+     * @return how long it took to get the leader
      */
     long awaitProgress(BooleanSupplier isWritten) {
         long healed = world.timeline().now();
@@ -49,7 +49,7 @@ final class EndState {
                             + " ms after all faults were over");
         }
         long ledNanos = world.timeline().now() - healed;
-        // Two attempts, or until a connection that hung breaks and is made anew.
+        // Allow for two attempts, or for a hung connection to time out and be reopened.
         long clientNanos = Math.max(2 * world.scenario().attemptNanos, MILLI * CLIENT_PAUSE_MILLIS_MAX);
         if (!world.runUntil(isWritten, leaderNanos + clientNanos - ledNanos)) {
             throw new Violation(
@@ -73,14 +73,14 @@ final class EndState {
     }
 
     /**
-     * By the slowest clock. A round trip is one with the writes that its answer waits for, of three forces at most. A node that repairs
-     * itself or rejoins meanwhile leaves too few to go on until that is over.
+     * Returns the time limit for getting a leader, allowing for the slowest clock and three fsyncs per round trip. The
+     * limit is longer during a repair or rejoin, when there may be no majority.
      */
     private long leaderNanosMax() {
         Scenario scenario = world.scenario();
         long electionNanos = MILLI * electionMillisMax();
         long leaseNanos = MILLI * leaseMillisMax();
-        // Of one or two members a single one that still stands still is too many.
+        // With one or two voters, a single stalled node blocks progress.
         if (!isWhole() || world.witness().committed().roster().votersMin() < 3) {
             return 4 * electionNanos + 2 * leaseNanos + 2000 * MILLI;
         }
@@ -88,7 +88,9 @@ final class EndState {
         return (long) ((2 * electionNanos + leaseNanos) / (1 - scenario.clockDriftReal)) + 6 * roundTripNanos;
     }
 
-    /** With adaptive timing, more than it is now: it may grow for as long as answers are late that were asked for before. */
+    /**
+     * Returns the longest election timeout. An adaptive timeout is doubled, because late replies may still raise it.
+     */
     private long electionMillisMax() {
         long max = world.scenario().electionMillisMax;
         for (SimNode node : members()) {
@@ -116,7 +118,7 @@ final class EndState {
         return whole;
     }
 
-    /** Lets time pass until it holds, which must not take longer than it may. */
+    /** Runs until the cluster has fully recovered, and fails if that takes too long. */
     void await() {
         long allowed = Math.max(SimClient.IDLE_NANOS_MAX, recoveryNanosMax());
         if (!world.runUntil(() -> left() == null, allowed)) {
@@ -132,10 +134,10 @@ final class EndState {
     }
 
     /**
-     * How long it takes at most, one thing after the other. Rot is found in two passes, of less than a second each, as logs here
-     * stay below a MiB. A repair waits a second for room, and may ask 25 rounds before it takes a snapshot, which a newer one may
-     * interrupt once. Who rejoins waits for the longest lease from its start, and like others for a leader: for its own pause, for
-     * an old lease, and for a second election if the first splits the votes.
+     * Returns the sum of the worst cases of all recovery steps. A scrub finds corruption within two passes of under a
+     * second each. A repair may wait a second for disk space, try 25 rounds, and then fetch a snapshot twice. A
+     * rejoining node waits for the longest lease. An election may need to wait for an old lease, and to be repeated
+     * after a split vote.
      */
     private long recoveryNanosMax() {
         Scenario scenario = world.scenario();
@@ -148,7 +150,7 @@ final class EndState {
         return MILLI * (2 * scrubMillis + repairMillis + (long) (2 * snapshotMillis) + 2 * leaderMillis);
     }
 
-    /** What is not over, in words; null if all is. */
+    /** Describes what is still unfinished, or returns null if nothing is. */
     private String left() {
         for (SimClient client : world.clients()) {
             if (!client.isIdle()) {

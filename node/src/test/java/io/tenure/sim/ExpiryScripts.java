@@ -10,7 +10,7 @@ import io.tenure.storage.format.TimeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Schedules in which cluster time could be lost, or be ahead; played by {@link Script}. */
+/** Scripts in which cluster time, the clock for key expiry, could fall behind or run ahead. */
 final class ExpiryScripts {
     private static final long MILLI = 1_000_000;
     private static final long FOR_EVER = 1_000_000 * MILLI;
@@ -18,7 +18,7 @@ final class ExpiryScripts {
 
     private ExpiryScripts() {}
 
-    /** Ten changes of leader and a loss of power everywhere do not begin a time to live anew. */
+    /** Ten leader changes and a power failure of all nodes do not restart a TTL. */
     static void restlessCluster(World world) {
         begin(world, 6000);
         world.filter((from, to, message) -> true);
@@ -32,7 +32,7 @@ final class ExpiryScripts {
         expectGone(world, 0, 3200);
     }
 
-    /** Node 2 is away while nothing is written, and is elected with the time of long ago. */
+    /** Node 2 is down while the cluster is idle, and is then elected with an outdated cluster time. */
     static void leaderThatWasAway(World world) {
         begin(world, 4000);
         world.crash(2, false, FOR_EVER);
@@ -43,7 +43,10 @@ final class ExpiryScripts {
         expectGone(world, 1, 1500);
     }
 
-    /** Node 0 counts on under its lease, unheard. It then stores entries of a leader whose time is lower, and starts again. */
+    /**
+     * Node 0 is isolated but keeps advancing cluster time. It then stores entries of a leader whose time is lower, and
+     * restarts.
+     */
     static void timeGoesBack(World world) {
         begin(world, 60_000);
         SimNode first = world.nodes().get(0);
@@ -62,7 +65,7 @@ final class ExpiryScripts {
         pass(world, 100);
     }
 
-    /** The only member loses the file of the time, which its snapshot has, too. */
+    /** The only member loses time.txt, and recovers the cluster time from its snapshot. */
     static void timeOfASnapshot(World world) {
         begin(world, 4000);
         pass(world, 3500);

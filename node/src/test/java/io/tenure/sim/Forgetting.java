@@ -12,9 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Has a node forget what it voted for, promised and acknowledged, one at a time: its folder is lost, or both copies of its
- * metadata rot, the disk can't read the end of the log, or an older copy of the folder is put back. Who comes back unaware of it
- * must be refused by everyone; then its operator has it rejoin.
+ * Makes one node at a time lose its votes, promises and acknowledged entries. The node loses its data directory, both
+ * copies of its metadata or the end of its log, or is restored from an old copy. If the node does not notice, its peers
+ * must refuse it, and the simulated operator then makes it rejoin.
  */
 final class Forgetting {
     private static final long MILLI = 1_000_000;
@@ -24,7 +24,7 @@ final class Forgetting {
     private static final Pattern REJOINED = Pattern.compile("(?m)^rejoining false$");
     private static final Pattern BOOT_COUNT = Pattern.compile("(?m)^bootCount (\\d+)$");
 
-    /** How often a node forgot, how often one was refused, and how often one was through with it. */
+    /** How often a node lost its state, was refused by a peer, and completed a rejoin. */
     record Tally(int times, int refusals, int rejoined) {
         Tally plus(Tally other) {
             return new Tally(times + other.times, refusals + other.refusals, rejoined + other.rejoined);
@@ -38,9 +38,9 @@ final class Forgetting {
 
     private enum Stage {
         NONE,
-        /** Starts as if nothing had happened. */
+        /** The node starts without knowing that it has lost state. */
         UNAWARE,
-        /** Down; its operator has it rejoin. */
+        /** The node is down while the operator prepares the rejoin. */
         IN_REPAIR,
         REJOINING
     }
@@ -50,7 +50,7 @@ final class Forgetting {
     private final Map<Integer, Map<String, byte[]>> copies = new TreeMap<>();
     private Stage stage = Stage.NONE;
     private int forgetful = NOBODY;
-    /** Whether its peers can't tell by its folder alone that it has forgotten. */
+    /** Whether the loss is invisible to peers in a handshake. */
     private boolean isUnnoticed;
 
     /** The peers that know of a later boot than the old copy has; empty unless some peers may not know. */
@@ -67,12 +67,11 @@ final class Forgetting {
         this.random = random;
     }
 
-    /** What came of it so far. */
     Tally tally() {
         return new Tally(times, refusals, rejoined);
     }
 
-    /** Whether a node lacks what it once had. */
+    /** Returns whether a node has lost state and not yet recovered. */
     boolean isUnderWay() {
         return stage != Stage.NONE;
     }
@@ -98,19 +97,19 @@ final class Forgetting {
         return node == forgetful && stage == Stage.IN_REPAIR;
     }
 
-    /** Whether the node has forgotten, and does not know. */
+    /** Returns whether the node has lost state without noticing. */
     boolean isUnaware(int node) {
         return node == forgetful && stage == Stage.UNAWARE;
     }
 
-    /** The node has lost power: now and then somebody keeps a copy of its folder. */
+    /** Sometimes saves a copy of the data directory, to be restored by a later fault. */
     void onPowerLoss(SimNode node) {
         if (stage == Stage.NONE && random.nextInt(3) == 0) {
             copies.put(node.id, node.disk.copyFolder(node.folder));
         }
     }
 
-    /** A node loses power, and with it what it knows, if that can be told from others. */
+    /** Cuts a node's power and destroys some of its state, but only in ways that the cluster can detect. */
     void strike(int id, long downNanos) {
         SimProcess process = world.process(id);
         if (isUnderWay() || world.isRotten() || process == null || !process.isServing()) {
@@ -167,13 +166,13 @@ final class Forgetting {
                 .anyMatch(roster -> roster.isQuorum(id -> id == node.id));
     }
 
-    /** A node loses power and its folder, and rejoins at once. */
+    /** A node loses power and its data directory, and rejoins at once. */
     void loseFolder(int id, long downNanos) {
         lose(world.nodes().get(id), null, Stage.IN_REPAIR, downNanos, "loses its folder");
         world.timeline().in(downNanos, this::rejoin);
     }
 
-    /** A node loses power, and gets a copy back that was made in its last life, so that its next one is new to its peers. */
+    /** Cuts a node's power and restores a copy from its latest boot, so its boot count looks normal to its peers. */
     void putBackUnnoticed(int id, Map<String, byte[]> copy, long downNanos) {
         lose(world.nodes().get(id), copy, Stage.UNAWARE, downNanos, "gets a copy of its folder back");
         isUnnoticed = true;
@@ -225,8 +224,7 @@ final class Forgetting {
         if (next == Stage.REJOINING && node.logStart()[0] == 0) {
             world.witness().forgotVotes(node);
         } else if (next == Stage.REJOINING) {
-            // Without metadata nobody knows the position of the last entry that the log has no more: maybe only the
-            // snapshot stays.
+            // The metadata records where a compacted log starts. Without it, the node may keep only its snapshot.
             world.witness().forgot(node);
         } else {
             node.disk.replaceFolder(node.folder, copy);
@@ -237,7 +235,7 @@ final class Forgetting {
         tell(node + " " + what);
     }
 
-    /** Whether every other node will know, whatever happens to it, that this folder has been at least that often started. */
+    /** Returns whether every other node has persisted at least this boot count for the node. */
     private boolean isKnownToAll(SimNode node, long incarnation, long bootCount) {
         for (SimNode other : world.nodes()) {
             boolean isJoining = other.presence == SimNode.Presence.SPARE && other.disk.isMounted();
@@ -271,14 +269,14 @@ final class Forgetting {
         return number(line, node.disk.copyFolder(node.folder));
     }
 
-    /** -1 if the folder does not say. */
+    /** Returns a number from the metadata, or -1 if the line is missing. */
     private static long number(Pattern line, Map<String, byte[]> folder) {
         Matcher found =
                 line.matcher(new String(folder.getOrDefault("metadata.copy.txt", new byte[0]), StandardCharsets.UTF_8));
         return found.find() ? Long.parseLong(found.group(1)) : -1;
     }
 
-    /** One of two does not let the other in. */
+    /** Checks a failed handshake, which only a loss of state can justify. */
     void onRefused(SimDoor one, SimDoor other, String objection) {
         if (!isUnaware(one.nodeId()) && !isUnaware(other.nodeId())) {
             throw new Violation(
@@ -295,7 +293,7 @@ final class Forgetting {
         }
     }
 
-    /** Both of two let the other in. */
+    /** Checks that neither node of a successful handshake should have been refused. */
     void onAdmitted(SimDoor one, SimDoor other) {
         if (!isUnnoticed && (isUnaware(one.nodeId()) || isUnaware(other.nodeId()))) {
             throw new Violation(
@@ -317,7 +315,7 @@ final class Forgetting {
         }
     }
 
-    /** A process has ended. Nobody starts one twice out of an old copy that has not recorded a refusal. */
+    /** Schedules a rejoin after a crash, because an old copy that has recorded no refusal must not be started twice. */
     void onCrash(int node, long downNanos) {
         if (isUnaware(node) && (witnesses.isEmpty() || !hasRecordedRefusal(node))) {
             stage = Stage.IN_REPAIR;
@@ -355,7 +353,7 @@ final class Forgetting {
         });
     }
 
-    /** The raft agent of a node has had a turn. */
+    /** Called after each turn of a node's Raft agent. */
     void onTurn(SimNode node) {
         boolean rejoins = stage == Stage.REJOINING && node.id == forgetful;
         if (rejoins
@@ -369,7 +367,7 @@ final class Forgetting {
         }
     }
 
-    /** Trouble is over: whoever has forgotten rejoins now. */
+    /** Makes a node that has lost its state rejoin now, because the fault phase is over. */
     void end() {
         takeOut();
         rejoin();

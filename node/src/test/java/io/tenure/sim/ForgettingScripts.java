@@ -5,8 +5,8 @@ import io.tenure.raft.Message;
 import java.util.Map;
 
 /**
- * Schedules in which a node forgets right after it was the second to store an entry, played by {@link Script}. The leader, which
- * has it, dies before it can bring it there again. Whoever elects the third node loses it.
+ * Scripts in which a follower loses its state just after it has completed the majority for an entry. The leader dies
+ * before it can resend the entry, so electing the third node would lose a committed write.
  */
 final class ForgettingScripts {
     private static final long MILLI = 1_000_000;
@@ -15,7 +15,7 @@ final class ForgettingScripts {
 
     private ForgettingScripts() {}
 
-    /** The node loses its folder, and knows. */
+    /** The node loses its data directory, and is started with a rejoin. */
     static void rejoin(World world) {
         startAndWrite(world);
         long index = writeTo2Only(world);
@@ -23,7 +23,7 @@ final class ForgettingScripts {
         elect1(world, index);
     }
 
-    /** The node gets a copy back that was made while it ran, and does not know: of this life only its leader can tell. */
+    /** The node is restored from a copy of the same boot. Only the leader can detect that, from the missing entries. */
     static void oldCopy(World world) {
         startAndWrite(world);
         SimNode node = world.nodes().get(2);
@@ -35,8 +35,8 @@ final class ForgettingScripts {
     }
 
     /**
-     * A node stands alone in one term after the other, is started anew, and says that all its leases up to there are over. Then it
-     * loses its folder, and leads in one of those terms: what it is promised now is not over.
+     * A node campaigns alone through several terms, restarts, and releases all its leases up to that term. It then
+     * loses its data directory and leads one of those terms. The old release must not cancel its new lease.
      */
     static void releaseOfALaterTerm(World world) {
         world.filter((from, to, message) ->
@@ -75,7 +75,7 @@ final class ForgettingScripts {
         Script.await(world, "a first write is done", () -> client.isIdle() && Script.committedEverywhere(world));
     }
 
-    /** Afterwards node 2 gets everything from its leader but that entry, whose index is returned. */
+    /** Commits an entry on nodes 0 and 2, blocks any resending of that entry, and returns its index. */
     private static long writeTo2Only(World world) {
         long index = Script.log(world, 0).lastIndex() + 1;
         world.filter((from, to, message) ->
@@ -83,7 +83,7 @@ final class ForgettingScripts {
         SimClient client = world.clients().get(0);
         client.write(1200);
         Script.await(world, "nodes 0 and 2 have committed an entry", client::isIdle);
-        // Until it knows what it is, node 2 must not stand either: of the two others only the leader can tell.
+        // Until node 2 is rejoining, it must not ask node 1 for a vote, because only the leader can detect its loss.
         world.filter((from, to, message) ->
                 !(message instanceof Message.RequestVote && from != 0 && to != 0 && !isRejoining(world, from))
                         && !(Script.hasEntries(message) && to == 1)
@@ -98,7 +98,7 @@ final class ForgettingScripts {
         return node.isAlive() && node.raft.isRejoining();
     }
 
-    /** Has the leader die and node 1 stand, who must not win. */
+    /** Kills the leader and lets node 1 campaign, which must fail. */
     private static void elect1(World world, long index) {
         Script.await(world, "node 2 has the rest again", () -> Script.stores(world, 2, index - 1));
         world.runUntil(() -> !isRejoining(world, 2), 1500 * MILLI);

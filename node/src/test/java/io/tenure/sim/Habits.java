@@ -3,11 +3,11 @@ package io.tenure.sim;
 import java.util.random.RandomGenerator;
 
 /**
- * What the settings file of a node says in one of its lives, as far as members may differ in it and change their minds.
+ * The settings that may differ between nodes, and between boots of one node.
  *
- * @param clockDriftMax how far off the node's own clock may run
- * @param sharedThread whether network, core and applier take turns on one thread
- * @param limits as the settings have them, but for those that are the same everywhere
+ * @param clockDriftMax the bound on the drift of the node's own clock
+ * @param sharedThread whether network, core and applier share one thread
+ * @param limits the {@code limits} section of the settings file
  */
 record Habits(
         int heartbeatMillis,
@@ -18,7 +18,7 @@ record Habits(
         boolean strictLease,
         boolean sharedThread,
         String limits) {
-    /** Others: up to half as long again or a third shorter in time, with limits of its own. */
+    /** Returns a random variant with 0.66 to 1.5 times the timeouts, and with the given drift and limits. */
     Habits changed(RandomGenerator random, double otherDrift, String otherLimits) {
         double pace = 0.66 + 0.84 * random.nextDouble();
         int electionMin = Math.max(40, (int) (pace * electionMillisMin));
@@ -35,7 +35,6 @@ record Habits(
                 otherLimits);
     }
 
-    /** The same on a machine with another clock. */
     Habits withClockDriftMax(double drift) {
         return new Habits(
                 heartbeatMillis,
@@ -48,14 +47,14 @@ record Habits(
                 limits);
     }
 
-    /** A lease shorter or longer than election timeouts, and never too short for the heartbeat. */
+    /** Picks a lease length below or above the election timeout, but always long enough for two heartbeats. */
     static int drawLease(RandomGenerator random, int heartbeatMillis, int electionMillisMin, double clockDrift) {
         int shortest = (int) Math.ceil((2 * heartbeatMillis + 4) * (1 + clockDrift) / (1 - clockDrift));
         double factor = new double[] {0.6, 0.9, 1.5, 3.5}[random.nextInt(4)];
         return Math.max(Math.max(20, shortest), (int) (electionMillisMin * factor));
     }
 
-    /** Limits that are small enough to be met. */
+    /** Picks limits that are small enough for a run to reach. */
     static String drawLimits(RandomGenerator random, int clients) {
         StringBuilder text = new StringBuilder("keyBytesMax: 64, valueBytesMax: 2048, clientRingBytes: 64KiB");
         text.append(", diskDeadlineMillis: ").append(100 + random.nextInt(400));

@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Schedules in which leadership must leave a member with bad links or a slow disk, or must stay. They have the timing
+ * Scripts in which leadership must leave a member with bad links or a slow disk, or must stay. They have the timing
  * of the profile {@code geo}. Node 0 is preferred and leads first, so each move goes against the priorities.
  */
 final class HealthScripts {
@@ -175,7 +175,7 @@ final class HealthScripts {
         }
     }
 
-    /** Requires that the leader does not even try to hand over, because clients would wait meanwhile. */
+    /** Requires that the leader does not even try to transfer leadership, because clients would wait meanwhile. */
     private void stays(int seconds) {
         int leader = Nemesis.leaderOf(world);
         if (world.runUntil(

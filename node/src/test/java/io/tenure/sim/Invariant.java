@@ -5,33 +5,32 @@ import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
- * Something that must hold in every state of every run. Is shown everything that matters as it happens, with all that a
- * god can see, and throws when it is broken. One class each; its name is what a planted bug is expected to trip over.
+ * A property that must hold throughout every run. An invariant is notified of each event, can inspect all nodes, and
+ * throws a {@link Violation} if it fails. Mutants refer to invariants by their class names.
  */
 abstract class Invariant {
-    /** A process was started and has recovered; before its first turn. {@code node.log()} is the log before its death. */
+    /** Called when a process has recovered, before its first turn. */
     void onStart(SimNode node) {}
 
-    /** A process died. */
     void onDeath(SimNode node) {}
 
     /**
-     * The raft agent of a node has had a turn.
+     * Called after each turn of a node's Raft agent.
      *
-     * @param firstChanged first index of the log that changed, {@code lastIndex + 1} if none did
+     * @param firstChanged the first log index that changed, or {@code lastIndex + 1} if none did
      */
     void onTurn(SimNode node, long firstChanged) {}
 
-    /** A message is handed over to leave a node, in the midst of the turn. */
+    /** Called during a turn, at the moment when the node queues a message. */
     void onLeaving(SimNode from, Message message) {}
 
-    /** A message left a node; after {@link #onTurn} of the turn in which it did. */
+    /** Called for each message that a turn has sent, after {@link #onTurn}. */
     void onSend(SimNode from, int to, Message message) {}
 
-    /** A message arrived at a node; it takes it in at its next turn. */
+    /** Called when a message arrives. The node processes it in its next turn. */
     void onArrival(int from, SimNode to, Message message) {}
 
-    /** The run is over, and everything was in order for a while. */
+    /** Called at the end of the run, after the cluster has recovered. */
     void atEnd() {}
 
     final String name() {
@@ -43,8 +42,8 @@ abstract class Invariant {
     }
 
     /**
-     * Throws unless it holds; each {@code {}} of the text stands for one of the arguments. What takes time to put into
-     * words is given as a supplier.
+     * Throws a violation unless the condition holds. Each {@code {}} in the text is replaced by an argument, which may
+     * be a supplier.
      */
     final void require(boolean holds, String text, Object... arguments) {
         if (holds) {
@@ -60,12 +59,12 @@ abstract class Invariant {
         throw broken(what.append(text.substring(from)).toString());
     }
 
-    /** An argument of {@link #require} that is made only if somebody reads it. */
+    /** Wraps an argument of {@link #require} so that it is computed only on failure. */
     static Supplier<String> words(Supplier<String> words) {
         return words;
     }
 
-    /** A duration for people. */
+    /** Formats a duration in milliseconds. */
     static String millis(double nanos) {
         return String.format(Locale.ROOT, "%.3f ms", nanos / 1e6);
     }

@@ -30,18 +30,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** What every key was at every index, read off the committed lines; and what a transaction makes of that. Shares no code with the product. */
+/**
+ * A reference model of the store. It derives each key's version at each index from the committed log, and evaluates
+ * transactions. It shares no code with the product.
+ */
 final class KeyModel {
     static final KeyVersion ABSENT = KeyVersion.getDefaultInstance();
 
-    /** What a transaction tells, and leaves of the keys that it touches. */
+    /** The reply to a transaction, and the resulting versions of the keys that it touches. */
     record Played(TransactionReply reply, Map<ByteString, KeyVersion> after) {}
 
     private final Map<ByteString, TreeMap<Long, KeyVersion>> versions = new LinkedHashMap<>();
     private final TreeMap<Long, List<KeyState>> changes = new TreeMap<>();
     private long switchIndex;
 
-    /** Takes in the next line. */
+    /** Applies the next committed entry. */
     void add(long index, Entry entry) {
         Deque<String> words = wordsOf(entry);
         while (words.size() > 1) {
@@ -90,14 +93,14 @@ final class KeyModel {
         return version(value, index, deadline);
     }
 
-    /** The keys that a line changes. */
+    /** Returns the keys that an entry changes. */
     static Set<ByteString> keysOf(Entry entry) {
         KeyModel alone = new KeyModel();
         alone.add(1, entry);
         return alone.keys();
     }
 
-    /** All that were ever written. */
+    /** Returns all keys that were ever written. */
     Set<ByteString> keys() {
         return versions.keySet();
     }
@@ -118,12 +121,12 @@ final class KeyModel {
         return newest.getValue().toBuilder().setRevision(revision).build();
     }
 
-    /** The newest line up to {@code index} that touches the key. */
+    /** Returns the index of the last entry up to {@code index} that touches the key. */
     long touchedAt(ByteString key, long index) {
         return versions.get(key).floorKey(index);
     }
 
-    /** The keys of a span that were there, in order. */
+    /** Returns the keys of a range that existed at {@code index}, in order. */
     List<KeyState> scan(KeySpan span, long index) {
         return keys().stream()
                 .filter(key -> contains(span, key) && at(key, index).hasValue())
@@ -132,7 +135,7 @@ final class KeyModel {
                 .toList();
     }
 
-    /** What happened in a span after one index and up to another. */
+    /** Returns the changes in a key range after {@code afterIndex} and up to {@code index}. */
     List<KeyState> changes(KeySpan span, long afterIndex, long index) {
         return changes.subMap(afterIndex, false, index, true).values().stream()
                 .flatMap(List::stream)
@@ -149,7 +152,7 @@ final class KeyModel {
         return KeyState.newBuilder().setKey(key).setVersion(version).build();
     }
 
-    /** Plays it on the state at {@code index}, at that cluster time; what it sets gets {@code revision}. */
+    /** Evaluates a transaction on the state at {@code index}. The keys that it sets get {@code revision}. */
     Played play(TransactionRequest request, long index, long revision, long nowMillis) {
         Map<ByteString, KeyVersion> after = new HashMap<>();
         Set<ByteString> written = new HashSet<>();
@@ -212,7 +215,7 @@ final class KeyModel {
         };
     }
 
-    /** Null if there is no sum. */
+    /** Returns the key's version after the step, or null if an addition fails. */
     private static KeyVersion take(KeyStep step, KeyVersion before, long revision, long nowMillis) {
         long kept = before.getDeadlineMillis();
         boolean hasDeadline = step.hasMillisFromNow() || (step.hasMillisLater() && kept > 0);

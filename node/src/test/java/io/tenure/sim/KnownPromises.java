@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Lease promises as they were really made, on the evidence of messages alone: what a voter has granted lasts at least until
- * its fastest possible clock has counted the length from the arrival of the message. Survives restarts.
+ * Tracks lease promises from the messages alone, independently of node state and restarts. A promise lasts for the
+ * requested length of real time from the arrival of the request.
  */
 final class KnownPromises {
     private static final double NANOS_PER_MILLI = 1e6;
@@ -23,7 +23,7 @@ final class KnownPromises {
 
     private static final class Arrived {
         private static final int REMEMBERED = 512;
-        /** By number, modulo the length. */
+        /** These arrays are ring buffers, indexed by sequence number. */
         private final long[] term = new long[REMEMBERED];
 
         private final long[] epoch = new long[REMEMBERED];
@@ -49,7 +49,7 @@ final class KnownPromises {
         return nodes;
     }
 
-    /** When the voter's promise to the holder ends at the earliest, in real time; what the holder has released is over. */
+    /** Returns the real time until which the voter's unreleased promises to the holder last. */
     double untilReal(int voter, int holder) {
         Map<Epoch, Double> promised = untilReal.get(voter).get(holder);
         promised.keySet().removeIf(each -> releases.covers(holder, each.term, each.epoch));
@@ -60,7 +60,7 @@ final class KnownPromises {
         return latest;
     }
 
-    /** Takes in that a request for a promise arrived; only the first arrival of a number counts. */
+    /** Records a request for a promise. Only the first arrival of a sequence number counts. */
     void onArrival(int holder, int voter, LeaseTalk.Ask message, long now) {
         Arrived known = arrived[voter][holder];
         int at = slot(message.seq());
@@ -71,11 +71,15 @@ final class KnownPromises {
             known.time[at] = now;
             known.millis[at] = 0;
         }
-        // Messages of one moment share a number; with strictLease the first of them may ask for nothing yet.
+        // Messages sent at the same time share a sequence number. With strictLease, the first may not request a lease
+        // yet.
         known.millis[at] = Math.max(known.millis[at], message.leaseMillis());
     }
 
-    /** What is left of the lease asked for by the message that a reply answers, in milliseconds; 0 if it is over, or forgotten. */
+    /**
+     * Returns the remaining milliseconds of the lease that this reply grants, or 0 if it has expired or is no longer
+     * tracked.
+     */
     long leftOfAskedMillis(int voter, int holder, LeaseTalk.Answer reply, long now) {
         Arrived known = arrived[voter][holder];
         int at = find(known, reply.term(), reply.seq());
@@ -83,7 +87,7 @@ final class KnownPromises {
         return left <= 0 ? 0 : (long) Math.ceil(left / NANOS_PER_MILLI);
     }
 
-    /** Takes in that a promise was granted: it is kept until as much real time has passed, whatever the voter's clock says. */
+    /** Records a granted promise, which lasts in real time regardless of the voter's clock. */
     void onReply(int voter, int holder, LeaseTalk.Answer reply) {
         Arrived known = arrived[voter][holder];
         int at = find(known, reply.term(), reply.seq());

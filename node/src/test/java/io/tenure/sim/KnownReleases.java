@@ -7,7 +7,7 @@ import io.tenure.raft.lease.Release;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What holders have really released, from the moment at which the word first left them. Survives restarts. */
+/** Tracks which leases their holders have released, from the moment the release is sent and across restarts. */
 final class KnownReleases {
     private final List<Release> latest = new ArrayList<>();
 
@@ -34,7 +34,10 @@ final class KnownReleases {
         }
     }
 
-    /** The holder has forgotten its terms, and may come to lead in one that no other node has reached: nobody keeps a release of it. */
+    /**
+     * Drops the releases of terms that no other node has reached, because a holder that has lost its state may lead
+     * them again.
+     */
     void forget(int holder, long termReached) {
         if (latest.get(holder).term() > termReached) {
             latest.set(holder, new Release(holder, termReached, Release.ALL_EPOCHS));
@@ -45,7 +48,7 @@ final class KnownReleases {
         return isCovered(latest.get(holder), term, epoch);
     }
 
-    /** The rule of {@link Release#covers}, in words of its own: what the product gets wrong must show. */
+    /** Reimplements {@link Release#covers}, so that a bug in the product is not repeated here. */
     static boolean isCovered(Release release, long term, long epoch) {
         return term != release.term() ? term < release.term() : epoch <= release.epochUpTo();
     }

@@ -10,11 +10,11 @@ import io.tenure.protocol.proto.SetRequest;
 import io.tenure.raft.Entry;
 import io.tenure.storage.entry.LineParser;
 
-/** A copy of a client's write that was on its way for long, and the connection that it comes by. */
+/** Sends one request straight to a node's gateway, bypassing the SDK and the network, and keeps the response. */
 final class LateCopy implements ClientConnection {
     private ClientReply answer;
 
-    /** Has the node take the request that once made {@code entry}. */
+    /** Delivers a duplicate of the request that created {@code entry}. */
     void deliver(SimProcess node, Entry entry, long birthIndex) {
         LineParser parser = new LineParser();
         parser.parse(entry.bytes(), entry.offset(), entry.length());
@@ -30,7 +30,6 @@ final class LateCopy implements ClientConnection {
         deliver(node, request);
     }
 
-    /** Has the node take this one. */
     void deliver(SimProcess node, ClientRequest request) {
         node.gatewayThread().submit(() -> {
             GatewayClient client = node.gateway().connect(GatewayFixture.CALLER, this);

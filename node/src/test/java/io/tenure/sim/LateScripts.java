@@ -10,18 +10,18 @@ import io.tenure.transport.peer.PeerCodec;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Schedules in which a message comes when what it speaks of is long over, played by {@link Script}. */
+/** Scripts in which a message arrives long after it has become obsolete. */
 final class LateScripts {
     private static final long MILLI = 1_000_000;
     private static final int WRITES = 60;
-    /** Requests after which nobody with a small window knows an old one. */
+    /** After this many further requests, a small deduplication window has dropped a request ID. */
     private static final int FORGOTTEN = 20;
 
     private LateScripts() {}
 
     /**
-     * An answer comes so late that the leader has given the place of its message, in the ring of sending times, to another one, which
-     * has reached nobody.
+     * A reply arrives after the leader has reused its slot in the ring of send times for a message that reached no
+     * follower.
      */
     static void answerInAReusedPlace(World world) {
         startAndLease(world);
@@ -43,7 +43,10 @@ final class LateScripts {
         world.runUntil(() -> false, 5 * MILLI);
     }
 
-    /** The leader gives up to hand over, and begins a new epoch, in which nobody hears it; then promises to the old one come. */
+    /**
+     * The leader aborts a transfer and starts a new lease epoch, whose messages are lost. A promise for the old epoch
+     * then arrives.
+     */
     static void promiseToAnOldEpoch(World world) {
         startAndLease(world);
         List<PeerMessage> stuck = new ArrayList<>();
@@ -65,8 +68,8 @@ final class LateScripts {
     }
 
     /**
-     * A voter has promised the new epoch of a leader when a message of the old one comes. Then the word comes that releases the old
-     * one: the successor must hear of the promise all the same.
+     * A voter has promised the leader's new epoch when a message of the old epoch arrives, followed by the old epoch's
+     * release. The voter must still report its promise to the successor.
      */
     static void messageOfAnOldEpoch(World world) {
         startAndLease(world);
@@ -96,7 +99,7 @@ final class LateScripts {
         Script.await(world, "the successor leads", () -> Script.leads(world, 1));
     }
 
-    /** What a leader has stored alone reaches beyond the end of the snapshot that takes the place of its log. */
+    /** A snapshot replaces a former leader's log, whose uncommitted entries extend beyond the snapshot. */
     static void snapshotOfAShorterLog(World world) {
         Script.startAndMeet0(world);
         SimClient writer = world.clients().get(0);
@@ -127,8 +130,8 @@ final class LateScripts {
     }
 
     /**
-     * Every node forgets an old request number of a client, and starts again from a snapshot with room for many more. Then a copy of that
-     * request arrives. What is said to it may be that nobody knows, but it does not take effect again.
+     * All nodes drop an old request ID, and restart from a snapshot with a larger deduplication window. A duplicate of
+     * that request may then get an unknown outcome, but must not be applied again.
      */
     static void repeatInALargerWindow(World world) {
         Script.startAndMeet0(world);

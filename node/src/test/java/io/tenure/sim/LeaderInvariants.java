@@ -11,22 +11,22 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What a leader owes while it leads (docs/internals/lease.md, 13). */
+/** The obligations of a leader (docs/internals/lease.md, 13). */
 final class LeaderInvariants {
     private static final double NANOS_PER_MILLI = 1e6;
 
     private LeaderInvariants() {}
 
     /**
-     * Until a leader has committed an entry of its own, its lease covers no key that an unknown commit may touch; from then on who
-     * reads by it sees all that was unknown.
+     * Until a leader has committed an entry of its term, its lease covers no key written by an inherited entry that may
+     * be committed. Later lease reads see all inherited entries.
      */
     static final class LimboGuard extends Invariant {
         private final long[] ledTerm;
         private final long[] commitIndex;
         private final long[] firstOwnIndex;
         private final List<Set<Long>> limbo;
-        /** Whether readers see all that was unknown at the election. */
+        /** By node: whether lease reads see all entries inherited at the election. */
         private final boolean[] settled;
 
         LimboGuard(int nodes) {
@@ -79,7 +79,7 @@ final class LeaderInvariants {
             }
         }
 
-        /** A read was answered by the lease; whether the leader had committed nothing of its own by then. */
+        /** Checks a lease read, and returns whether it preceded the leader's first commit. */
         boolean onLeaseRead(SimNode node, String key) {
             boolean early = node.raft.role() == Role.LEADER
                     && node.raft.currentTerm() == ledTerm[node.id]
@@ -112,7 +112,7 @@ final class LeaderInvariants {
         }
     }
 
-    /** Nobody stays leader for longer than L and a heartbeat, on its own clock, without answers of a majority. */
+    /** A leader steps down if no majority has replied for one lease length plus one heartbeat, on its own clock. */
     static final class LeaderStepsDown extends Invariant {
         private static final long SLACK_NANOS = 10_000_000;
 
@@ -168,7 +168,7 @@ final class LeaderInvariants {
         }
     }
 
-    /** A new cluster has no leader before every member was there: one that is missing may hold what the others lack. */
+    /** A new cluster elects no leader until every member has started, because a missing member might have data. */
     static final class NewClusterIsWhole extends Invariant {
         private final List<SimNode> nodes;
         private boolean isLed;
@@ -189,7 +189,7 @@ final class LeaderInvariants {
         }
     }
 
-    /** Nobody leads for long, on its own clock, with entries that it can't commit. */
+    /** A leader that cannot commit its entries steps down within a bounded time. */
     static final class LeaderCommits extends Invariant {
         private static final int TIMEOUTS_MAX = 10;
 
@@ -236,8 +236,8 @@ final class LeaderInvariants {
                     && committed == commitIndex[node.id]
                     && node.raft.currentTerm() == term[node.id]
                     && nodes.stream().noneMatch(each -> each.disk.usableBytes() < Scenario.DISK_RESERVE_BYTES);
-            // What a turn has slept through is no time in which it could have committed or given up, nor is it for the
-            // next one.
+            // Time in which the process was paused does not count, because the leader could neither commit nor step
+            // down.
             if (!waits || node.pausedInTurn) {
                 since[node.id] = now;
             }
@@ -260,7 +260,7 @@ final class LeaderInvariants {
         }
     }
 
-    /** Nobody leads on whose disk has owed it an entry for longer than the deadline, on its own clock. */
+    /** A leader steps down if its disk takes longer than the disk deadline to sync an entry. */
     static final class LeaderHasDisk extends Invariant {
         private static final long SLACK_NANOS = 10_000_000;
         /** A disk that was full a moment ago may still count as such. */
@@ -286,8 +286,8 @@ final class LeaderInvariants {
         void onTurn(SimNode node, long firstChanged) {
             long now = node.clock.nanoTime();
             long durable = node.raft.durableIndex();
-            // A full disk owes nothing: it takes what waits once there is room. The journal looks between the core's
-            // turns.
+            // The deadline does not apply to a full disk. The journal may have seen the disk full between two turns of
+            // the core.
             boolean full = node.disk.takeLeastUsableBytes() < Scenario.DISK_RESERVE_BYTES;
             if (full) {
                 countsAsFullUntil[node.id] = now + TOLD_WITHIN_NANOS;

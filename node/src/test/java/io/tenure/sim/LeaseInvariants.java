@@ -7,16 +7,16 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What the lease argument promises (docs/internals/lease.md, 13). Durations on a node's clock are turned into real time with the
- * worst rates that the bound allows, not with the rates that the run has drawn: a margin that is missing shows at once,
- * not only when the clocks happen to use it up.
+ * The safety properties of leader leases (docs/internals/lease.md, 13). Durations are converted to real time with the
+ * worst clock rates that the drift bound allows. A missing margin therefore fails in every run, whatever the actual
+ * rates are.
  */
 final class LeaseInvariants {
     private static final double NANOS_PER_MILLI = 1e6;
 
     private LeaseInvariants() {}
 
-    /** No leader is leased once a later one has committed an entry of its own term. */
+    /** No leader has a valid lease once a later leader has committed an entry of its own term. */
     static final class LeaseDisjointFromCommit extends Invariant {
         private final List<SimNode> nodes;
         private final long[] commitIndex;
@@ -54,7 +54,7 @@ final class LeaseInvariants {
         }
     }
 
-    /** The leader's half: every lease that is published is backed by promises of a majority that last as long. */
+    /** Every published lease is backed by promises of a majority that last at least as long. */
     static final class PromiseBacksClaim extends Invariant {
         private final Timeline timeline;
         private final KnownPromises promises;
@@ -124,9 +124,9 @@ final class LeaseInvariants {
         }
     }
 
-    /** A read that rests on a lease was made before its end: at that instant it is over. */
+    /** A lease read happens strictly before the end of the lease. */
     static final class LeaseCoversRead extends Invariant {
-        /** A read was answered by the lease that readers see, right after the clock was read. */
+        /** Checks a lease read against the node's latest clock reading. */
         void onLeaseRead(SimNode node) {
             Lease lease = node.lease.get();
             require(
@@ -143,7 +143,7 @@ final class LeaseInvariants {
         return now + left / (1 - node.parameters.clockDrift().max());
     }
 
-    /** The voter's half: a vote reply tells of every promise, for as long as it lasts, even after a restart. */
+    /** A vote reply reports the full remaining time of every lease promise, even after a restart. */
     static final class VoterTellsPromises extends Invariant {
         private final Timeline timeline;
         private final KnownPromises promises;

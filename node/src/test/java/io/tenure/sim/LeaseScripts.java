@@ -3,7 +3,7 @@ package io.tenure.sim;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.raft.Message;
 
-/** Schedules about readers and leases, played by {@link Script}. */
+/** Scripts about readers and leases. */
 final class LeaseScripts {
     private static final long MILLI = 1_000_000;
     private static final long FOR_EVER = 1_000_000_000_000L;
@@ -14,9 +14,8 @@ final class LeaseScripts {
     private LeaseScripts() {}
 
     /**
-     * Again and again the leader is stopped for so long that another one leads and commits; then a client that knows only the
-     * old one asks it, and the question is there as soon as its own timer. Whichever of its threads comes first, nobody may be
-     * told what was true before.
+     * The leader is paused until a successor has committed a write, and reads are waiting when it resumes. It must
+     * return no stale value, whether it handles its timer or the reads first.
      */
     static void askedAfterAPause(World world) {
         Script.startAndMeet0(world);
@@ -35,7 +34,7 @@ final class LeaseScripts {
             long done = writer.done();
             writer.write(0, 1);
             Script.await(world, "another one has taken a write", () -> writer.done() > done);
-            // Late enough that the reader does not give its connection up before.
+            // Send the reads just before the pause ends, so that the reader's connection does not time out.
             Script.await(
                     world,
                     "the old one is about to go on",
@@ -50,7 +49,7 @@ final class LeaseScripts {
         }
     }
 
-    /** The leader is cut off in the midst of its lease, and the next one's clock makes the wait seem longer than it is. */
+    /** The leader is isolated during its lease, and the successor measures its wait on a fast clock. */
     static void fastSuccessor(World world) {
         Script.startAndElect0(world);
         Script.await(
@@ -70,8 +69,8 @@ final class LeaseScripts {
     }
 
     /**
-     * A queue that is full, or a path that takes no large packets. Heartbeats try entries again and are lost as well, but the rounds that
-     * readers ask for have none, and keep the lease.
+     * All messages with entries are lost, including heartbeats that resend them. The empty messages that confirm quorum
+     * reads still arrive, and keep the lease alive.
      */
     static void entriesNeverArrive(World world) {
         Script.startAndElect0(world);
@@ -83,7 +82,8 @@ final class LeaseScripts {
         writer.write(0, 1);
         long[] askedAt = new long[1];
         Script.await(world, "another one takes the write", () -> {
-            // Not one after the other: a round that a heartbeat joins has entries, and gets lost.
+            // Do not wait for the previous read, whose round is lost if it is combined with a heartbeat that has
+            // entries.
             if (world.timeline().now() - askedAt[0] >= READ_EVERY_NANOS) {
                 askedAt[0] = world.timeline().now();
                 reader.read(0, ReadMode.QUORUM, 0);
@@ -94,8 +94,8 @@ final class LeaseScripts {
     }
 
     /**
-     * A leader dies as soon as it has acknowledged a write; the appliers of the others stand still for a while. The next leader has
-     * a lease and knows that the write is committed before it has applied it: a read waits for that.
+     * The leader dies just after acknowledging a write, and the other nodes' appliers stall. A lease read at the next
+     * leader must wait until that write is applied.
      */
     static void askedBeforeItIsApplied(World world) {
         Script.startAndElect0(world);
@@ -122,8 +122,8 @@ final class LeaseScripts {
     }
 
     /**
-     * The disk of the leader stands still, and its network does not. Another node leads as soon as the deadline and an election
-     * timeout have passed, and serves.
+     * The leader's disk stalls while its network works. Another node takes over after the disk deadline and an election
+     * timeout.
      */
     static void diskStandsStill(World world) {
         Script.startAndElect0(world);
@@ -143,7 +143,7 @@ final class LeaseScripts {
         Script.await(world, "and another one", () -> client.done() == 3);
     }
 
-    /** The leader's clock stops and its links break; another one leads and commits; who still asks the old one is told the past. */
+    /** The leader is isolated and its clock stops, so it serves a stale read after its successor has committed. */
     static void clockStops(World world) {
         Script.startAndMeet0(world);
         SimClient writer = world.clients().get(0);

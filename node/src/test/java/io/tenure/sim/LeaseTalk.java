@@ -3,12 +3,12 @@ package io.tenure.sim;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
 
-/** What appends, snapshot chunks, pulses and their replies say about leases. */
+/** Extracts lease requests, lease replies and entries from the different kinds of peer messages. */
 final class LeaseTalk {
     /** A request for a promise. */
     record Ask(long term, long epoch, long seq, long leaseMillis) {}
 
-    /** An answer to one. */
+    /** A reply to a request for a promise. */
     record Answer(long term, long seq, boolean granted) {}
 
     private LeaseTalk() {}

@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * A node's log as it was when the god last looked, to tell what changed since. Entries are compared by identity, from the
- * end: a log changes by truncation and appending only, so below the last entry that is still there nothing has changed. Of
- * what only a snapshot holds, the god knows from others what it was.
+ * The simulator's copy of a node's log, used to find what each turn has changed. Logs change only by truncating and
+ * appending, so the comparison runs backwards to the last unchanged entry. Entries that the node has only in a snapshot
+ * come from the committed log.
  */
 final class LogMirror {
-    /** Index 0 stands before the first. An entry is null if it was out of the core's memory when it was first seen. */
+    /** Index 0 is a placeholder. An entry is null if the core had already evicted it when the mirror was updated. */
     private final List<Entry> entries = new ArrayList<>();
 
     private final List<Long> terms = new ArrayList<>();
-    /** Where in the text of the log, all segments together, the line of an index ends; unknown after a null. */
+    /** The end offset of each entry across all segments, or -1 after a null entry. */
     private final List<Long> ends = new ArrayList<>();
 
     LogMirror() {
@@ -51,11 +51,11 @@ final class LogMirror {
     }
 
     /**
-     * Looks again.
+     * Updates the mirror from the node's log.
      *
-     * @param committed what any node has committed: all that snapshots are made of
-     * @param startOffset where in the text of the whole log the files begin, if the log was replaced by a snapshot
-     * @return the first index whose entry is new; {@code lastIndex() + 1} if none is
+     * @param committed the source of the entries that a snapshot covers
+     * @param startOffset the offset at which the log files start after a snapshot was installed
+     * @return the first changed index, or {@code lastIndex() + 1} if nothing changed
      */
     long update(RaftLog log, Committed committed, LongSupplier startOffset) {
         long same = firstChanged(log) - 1;
@@ -77,7 +77,7 @@ final class LogMirror {
         return same + 1;
     }
 
-    /** First index at which the log differs from what was seen; does not take it in. */
+    /** Returns the first index at which the log differs from the mirror. */
     long firstChanged(RaftLog log) {
         long same = Math.min(lastIndex(), log.lastIndex());
         while (same > 0 && same >= log.firstInWindow() && !log.entry(same).equals(entry(same))) {
@@ -117,7 +117,7 @@ final class LogMirror {
             terms.add(item.term());
             ends.add(-1L);
         }
-        // Of the files that these lines stood in, none is left.
+        // The files that contained these entries have been deleted.
         Collections.fill(ends, -1L);
         ends.set((int) base.index(), startOffset);
     }

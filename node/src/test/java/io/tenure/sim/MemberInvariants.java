@@ -170,7 +170,10 @@ final class MemberInvariants {
         }
     }
 
-    /** Each change was asked for on the basis of the configuration before it, and is committed when its client is told so. */
+    /**
+     * Every change of members matches a request that was based on the previous configuration, and is committed before
+     * it is reported as done.
+     */
     static final class ChangesAreAskedFor extends Invariant {
         private final Committed committed;
         private final Map<Long, Set<MembersRequest>> byBasis = new HashMap<>();
@@ -213,7 +216,7 @@ final class MemberInvariants {
             }
         }
 
-        /** A read lease is switched off on its way to other keys. */
+        /** Changing the prefixes of a read lease first switches the lease off. */
         private boolean isFirstStep(MembersRequest request, Configuration next) {
             if (!request.hasUpdate() || request.getBasedOn() <= 0) {
                 return false;

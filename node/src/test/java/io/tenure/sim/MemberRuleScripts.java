@@ -5,7 +5,7 @@ import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.raft.Message;
 import java.util.List;
 
-/** Schedules for the five rules that keep elections and leases safe while members change, played by {@link Script}. */
+/** Scripts for the five rules that keep elections and leases safe while members change. */
 final class MemberRuleScripts {
     private MemberRuleScripts() {}
 
@@ -87,7 +87,10 @@ final class MemberRuleScripts {
         cluster.never("node 0 leads with half of the old voters", () -> Script.leads(world, 0), 1000);
     }
 
-    /** Learners are many. They count for no commit, and one that is silent is not promoted, though the others would be a majority. */
+    /**
+     * Learners do not count towards a commit. An unresponsive learner is not promoted, even if the others would form a
+     * majority.
+     */
     static void silentLearner(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 3);
         long last = cluster.node(0).log.lastIndex();
@@ -105,7 +108,10 @@ final class MemberRuleScripts {
         cluster.complete(change);
     }
 
-    /** Node 2 has heard from every voter that it knows, but the unknown holder of node 1's promise is a node that it takes for a learner. */
+    /**
+     * All voters that node 2 knows have replied, but the lease is held by node 3, which node 2 still considers a
+     * learner.
+     */
     static void learnerHoldsTheLease(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 1);
         long last = cluster.node(0).log.lastIndex();

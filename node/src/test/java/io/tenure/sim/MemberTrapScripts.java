@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Schedules in which simpler ways to change members lose data or stop for good, played by {@link Script}. */
+/** Scripts in which simpler ways to change members lose data or stop for good. */
 final class MemberTrapScripts {
     private MemberTrapScripts() {}
 
@@ -26,7 +26,7 @@ final class MemberTrapScripts {
         cluster.awaitVoters(0, 1, 3);
     }
 
-    /** No pre-vote passes, so the change completes only if the leader hands over. */
+    /** No pre-vote passes, so the change completes only if the leader transfers leadership. */
     static void leaderRemovesItself(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 1);
         world.filter((from, to, message) -> !(message instanceof Message.RequestVote request && request.preVote()));
@@ -352,7 +352,7 @@ final class MemberTrapScripts {
         cluster.change(List.of(3), List.of(2));
     }
 
-    /** The same, but the first entry that waits behind those writes is the NO-OP of a new term. */
+    /** The NO-OP of a new term commits although it follows writes that the followers have dropped. */
     static void electionBehindDroppedWrites(World world) {
         ScriptedCluster cluster = fillDisksUnderWrites(world, Scenario.DISK_RESERVE_BYTES - 1);
         cluster.restart(0);

@@ -1,8 +1,8 @@
 package io.tenure.sim;
 
-/** Schedules about memory that is used up, played by {@link Script}. */
+/** Scripts about memory that is used up. */
 final class MemoryScripts {
-    /** For two large values of the four that are written. */
+    /** This is enough memory for two of the four large values. */
     static final long ROOM_BYTES = 3500;
 
     private static final int LARGE = 1200;
@@ -11,8 +11,8 @@ final class MemoryScripts {
     private MemoryScripts() {}
 
     /**
-     * Node 2 has room for two large values, the others for any number. The leader refuses the third, and nobody is left behind, though
-     * node 2 is away for a while. What adds nothing is written on, values are read, and a smaller one makes room.
+     * Node 2 has memory for two large values, so the leader refuses a third, even while node 2 is down. Reads and
+     * overwrites still work, and shrinking a value frees memory.
      */
     static void full(World world) {
         Script.startAndMeet0(world);
@@ -32,8 +32,9 @@ final class MemoryScripts {
     }
 
     /**
-     * No leader that has heard of node 2 leads while that is away, so four large values are taken. Node 2 has no room for them, and gets
-     * no further until two of them are small: then by a snapshot, as the entries between might be too much for it.
+     * The leader restarts while node 2 is down, so it does not know that node's limit and accepts four large values.
+     * Node 2 catches up only after two have shrunk, and by a snapshot, because replaying the log could exceed its
+     * memory.
      */
     static void outgrown(World world) {
         Script.startAndMeet0(world);

@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Schedules in which somebody empties files of stopped nodes by mistake, and finds copies, played by {@link Script}. */
+/** Scripts in which an operator empties files of stopped nodes by mistake, and then restores them from copies. */
 final class MistakeScripts {
     private static final long SECOND = 1_000_000_000L;
     private static final long FOR_EVER = 1_000_000_000_000L;
 
     private MistakeScripts() {}
 
-    /** The log of all three, as a rotation does that knows of no open files. */
+    /** A log rotation tool empties logs.txt on all three nodes. */
     static void rotatedLogs(World world) {
         empty(world, 3, 3, "logs.txt");
     }
 
-    /** Of a majority: the third node alone can't know what the two had acknowledged. */
+    /** The logs of two nodes are emptied. The third cannot know what those two had acknowledged. */
     static void rotatedLogsOfAMajority(World world) {
         empty(world, 2, 2, "logs.txt");
     }
@@ -28,12 +28,15 @@ final class MistakeScripts {
         empty(world, 2, 1, "logs.txt");
     }
 
-    /** All that can be read, as who is short of room does. */
+    /** The log and metadata of all nodes are emptied, as by an operator who wants to free disk space. */
     static void allTextFiles(World world) {
         empty(world, 3, 3, "logs.txt", "metadata.txt", "metadata.copy.txt");
     }
 
-    /** Nobody changes anything, as nobody could know what was acknowledged. With the copies back all go on. */
+    /**
+     * Empties the files, and checks that the nodes stop without changing anything and recover once the copies are
+     * restored.
+     */
     private static void empty(World world, int nodes, int restored, String... files) {
         RepairScripts.startAndWrite(world, 6, 0);
         world.runUntil(() -> false, 2 * SECOND);

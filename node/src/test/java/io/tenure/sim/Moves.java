@@ -4,8 +4,8 @@ import io.tenure.raft.Input;
 import java.util.random.RandomGenerator;
 
 /**
- * Moves leadership about at moments that the seed draws: on request, past the clients, and by stops in good order; and cuts the
- * way to the successor now and then, so that a transfer is given up and its word comes late.
+ * Moves leadership at random times by client requests, direct inputs to the core and graceful stops. Sometimes it cuts
+ * the link to the target, so that the transfer is aborted and TimeoutNow arrives late.
  */
 final class Moves {
     private static final long MILLI = 1_000_000;
@@ -25,7 +25,7 @@ final class Moves {
         later();
     }
 
-    /** Nothing new from now on. */
+    /** Starts no further faults. */
     void end() {
         ended = true;
     }
@@ -55,7 +55,7 @@ final class Moves {
             case 3, 4 -> {
                 transfer(leader, target);
                 if (target >= 0 && target != leader) {
-                    // Around the time at which the successor is asked to stand.
+                    // Cut the link at about the time when TimeoutNow is sent.
                     long until = 100_000 + random.nextLong(5 * MILLI);
                     world.timeline().in(until, () -> cut(leader, target));
                 }
@@ -70,7 +70,7 @@ final class Moves {
         }
     }
 
-    /** Some believe that the leader's process is gone, which is not so. */
+    /** Falsely reports to some nodes that the leader's process has died. */
     private void hint(int leader) {
         for (int id = 0; id < scenario.machines; id++) {
             if (id != leader && world.process(id) != null && random.nextInt(4) > 0) {

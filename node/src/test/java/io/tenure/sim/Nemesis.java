@@ -9,8 +9,8 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * Makes trouble, by a schedule that the seed draws. A quarter of it is aimed: at a leader that has just renewed its lease,
- * at the followers that promised it, at elections in quick succession; that is where leases break.
+ * Injects random faults. A quarter of them target leases: a leader that has just renewed its lease, the followers that
+ * promised it, or several elections in quick succession.
  */
 final class Nemesis {
     private static final long MILLI = 1_000_000;
@@ -37,7 +37,7 @@ final class Nemesis {
         }
     }
 
-    /** Nothing new from now on. */
+    /** Starts no further faults. */
     void end() {
         ended = true;
     }
@@ -119,7 +119,7 @@ final class Nemesis {
         }
     }
 
-    /** Somebody else fills the disk of a leader, of any node, of some or of all: to the last byte, or so that a little is left. */
+    /** Fills the disks of one or more nodes, completely or nearly, as another program might. */
     private void fillDisks() {
         if (ended) {
             return;
@@ -151,7 +151,7 @@ final class Nemesis {
         world.timeline().in(nanos, disk::makeRoom);
     }
 
-    /** The lease schedules of lease_sim.py: what a random schedule hits only now and then. */
+    /** Injects a sequence of faults that endangers leases and would rarely occur by chance. */
     private void aim(int leader) {
         List<Integer> others = othersInRandomOrder(leader);
 
@@ -160,7 +160,7 @@ final class Nemesis {
             chaseLeaders(leader);
             return;
         }
-        // Cut to a bare majority; then either isolated, or the voters that promised bounce.
+        // Leave the leader a bare majority. Then isolate it, or restart the voters that promised its lease.
         tell("node " + leader + " keeps only the bare majority");
         List<Integer> kept = new ArrayList<>(others);
         Roster roster = world.nodes().get(leader).roster();
@@ -334,7 +334,7 @@ final class Nemesis {
         }
     }
 
-    /** What a lone member loses is lost. Of two, one that has forgotten is not let in by a majority of others. */
+    /** Corrupts or destroys a node's data, but only if the other voters are enough to restore it. */
     private void damage(int target) {
         if (!world.operators().toleratesDamage()) {
             return;
@@ -350,7 +350,7 @@ final class Nemesis {
         return leaderOf(world);
     }
 
-    /** The leader of the latest term that serves, or -1. */
+    /** Returns the running leader with the highest term, or -1. */
     static int leaderOf(World world) {
         int found = -1;
         long term = -1;
@@ -382,7 +382,9 @@ final class Nemesis {
         return others;
     }
 
-    /** Most isolations leave the clients their way to the node: those are who would read what is stale. */
+    /**
+     * Returns how many endpoints to cut off. Clients usually stay connected, so that they could observe stale reads.
+     */
     private int withClients() {
         return random.nextInt(4) == 0 ? scenario.machines + scenario.clients : scenario.machines;
     }

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * On no node, not even right after a start, has cluster time gained more than the fastest clock could since any entry of its log was
- * made. A leader deletes only keys whose deadline it has reached, and none before its time to live has passed since it was asked for.
+ * No key expires before its TTL has passed in real time, allowing for clock drift. Since any entry of a node's log was
+ * created, the node's cluster time has advanced no more than the fastest clock, even across restarts.
  */
 final class NothingExpiresEarly extends Invariant {
     private static final double ROUNDING_MILLIS = 1.01;
@@ -38,17 +38,17 @@ final class NothingExpiresEarly extends Invariant {
         this.rateMax = rateMax;
     }
 
-    /** What the fastest clock shows. */
+    /** Returns the time on the fastest possible clock. */
     double fastestMillis() {
         return timeline.now() * rateMax / 1e6;
     }
 
-    /** Keys that have; known at the end. */
+    /** Returns how many keys expired. The count is available only after the run. */
     int expired() {
         return expired;
     }
 
-    /** The line at {@code index} keeps the key until the fastest clock shows that. */
+    /** Records that the key written at {@code index} must exist until the fastest clock shows {@code untilMillis}. */
     void onPromised(ByteString key, long index, double untilMillis) {
         promised.put(new Line(key, index), untilMillis);
     }
@@ -71,7 +71,7 @@ final class NothingExpiresEarly extends Invariant {
 
     private void onMade(SimNode leader, long index) {
         long term = leader.raft.currentTerm();
-        // After a pause its time is that of the turn's beginning.
+        // A leader that was paused during the turn still has the time from the start of the turn.
         double lead = leader.pausedInTurn ? Double.MAX_VALUE : leader.raft.timeMillis() - fastestMillis();
         double before = leadMax(new EntryId(index - 1, leader.log.term(index - 1)));
         leadsMax.computeIfAbsent(term, unused -> new TreeMap<>()).put(index, Math.min(lead, before));

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
  * the manual: they leave three voters while a node is damaged or lost, and they stop a node only once its removal is committed.
  */
 final class Operators {
-    /** What the report counts. */
+    /** The kinds of operator actions that the report counts. */
     enum Deed {
         JOIN,
         ADD,
@@ -51,7 +51,7 @@ final class Operators {
     private static final int SAFE_VOTERS = 3;
     private static final int[] GOALS = {1, 1, 2, 3, 3, 3, 4, 5, 5, 6};
 
-    /** They cover some of the keys of {@link SimClient} and {@link SimTransactions}, including keys with escapes. */
+    /** These prefixes cover some keys of {@link SimClient} and {@link SimTransactions}, including keys with escapes. */
     private static final List<List<String>> PREFIXES = List.of(
             List.of("k0"), List.of("k"), List.of("t", "UNTIL"), List.of("key t", "t0"), List.of("sch\u00fc", "t"));
 
@@ -64,7 +64,7 @@ final class Operators {
     private final List<MembersRequest> past = new ArrayList<>();
     private final Map<Deed, Long> tally = new EnumMap<>(Deed.class);
 
-    /** The voters that the operators are working towards. */
+    /** The number of voters that the operators are working towards. */
     private int goal;
 
     private int nextSpare;
@@ -101,7 +101,7 @@ final class Operators {
         }
     }
 
-    /** From now on they only complete what was begun, and remove the members that cannot stay. */
+    /** From now on, the operators only finish their commands and remove the members that cannot stay. */
     void end() {
         ended = true;
         if (doomed != NOBODY) {
@@ -113,7 +113,7 @@ final class Operators {
         return tally;
     }
 
-    /** What is not complete, in words; null if all is. */
+    /** Describes what is still unfinished, or returns null if nothing is. */
     String left() {
         if (!running.isEmpty() || isJoining) {
             return running.isEmpty() ? "a node is joining" : running.get(0).toString();
@@ -153,7 +153,7 @@ final class Operators {
         }
     }
 
-    /** Some keep running for long, and some to the end. */
+    /** Stops removed nodes at random, so that some keep running long after their removal. */
     private void stopRemovedNodes() {
         for (int id : world.inService()) {
             boolean isDamaged = world.rot().isOn(id) || world.forgetting().isOn(id);
@@ -215,7 +215,7 @@ final class Operators {
         return doomed != NOBODY || world.isRotten() || world.forgetting().isUnderWay();
     }
 
-    /** Otherwise a dead member could not be removed. */
+    /** Returns whether the format can be upgraded, which removing a dead member requires. */
     private boolean mayUpgrade() {
         return world.witness().committed().lastIndex() > 0
                 && world.nodes().stream().allMatch(node -> node.settings.formatMax() >= Format.THIRD);
@@ -237,7 +237,7 @@ final class Operators {
                 .toList();
     }
 
-    /** Often the leader is one of them. */
+    /** Picks the voters to remove, often including the leader. */
     private List<Integer> leaving(List<Integer> voters, int countMax) {
         List<Integer> some = someOf(voters, countMax);
         int leader = Nemesis.leaderOf(world);
@@ -373,7 +373,7 @@ final class Operators {
         return all.get(random.nextInt(all.size()));
     }
 
-    /** At least one. */
+    /** Picks between one and {@code countMax} elements. */
     private List<Integer> someOf(List<Integer> all, int countMax) {
         List<Integer> shuffled = new ArrayList<>(all);
         Collections.shuffle(shuffled, new Random(random.nextLong()));

@@ -24,7 +24,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/** Reads the past now and then, each page from any node. A response must match the committed log exactly, or refuse. */
+/**
+ * Sends random reads of past revisions, each page to any node. A response must match the committed log exactly, or be a
+ * refusal.
+ */
 final class PastIsExact {
     private static final long MILLI = 1_000_000;
     private static final long SLICE_BYTES = 500;
@@ -181,7 +184,7 @@ final class PastIsExact {
                         .toList());
     }
 
-    /** The state at a time has no later write. */
+    /** Checks that the revision for a point in time includes no later write. */
     private boolean isRight(long timeMillis, long revision) {
         Map.Entry<Long, Long> later = committedAt.higherEntry(timeMillis);
         return revision <= (later == null ? world.witness().committed().lastIndex() : later.getValue());

@@ -1,18 +1,18 @@
 package io.tenure.sim;
 
-/** Schedules about leadership that goes where it belongs, played by {@link Script}. */
+/** Scripts about automatic leader placement. */
 final class PlacementScripts {
     private static final long MILLI = 1_000_000;
-    /** For how long a node must have been well. */
+    /** How long a node must be healthy before leadership moves to it. */
     private static final int SETTLE_MILLIS = 300;
 
     private static final long FLAKY_NANOS = 40_000 * MILLI;
-    /** 300 ms, doubled each time, are 38 s after seven times. */
+    /** A backoff that starts at 300 ms and doubles reaches 38 s after seven failures. */
     private static final int RETURNS_MAX = 8;
 
     private PlacementScripts() {}
 
-    /** The preferred node dies as leader, comes back, and leads again; not before it has been well for a while. */
+    /** The preferred leader crashes and restarts. It leads again only after it has been healthy for a while. */
     static void returns(World world) {
         startAll(world);
         Script.await(world, "the preferred node leads", () -> Script.leads(world, 0));
@@ -30,7 +30,7 @@ final class PlacementScripts {
         }
     }
 
-    /** The preferred node dies whenever it leads: it is given ever fewer chances. */
+    /** The preferred node crashes whenever it leads, so leadership returns to it less and less often. */
     static void flaky(World world) {
         startAll(world);
         Script.await(world, "the preferred node leads", () -> Script.leads(world, 0));
@@ -47,12 +47,12 @@ final class PlacementScripts {
         }
     }
 
-    /** What the world of these scripts is like: node 0 is to lead. */
+    /** Returns a scenario in which node 0 is the preferred leader. */
     static Scenario world() {
         return Scenario.calm(3, 100, "keyBytesMax: 64, valueBytesMax: 2048").prefer(0, SETTLE_MILLIS);
     }
 
-    /** All clients measure how far each node is, and tell; the leader hands over to one that is near. */
+    /** The clients report their latency to each node, and the leader transfers leadership to a node near them. */
     static void farAway(World world) {
         Script.startAndElect0(world);
         world.filter((from, to, message) -> true);
@@ -67,7 +67,7 @@ final class PlacementScripts {
         }
     }
 
-    /** What the world of that script is like. */
+    /** Returns a scenario in which node 0 is far from the clients. */
     static Scenario remoteWorld() {
         return Scenario.calm(3, 100, "keyBytesMax: 64, valueBytesMax: 2048").byLatency(5 * MILLI, SETTLE_MILLIS);
     }

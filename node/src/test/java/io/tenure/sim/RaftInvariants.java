@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What Raft promises (paper, figure 3), and what its properties rest on. */
+/** Raft's safety properties (paper, figure 3), and the rules that they depend on. */
 final class RaftInvariants {
     private RaftInvariants() {}
 
@@ -24,7 +24,7 @@ final class RaftInvariants {
             Arrays.fill(known, -1);
         }
 
-        /** Leaderships so far. */
+        /** Returns how many leaders have been elected. */
         int leaderships() {
             return leaders.size();
         }
@@ -106,7 +106,7 @@ final class RaftInvariants {
             }
         }
 
-        /** Tags can be lost with power; what an entry does can't. */
+        /** Compares entries without their request IDs, which a power failure may lose. */
         static boolean isSame(Entry a, Entry b) {
             return a == null
                     || b == null
@@ -121,7 +121,10 @@ final class RaftInvariants {
         }
     }
 
-    /** Nodes never call different entries of one index committed (paper, 5.4.3), and followers only what a leader has committed or offered. */
+    /**
+     * No two nodes commit different entries at one index (paper, 5.4.3). A follower commits only what a leader has
+     * committed or offered.
+     */
     static final class StateMachineSafety extends Invariant {
         private final Committed committed;
         private final long[] seen;
@@ -216,7 +219,7 @@ final class RaftInvariants {
         }
     }
 
-    /** Terms never go back, not even over a crash; commit indexes don't while a process lives. */
+    /** The term and the commit index of a running process never decrease. */
     static final class TermAndCommitMonotone extends Invariant {
         private final long[] term;
         private final long[] commitIndex;

@@ -90,7 +90,7 @@ final class ReadLeaseInvariants {
         }
     }
 
-    /** No commit waits for holders for longer than the patience of 500 ms and one grant, on the leader's clock. */
+    /** Holders of read leases delay a commit by at most 500 ms plus the length of one grant, on the leader's clock. */
     static final class HolderDelayIsBounded extends Invariant {
         private static final long SLACK_NANOS = 10_000_000;
 
@@ -125,7 +125,7 @@ final class ReadLeaseInvariants {
         }
     }
 
-    /** Only a follower that its own newest configuration names has a read lease. */
+    /** A follower has a read lease only if its newest configuration names it as a holder. */
     static final class HolderIsNamed extends Invariant {
         @Override
         void onTurn(SimNode node, long firstChanged) {

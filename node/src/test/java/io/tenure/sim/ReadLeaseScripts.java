@@ -11,7 +11,7 @@ import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
 import java.util.List;
 
-/** A schedule for each rule of read leases, played by {@link Script}. Node 0 leads first, and node 2 is the holder. */
+/** A script for each rule of read leases. Node 0 leads first, and node 2 is the holder. */
 final class ReadLeaseScripts {
     private static final long MILLI = 1_000_000;
     private static final int HOLDER = 2;
@@ -82,7 +82,7 @@ final class ReadLeaseScripts {
         ReadLeaseScripts script = withHolder(world);
         script.switchOn(1);
         long beginNanos = world.timeline().now();
-        // The last replies are lost, so that the leader counts from as early a stamp as it has echoed.
+        // Drop the holders' replies, so that the leader times their grants from the last timestamp that it has echoed.
         world.filter((from, to, message) -> from != 1 && from != HOLDER && !(message instanceof Message.RequestVote));
         script.cluster.pass(30);
         script.cluster.part(List.of(1, HOLDER), List.of(0, 3, 4));
@@ -107,7 +107,7 @@ final class ReadLeaseScripts {
         script.cluster.await("the holder has responded", reader::isIdle);
     }
 
-    /** Rule 4. The leader grants, hands over and releases its lease. Its successor cannot reach the holder. */
+    /** Rule 4. The leader grants, transfers leadership and releases its lease. Its successor cannot reach the holder. */
     static void successorCannotReachTheHolder(World world) {
         ReadLeaseScripts script = withHolder(world);
         script.cluster.part(List.of(HOLDER), List.of(0, 1));
@@ -125,7 +125,7 @@ final class ReadLeaseScripts {
         script.heal();
     }
 
-    /** Rule 4. The successor has the line that switches the holder off, but the holder has not. */
+    /** Rule 4. The entry that switches the read lease off reaches the successor, but not the holder. */
     static void switchedOffUnheard(World world) {
         ReadLeaseScripts script = withHolder(world);
         ScriptedCluster cluster = script.cluster;
@@ -139,7 +139,7 @@ final class ReadLeaseScripts {
         script.heal();
     }
 
-    /** Rule 5. Only the holder gets the line that names it, and the next leader knows nothing of a holder. */
+    /** Rule 5. Only the holder gets the entry that names it, and the next leader knows nothing of a holder. */
     static void lineIsLostWithTheLeader(World world) {
         ReadLeaseScripts script = new ReadLeaseScripts(world);
         ScriptedCluster cluster = script.cluster;
@@ -157,7 +157,7 @@ final class ReadLeaseScripts {
         script.heal();
     }
 
-    /** Rule 6. The leader stops waiting as soon as the holder has acknowledged the line that switches it off. */
+    /** Rule 6. The leader stops waiting as soon as the holder has acknowledged the entry that switches it off. */
     static void switchedOffAndCutOff(World world) {
         ReadLeaseScripts script = withHolder(world);
         script.cluster.complete(script.cluster.begin(update(HOLDER, false)));
@@ -282,7 +282,7 @@ final class ReadLeaseScripts {
                 () -> cluster.node(member).validReadLease() != null);
     }
 
-    /** Has node 0 append the line that switches the holder on or off, once. Returns its index. */
+    /** Makes node 0 append the entry that switches the holder on or off, once. Returns its index. */
     private long append(boolean isOn) {
         Configuration current = cluster.node(0).raft.configuration();
         long index = cluster.node(0).log.lastIndex() + 1;

@@ -11,20 +11,20 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Schedules about reads near the client, played by {@link Script}. Node 0 leads, and node 1 is near the reader. */
+/** Scripts about reads near the client. Node 0 leads, and node 1 is near the reader. */
 final class ReadScripts {
     private static final long MILLI = 1_000_000;
     private static final int ROUNDS = 20;
-    /** A round trip of the reader and one of its node, the slowest that a calm world has; less than a heartbeat's interval. */
+    /** This allows one round trip to the follower and one to the leader, but no wait for a heartbeat. */
     private static final long TAKES_NANOS_MAX = 15 * MILLI;
 
     private static final int BOUND_MILLIS = 400;
-    /** After so many, followers know what they may know. */
+    /** This many heartbeats are enough to bring the followers up to date. */
     private static final int HEARTBEATS = 3;
 
     private ReadScripts() {}
 
-    /** Each read at the follower comes right after a write that another client was told of, and waits for no heartbeat. */
+    /** A follower read just after another client's write sees that write, without waiting for a heartbeat. */
     static void atAFollower(World world) {
         begin(world);
         SimClient writer = world.clients().get(0);
@@ -39,7 +39,7 @@ final class ReadScripts {
                 throw new Violation("FollowerReadIsQuick", "the follower did not answer in time, in round " + round);
             }
         }
-        // Whoever asks the leader meanwhile sees no less than the follower's readers did.
+        // A read at the leader must be at least as new as an earlier read at the follower.
         long index = Script.log(world, 0).lastIndex() + 1;
         world.process(0).stallApplier(MILLI * BOUND_MILLIS);
         writer.write(0, 1);
@@ -55,7 +55,7 @@ final class ReadScripts {
         world.network().mendAll();
     }
 
-    /** The follower and the reader near it are cut off from all others, while these write on. */
+    /** The follower and its reader are isolated while the other nodes keep accepting writes. */
     static void inAnIsolatedRegion(World world) {
         begin(world);
         SimClient writer = world.clients().get(0);
@@ -85,7 +85,7 @@ final class ReadScripts {
         Script.await(world, "the reader is answered again", () -> reader.found() > found);
     }
 
-    /** The leader and a reader near it are cut off, while the others elect another one and write on. */
+    /** The leader and a reader near it are cut off, while the others elect another one and keep writing. */
     static void atALeaderCutOff(World world) {
         begin(world);
         SimClient writer = world.clients().get(0);
@@ -109,7 +109,7 @@ final class ReadScripts {
         if (!world.runUntil(() -> reader.found() > before, TAKES_NANOS_MAX)) {
             throw new Violation("IsolatedLeaderServes", "no answer");
         }
-        // While its lease lasted, nothing could be newer elsewhere.
+        // The old leader's data starts to age only when its lease ends.
         world.timeline().runUntil(cutAt + MILLI * (leaseMillis + boundMillis));
         reader.read(0, ReadMode.BOUNDED, boundMillis);
         Script.await(world, "the reader is told that it can't be answered", reader::isIdle, SimClient.IDLE_NANOS_MAX);
@@ -119,7 +119,10 @@ final class ReadScripts {
         world.network().mendAll();
     }
 
-    /** An echo gets stuck and arrives when more has been written; nothing else comes to the follower. */
+    /**
+     * The leader's echo of a follower's timestamp is delayed until after another write. The follower receives nothing
+     * else.
+     */
     static void afterALateEcho(World world) {
         begin(world);
         SimClient writer = world.clients().get(0);
@@ -146,7 +149,7 @@ final class ReadScripts {
         Script.await(world, "the reader is answered", reader::isIdle);
     }
 
-    /** Who has written finds only a node that does not know of it, and waits. */
+    /** A client can reach only a node that lacks its write, so its session read must wait. */
     static void ofASession(World world) {
         begin(world);
         SimClient session = world.clients().get(0);
@@ -157,15 +160,15 @@ final class ReadScripts {
         Script.await(world, "a write is done", () -> session.done() > written);
         nearNode1(world, session);
         session.read(0, ReadMode.SESSION, 0);
-        // Until it has tried the others in vain, and comes to node 1.
+        // Give the client time to fail at the other nodes and try node 1.
         world.timeline().runUntil(world.timeline().now() + 3000 * MILLI);
         world.network().mendAll();
         Script.await(world, "the session has read its own write", session::isIdle);
     }
 
     /**
-     * The leader has committed a write that it has not applied, and its heartbeats go on. Whoever asks it by lease sees no less than
-     * a reader at the follower has seen before.
+     * The leader has committed a write but not applied it. A lease read there must be at least as new as an earlier
+     * read at a follower.
      */
     static void ofWhatTheLeaderHasNotApplied(World world) {
         begin(world);
@@ -209,8 +212,8 @@ final class ReadScripts {
     }
 
     /**
-     * Answers to the follower's questions get stuck. The first one arrives when more has been written, of which the follower has
-     * nothing yet, and another reader waits for the answer to a later question.
+     * A delayed ReadIndex reply arrives after another write, while a second read is waiting. The reply must not confirm
+     * the second read.
      */
     static void afterALateAnswer(World world) {
         begin(world);
@@ -236,8 +239,8 @@ final class ReadScripts {
     }
 
     /**
-     * Leadership is handed over, and just then the old leader is left alone with the follower. Its successor serves at once, as the
-     * lease was released; the old leader believes for a while that it leads, and goes on sending heartbeats.
+     * During a transfer, the old leader and one follower are partitioned from the rest. The successor serves at once,
+     * because the lease was released, while the old leader keeps sending heartbeats.
      */
     static void underALeaderWithoutALease(World world) {
         begin(world);
@@ -279,7 +282,7 @@ final class ReadScripts {
         return !(to == 1 && Script.hasEntries(message)) && Script.onlyElects(0).passes(from, to, message);
     }
 
-    /** All know the leader, and one reader has but node 1. */
+    /** Elects node 0, and connects the reader to node 1 only. */
     private static void begin(World world) {
         Script.startAndElect0(world);
         SimClient writer = world.clients().get(0);

@@ -5,8 +5,8 @@ import io.tenure.raft.lease.Lease;
 import io.tenure.raft.lease.Release;
 
 /**
- * When the word that releases a lease leaves its holder, readers see that lease no more, and they never see it again; and
- * whoever passes such a word on has it from the holder.
+ * A leader withdraws a lease from its readers for good before it sends the release. Other nodes forward only releases
+ * that the holder has sent.
  */
 final class ReleaseOnlyAfterStop extends Invariant {
     private final KnownReleases releases;
@@ -16,7 +16,6 @@ final class ReleaseOnlyAfterStop extends Invariant {
         this.releases = releases;
     }
 
-    /** Releases that were created so far. */
     int created() {
         return created;
     }
@@ -52,7 +51,7 @@ final class ReleaseOnlyAfterStop extends Invariant {
         requireNotReleased(node, "is published");
     }
 
-    /** A read was answered by the lease that readers see. */
+    /** Checks a read that a node has served under its lease. */
     void onLeaseRead(SimNode node) {
         require(node.lease.get() != null, "{} answers a read by a lease that it has given up", node);
         requireNotReleased(node, "answers a read");

@@ -4,7 +4,7 @@ import io.tenure.cluster.RepairMessage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Schedules of rot and repair, played by {@link Script}. */
+/** Scripts about the corruption and repair of files. */
 final class RepairScripts {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1000 * MILLI;
@@ -15,8 +15,8 @@ final class RepairScripts {
     private RepairScripts() {}
 
     /**
-     * The same entry rots on all three. While one member can't be reached the others wait; once it has said that its copy is bad,
-     * too, all stop and say what is wrong. One copy that is put back is enough for all.
+     * The same entry is corrupt on all three nodes. They wait until every member has responded, and then stop with a
+     * clear message. Restoring one copy lets all of them recover.
      */
     static void allCopies(World world) {
         List<Long> places = writeAndStop(world);
@@ -44,7 +44,7 @@ final class RepairScripts {
         awaitAll(world);
     }
 
-    /** The same entry rots on two of three, and the third is intact: it answers, whoever starts first. */
+    /** The same entry is corrupt on two of three nodes, and both repair it from the third. */
     static void majority(World world) {
         List<Long> places = writeAndStop(world);
         turn(world, 0, places.get(0));
@@ -58,9 +58,9 @@ final class RepairScripts {
     }
 
     /**
-     * An entry rots on a node that crashed before it noted that it is committed; only the mark of a later record tells that it is no
-     * torn tail. A former leader, which holds another entry there that nobody else ever got, is the only one to answer at first:
-     * that entry is not taken, and nothing is cut.
+     * An entry is corrupt on a node that has not recorded it as committed, though a later record shows that it was
+     * synced. At first only a former leader responds, which has a different, uncommitted entry there. The node must
+     * neither copy that entry nor truncate its log.
      */
     static void stalePeer(World world) {
         startAndWrite(world, WRITES, 0);
@@ -86,7 +86,7 @@ final class RepairScripts {
         awaitAll(world);
     }
 
-    /** A snapshot of several pieces comes over a link of 400 ms there and back: every piece is sent about once. */
+    /** A repair fetches a snapshot over a link with a round trip of 400 ms, and requests each chunk about once. */
     static void slowLink(World world) {
         startAndWrite(world, 12, 200 << 10);
         SimNode node = world.nodes().get(2);
@@ -115,7 +115,7 @@ final class RepairScripts {
         world.network().changeWeather(SimNetwork.Weather.FAIR);
     }
 
-    /** The disk of a node that repairs itself is full: it waits for room, and goes on. */
+    /** A repair on a full disk waits for free space, and then continues. */
     static void fullDisk(World world) {
         List<Long> places = writeAndStop(world);
         turn(world, 2, places.get(2));
@@ -142,10 +142,10 @@ final class RepairScripts {
         }
     }
 
-    /** Places, by node, of a byte of the entry that is to rot. */
+    /** Writes entries, stops all nodes, and returns each node's offset of the byte to corrupt. */
     private static List<Long> writeAndStop(World world) {
         startAndWrite(world, WRITES, 0);
-        // The commit length is noted at a stop.
+        // A graceful stop persists the commit index.
         List<Long> places = new ArrayList<>();
         for (SimNode node : world.nodes()) {
             world.stop(node.id, FOR_EVER);

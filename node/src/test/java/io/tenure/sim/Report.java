@@ -4,20 +4,18 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What a run amounted to.
+ * The statistics of one run.
  *
  * @param checks how often a consistency check compared a node with others
- * @param compactions how often a log dropped what its snapshot holds
- * @param installs how often a leader's snapshot took the place of a log
- * @param refusals how often a write was refused for a full disk
- * @param bitsTurned how many single bits turned, or sectors got lost, in one file or another
- * @param repairs how often a node had peers mend its files
- * @param foundRunning how often a node came upon damage while it ran
- * @param forgotten how often a node forgot its votes, and what came of it
+ * @param installs how many snapshots were installed from a leader
+ * @param refusals how many writes were refused for a full disk
+ * @param corruptions how many bits were flipped or sectors destroyed
+ * @param repairs how often a node repaired its files from its peers
+ * @param foundRunning how often a running node detected corruption
  * @param changes the completed changes of members, by kind
- * @param ledNanos how long after the end of all faults a leader had committed an entry of its own, and a lease
- * @param recoveredNanos how long after the end of all faults the first write was acknowledged
- * @param digest the whole story in a number: equal for equal runs
+ * @param ledNanos the time from the end of the faults until a leader had a lease and a commit in its term
+ * @param recoveredNanos the time from the end of the faults until the first acknowledged write
+ * @param digest the fingerprint of the trace, which is equal for equal runs
  */
 record Report(
         long seed,

@@ -60,12 +60,12 @@ record Roster(long index, int oldHalf, int newHalf, int members, int nextId) {
         return ids(members & ~oldHalf & ~newHalf);
     }
 
-    /** The size of the smaller half. */
+    /** Returns the size of the smaller of the old and new voter sets. */
     int votersMin() {
         return Math.min(Integer.bitCount(oldHalf), Integer.bitCount(newHalf));
     }
 
-    /** Whether the voters that pass the test are more than half of each half. */
+    /** Returns whether the nodes that pass the test are a majority of both the old and the new voters. */
     boolean isQuorum(IntPredicate test) {
         int passed = 0;
         for (int node = 0; node < nextId; node++) {

@@ -17,7 +17,7 @@ final class Rosters {
         return inLog.get(inLog.size() - 1);
     }
 
-    /** The one in force once the entry at that index is appended. */
+    /** Returns the configuration that is in effect at {@code index}. */
     Roster at(long index) {
         int place = inLog.size() - 1;
         while (inLog.get(place).index() > index) {
@@ -30,7 +30,7 @@ final class Rosters {
         return inLog;
     }
 
-    /** Takes in an entry, which is null if it was never seen. */
+    /** Records the entry's configuration, if it has one. The entry may be null. */
     void onAppend(long index, Entry entry) {
         Configuration configuration = entry == null ? null : entry.configuration();
         if (configuration != null) {

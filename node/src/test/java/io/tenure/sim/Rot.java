@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Bits that turn and sectors that get lost on disks, of one node at a time, so that an intact copy of everything is somewhere. Rot
- * under a process that runs is its scrub's to find: two passes later it must be gone.
+ * Corrupts the files of one node at a time, so that an intact copy always exists. A running node must find the
+ * corruption within two scrub passes.
  */
 final class Rot {
     private static final int NOBODY = -1;
@@ -31,7 +31,7 @@ final class Rot {
         this.random = random;
     }
 
-    /** A node loses power, and meanwhile a bit turns. */
+    /** Cuts a node's power, and corrupts a file while the node is down. */
     void whileDown(int id, long downNanos) {
         if (mayTurn() && world.process(id) != null) {
             world.crash(id, true, downNanos);
@@ -39,19 +39,19 @@ final class Rot {
         }
     }
 
-    /** A script turns a bit, or turns it back, and knows what comes of it. */
+    /** Flips a bit for a script, which checks the consequences itself. */
     void turnByHand(SimNode of, String file, int at, int bit) {
         byHand = true;
         of.disk.inode(of.folder + '/' + file).turnBit(at, bit);
     }
 
-    /** Somebody has changed a folder, or put files of it back. */
+    /** Replaces a node's files for a script, which checks the consequences itself. */
     void replaceByHand(SimNode of, Map<String, byte[]> folder) {
         byHand = true;
         of.disk.replaceFolder(of.folder, folder);
     }
 
-    /** What was said by processes that could not be repaired. */
+    /** Returns the error messages of the processes whose repair failed. */
     List<String> hopeless() {
         return hopeless;
     }
@@ -69,7 +69,7 @@ final class Rot {
         world.crash(process.node().id, false, FOR_EVER_NANOS);
     }
 
-    /** A bit turns under a process that runs. */
+    /** Corrupts a file of a running node. */
     void whileRunning(int id) {
         SimProcess process = world.process(id);
         if (mayTurn() && process != null && process.isServing() && turn(id, false)) {
@@ -77,7 +77,10 @@ final class Rot {
         }
     }
 
-    /** Of two members one may hold an entry alone that nobody knows whether it was committed: then only a person can help. */
+    /**
+     * Corruption needs three healthy voters. With two, only an operator could decide whether a lost entry was
+     * committed.
+     */
     private boolean mayTurn() {
         return isOver() && !world.forgetting().isUnderWay() && world.operators().toleratesDamage();
     }
@@ -86,12 +89,12 @@ final class Rot {
         return node == id;
     }
 
-    /** Whether nothing is rotten that was not found. */
+    /** Returns whether all injected corruption has been repaired. */
     boolean isOver() {
         return node == NOBODY;
     }
 
-    /** All files of a node are good, as it has read them or made them anew. */
+    /** Records that all files of a node have been verified or rewritten. */
     void onGood(int id) {
         if (node == id) {
             node = NOBODY;
@@ -99,7 +102,7 @@ final class Rot {
         }
     }
 
-    /** A process has come upon damage: it ends in good order and begins anew, with a repair. */
+    /** Restarts a process that has detected corruption, so that it repairs itself. */
     void onFound(SimProcess process, StorageException damage) {
         if (process.isRepairing()) {
             onHopeless(process, damage);
@@ -113,24 +116,26 @@ final class Rot {
         }
     }
 
-    /** No crash may leave what looks like damage: a repair would hide it. */
+    /**
+     * Fails unless the corruption was injected. A crash alone must not corrupt files, and a repair would hide such a
+     * bug.
+     */
     void explains(SimNode found, StorageException damage) {
         if (!byHand && node != found.id && !world.forgetting().isUnderWay()) {
             throw new Violation("Recovers", found + " finds damage though nothing has rotted: " + damage.getMessage());
         }
     }
 
-    /** Single bits that turned or sectors that got lost, each after the one before had been found. */
     int bitsTurned() {
         return bitsTurned;
     }
 
-    /** Times that a process came upon damage while it ran. */
+    /** Returns how often a running process has detected corruption. */
     int foundRunning() {
         return foundRunning;
     }
 
-    /** Whatever turned must have been found by now. */
+    /** Fails if any injected corruption is still undetected. */
     void check() {
         if (!isOver()) {
             throw new Violation("RotIsFound", toString());
@@ -160,7 +165,7 @@ final class Rot {
                 return;
             }
             boolean isThere = new BitRot(process.node(), random).isThere(turned);
-            // Metadata is written anew by another thread, which may wait for the disk.
+            // Another thread rewrites the metadata, and may have to wait for the disk.
             boolean isLate = process.scrubPasses() >= passesBefore + 2 && !turned.isOfMetadata();
             if (!isThere) {
                 onGood(node);

@@ -10,31 +10,31 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * What a seed draws before anything happens: how many nodes, how their clocks run, how long leases and election timeouts
- * are, how small the limits, how bad the weather. Leases are shorter and longer than election timeouts, and differ
- * between nodes; limits are small enough to be met.
+ * The parameters that a seed picks before a run: cluster size, clock rates, timeouts, limits and network quality.
+ * Leases may be shorter or longer than election timeouts, and may differ between nodes. Limits are small enough to be
+ * reached.
  */
 final class Scenario {
-    /** What the table of a node takes though it holds nothing, and more. */
+    /** An upper bound on the memory that an empty store uses. */
     private static final long EMPTY_TABLE_BYTES = 16 << 10;
 
-    /** Limits of scripts that need no others. */
+    /** The default limits for scripts. */
     static final String SMALL = "keyBytesMax: 64, valueBytesMax: 2048";
 
-    /** Room on each disk with less of which it counts as full. */
+    /** A disk counts as full if it has less free space than this. */
     static final int DISK_RESERVE_BYTES = 64 << 10;
 
-    /** Of clusters: most have three. */
+    /** The cluster sizes to pick from, weighted towards three. */
     private static final int[] NODES = {1, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 7};
 
-    /** What fits the longest round trip that nodes plan for. */
+    /** The longest lease that adaptive timing chooses. */
     private static final long ADAPTIVE_LEASE_MILLIS_MAX = 4000;
 
     private static final int SPARES = 6;
 
     private static final long MILLI = 1_000_000;
 
-    /** How far off the usual time service may have a clock run, as chrony does by default. */
+    /** The fastest rate at which chrony slews a clock by default. */
     private static final double SLEWED = 0.0834;
 
     final long seed;
@@ -47,13 +47,13 @@ final class Scenario {
     /** When the operators begin to change members; {@link Timeline#NEVER} if they never do. */
     long changesFromNanos = Timeline.NEVER;
 
-    /** Mean time between two of their commands. */
+    /** The mean time between two commands that change members. */
     long changeNanosMean;
 
     /** The founding member that is never upgraded, and cannot read newer formats; -1 if there is none. */
     int oldRelease = -1;
 
-    /** The format that it and {@link #lateUpgrade} allow. */
+    /** The highest format that {@link #oldRelease} and {@link #lateUpgrade} allow. */
     private int oldFormat = Format.FIRST;
 
     /** Whether a joiner's settings list all nodes before it, or only itself. */
@@ -61,11 +61,11 @@ final class Scenario {
 
     final int clients;
     final int keys;
-    /** The bound that nodes are told. */
+    /** The drift bound in the nodes' settings. */
     double clockDrift;
     /** Whether every clock runs as fast or as slowly as it may. */
     private final boolean usesWholeDrift;
-    /** How far from 1 clock rates really are; the same, unless a run goes beyond the bound. */
+    /** The actual drift bound. It exceeds {@link #clockDrift} only in runs that break the bound on purpose. */
     double clockDriftReal;
 
     final double[] clockRates;
@@ -73,14 +73,14 @@ final class Scenario {
     int electionMillisMin;
     int electionMillisMax;
     final int[] leaseMillis;
-    /** Which nodes fit their timing to what they measure. */
+    /** Which nodes use adaptive timing. */
     final boolean[] adaptive;
 
-    /** How much each node is wanted as leader. */
+    /** The leader priority of each node. */
     final int[] priorities;
 
     private String placement;
-    /** What the way from and to node 0 takes on top, until all faults are over. */
+    /** The extra one-way latency of node 0, until the network is healed. */
     long remoteNanos;
 
     boolean strictLease;
@@ -115,32 +115,31 @@ final class Scenario {
     /** Mean time between two fillings of disks; 0 if no disk is ever full. */
     final long fillNanosMean;
 
-    /** How long after the others the last node of the new cluster is first started. */
+    /** How long the first start of the last founding member is delayed. */
     private int lateMillis;
 
-    /** Mean time between two moments from which large frames are lost somewhere; 0 if they never are. */
+    /** The mean time between two faults that drop large frames, or 0 for none. */
     long chokeNanosMean;
 
-    /** As the settings have it. */
     int valueBytesMax = 2048;
 
-    /** What keys and values may take of each node's memory; 0 if nobody looks. */
+    /** Each node's memory limit for keys and values, or 0 for no limit. */
     final long[] memoryBytes;
-    /** Messages that a leader remembers: with few, answers come to places that are taken again. */
+    /** The size of the leader's ring of send times. With a small ring, late replies find their slot reused. */
     int sentMax = Parameters.SENT_MAX;
 
-    /** When clients begin with transactions, and so bring on the switch of formats; in some worlds never. */
+    /** When clients start to send transactions, which triggers the format upgrade. It may be {@link Timeline#NEVER}. */
     final long transactionsFromNanos;
 
-    /** The node that allows no switch in its first life; -1 if all do. */
+    /** The node that allows no format upgrade until it has restarted, or -1. */
     private int lateUpgrade;
 
     private String limits;
     private String snapshots;
-    /** By node: what it is like in one life after the other, in turns; null if all are alike and stay so. */
+    /** The settings that each node cycles through from boot to boot, or null if they never vary. */
     private Habits[][] habits;
 
-    /** Draws a scenario; {@code nodes} is 0 to draw that, too. */
+    /** Picks a random scenario. If {@code nodes} is 0, the cluster size is random too. */
     Scenario(long seed, int nodes, RandomGenerator random) {
         this(seed, nodes, new SplittableRandom(seed ^ 0x5350_4152).nextInt(6) == 0 ? 0 : SPARES, random);
         if (machines > this.nodes) {
@@ -178,7 +177,7 @@ final class Scenario {
         pipelineMax = 1 + random.nextInt(5);
         faultNanosMean = (long) (MILLI * electionMillisMax * (0.4 + 2.5 * random.nextDouble()));
         attemptNanos = MILLI * (electionMillisMin + random.nextInt(4 * electionMillisMin));
-        // Drawn apart: all else stays as the seed drew it before there were full disks.
+        // A separate generator keeps these choices from changing the other choices of existing seeds.
         RandomGenerator apart = new SplittableRandom(~seed);
         fillNanosMean = apart.nextInt(3) == 0 ? MILLI * (400 + apart.nextInt(3000)) : 0;
         adaptive = new boolean[machines];
@@ -236,7 +235,7 @@ final class Scenario {
         offersAtAnyDistance = random.nextInt(8) > 0;
     }
 
-    /** That node knows no offers. */
+    /** Makes a node behave like a version without early commit. */
     Scenario withoutOffers(int node) {
         withoutOffers |= 1 << node;
         return this;
@@ -251,7 +250,7 @@ final class Scenario {
         return changesFromNanos != Timeline.NEVER;
     }
 
-    /** Has the nodes differ, and each of them change from life to life. */
+    /** Picks different settings for each node and each boot. */
     private void drawHabits(RandomGenerator random) {
         Habits[][] drawn = new Habits[machines][];
         for (int node = 0; node < machines; node++) {
@@ -278,7 +277,7 @@ final class Scenario {
         return node == nodes - 1 ? MILLI * lateMillis : 0;
     }
 
-    /** Has the clock of a node keep the bound that its next life is told. */
+    /** Keeps a node's clock rate within the drift bound of its next boot. */
     void keepClock(SimNode node, RandomGenerator random) {
         double drift = clockDriftReal(node.id, node.lives);
         if (Math.abs(node.clock.rate() - 1) > drift && !isClockStopping()) {
@@ -290,7 +289,7 @@ final class Scenario {
         return new double[] {0.001, 0.01, SLEWED, 0.1}[random.nextInt(4)];
     }
 
-    /** The rate of a clock that may run so far off: somewhere within the bound, or at its end. */
+    /** Picks a clock rate within the drift bound, often at its limit. */
     double drawRate(RandomGenerator random, double drift) {
         if (usesWholeDrift) {
             return 1 + (random.nextBoolean() ? drift : -drift);
@@ -298,19 +297,19 @@ final class Scenario {
         return 1 + drift * (random.nextInt(4) == 0 ? random.nextInt(3) - 1 : 2 * random.nextDouble() - 1);
     }
 
-    /** How far the clock of a node may really run off in its next life, after so many. */
+    /** Returns the actual drift bound for a node that has been started {@code boots} times. */
     double clockDriftReal(int node, int lives) {
         return isBeyondClockBound() || isClockStopping()
                 ? clockDriftReal
                 : Math.min(clockDriftReal, habits(node, lives).clockDriftMax());
     }
 
-    /** Calm and plain, for a script that makes its own trouble: {@code lease} longer than several elections. */
+    /** Returns a scenario without random faults, for a script that injects its own. */
     static Scenario calm(int nodes, int leaseMillis, String limits) {
         return calm(nodes, 0, leaseMillis, limits);
     }
 
-    /** The same with spare machines, which the script may have join. */
+    /** Returns a scenario without random faults, and with spare machines that can join. */
     static Scenario calm(int nodes, int spares, int leaseMillis, String limits) {
         Scenario calm = new Scenario(0, nodes, spares, new SplittableRandom(nodes));
         Arrays.fill(calm.clockRates, 1);
@@ -342,7 +341,7 @@ final class Scenario {
         return calm;
     }
 
-    /** Has clients wait for a response for longer than the holder of a read lease can delay it. */
+    /** Makes clients wait for a response for longer than the holder of a read lease can delay it. */
     Scenario patient() {
         attemptNanos = 2000 * MILLI;
         return this;
@@ -354,20 +353,19 @@ final class Scenario {
         return this;
     }
 
-    /** Gives that node so much memory for keys and values. */
+    /** Sets a node's memory limit for keys and values. */
     Scenario memory(int node, long bytes) {
         memoryBytes[node] = bytes;
         return this;
     }
 
-    /** What keys and values may take there. */
     MemoryBounds memory(int node) {
         return memoryBytes[node] == 0
                 ? MemoryBounds.NONE
                 : new MemoryBounds(memoryBytes[node], 2 * memoryBytes[node] + EMPTY_TABLE_BYTES, 0);
     }
 
-    /** Tells that node how far off its clock may run, and has it run at that rate. */
+    /** Sets a node's configured drift bound and its actual clock rate. */
     Scenario clock(int node, double drift, double rate) {
         if (habits == null) {
             Habits[][] plain = new Habits[machines][];
@@ -393,45 +391,45 @@ final class Scenario {
         return this;
     }
 
-    /** That node is never upgraded. */
+    /** Keeps a node on an old version for the whole run. */
     Scenario withOldRelease(int node) {
         oldRelease = node;
         return this;
     }
 
-    /** Has snapshots written often. */
+    /** Makes snapshots frequent. */
     Scenario withSnapshots() {
         snapshots = "everyLogBytes: 1KiB";
         return this;
     }
 
-    /** Has leaders remember so many messages only. */
+    /** Sets the size of the leader's ring of send times. */
     Scenario remembering(int messages) {
         sentMax = messages;
         return this;
     }
 
-    /** Wants that node to lead once it has been well for so long. */
+    /** Makes a node the preferred leader once it has been healthy for {@code settleMillis}. */
     Scenario prefer(int node, int settleMillis) {
         priorities[node] = 1;
         placement = "settleMillis: " + settleMillis;
         return this;
     }
 
-    /** Has leadership leave a node with bad links or a slow disk. */
+    /** Moves leadership away from a node with bad links or a slow disk. */
     Scenario byHealth() {
         placement += ", byHealth: true";
         return this;
     }
 
-    /** Wants the leader where clients wait least, and node 0 is so far away. */
+    /** Places the leader by client latency, and adds {@code nanos} to the latency of node 0. */
     Scenario byLatency(long nanos, int settleMillis) {
         remoteNanos = nanos;
         placement = "byLatency: true, settleMillis: " + settleMillis;
         return this;
     }
 
-    /** Has election timeouts of that and a third more, large values, and such snapshots. */
+    /** Sets the election timeout and the snapshot settings, and allows large values. */
     Scenario slow(int electionMillis, String snapshotSettings) {
         valueBytesMax = 256 << 10;
         electionMillisMin = electionMillis;
@@ -441,7 +439,7 @@ final class Scenario {
         return this;
     }
 
-    /** Has the clocks run up to 30% fast or slow, though nodes are told that it is a thousandth at most. */
+    /** Makes clocks run 30% fast or slow, although the configured bound is 0.1%. */
     Scenario beyondClockBound(RandomGenerator random) {
         clockDrift = 0.001;
         clockDriftReal = 0.3;
@@ -452,7 +450,7 @@ final class Scenario {
         return this;
     }
 
-    /** Has a clock stop while others go on: then even two leases at once are no news, and only what readers are told is. */
+    /** Allows a clock to stop. Overlapping leases are then expected, so only their effect on reads is checked. */
     Scenario clockStops() {
         clockDriftReal = 1;
         return this;
@@ -475,7 +473,7 @@ final class Scenario {
         return clockDriftReal > clockDrift;
     }
 
-    /** What the settings of a node don't say. */
+    /** Returns the bounds that the settings file cannot express. */
     Dependencies.Bounds bounds(MemoryBounds memory) {
         return new Dependencies.Bounds(leaseMillisMax(), sentMax, memory, offersAtAnyDistance);
     }
@@ -491,7 +489,7 @@ final class Scenario {
         return max;
     }
 
-    /** What a node is like in its next life, after so many. */
+    /** Returns the settings for a node that has been started {@code boots} times. */
     Habits habits(int node, int lives) {
         return habits != null
                 ? habits[node][lives % habits[node].length]
@@ -506,7 +504,7 @@ final class Scenario {
                         limits);
     }
 
-    /** The settings of a node for its next life, after so many, as a file would have them. */
+    /** Returns the settings for a node that has been started {@code boots} times. */
     Settings settings(int node, int lives) {
         Habits own = habits(node, lives);
         boolean isOld = node == oldRelease || (node == lateUpgrade && lives == 0);
@@ -556,7 +554,7 @@ final class Scenario {
                 + " messages remembered, priorities " + Arrays.toString(priorities) + ", placement {" + placement + "}";
     }
 
-    /** In some worlds there is room for a few large values only, more or less of it by node. */
+    /** In a quarter of the seeds, limits each node's memory to a few large values. */
     private void drawMemory(RandomGenerator random) {
         if (random.nextInt(4) == 0) {
             Arrays.setAll(memoryBytes, node -> 3000 + random.nextInt(6000));
@@ -581,7 +579,7 @@ final class Scenario {
                 + "KiB, bytesPerSecondMax: " + (8 << random.nextInt(12)) + "KiB";
     }
 
-    /** In half of the worlds leadership goes somewhere by itself; often enough to meet faults on its way. */
+    /** In half of the seeds, enables leader placement with delays so short that transfers overlap with faults. */
     private String drawPlacement(RandomGenerator random) {
         if (random.nextBoolean()) {
             return "byLatency: false";

@@ -7,11 +7,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Schedules written by hand, for what chance hits too seldom. */
+/** Hand-written schedules for situations that random faults rarely produce. */
 enum Script {
     /**
-     * A write is committed and seen, but its answer is lost with the leader; another client overwrites the value at the next
-     * leader; then the first one asks again there. It is told "done", and nothing is written twice.
+     * A write commits, but the leader dies and the response is lost. Another client overwrites the value. The first
+     * client's retry at the next leader succeeds without writing again.
      */
     REPEAT_AT_THE_NEXT_LEADER {
         @Override
@@ -27,7 +27,7 @@ enum Script {
             first.write(0, 1);
             await(world, "the first client has its session", () -> first.done() == 1);
 
-            // The answer gets lost, and the client finds nobody for a while.
+            // Drop the response, and keep the client away from the other nodes.
             world.network().cut(0, world.placeOf(first));
             world.network().part(1, world.placeOf(first));
             world.network().part(2, world.placeOf(first));
@@ -52,8 +52,8 @@ enum Script {
     },
 
     /**
-     * A leader has sent an entry when its own force of it fails, and stops. Back again it leads without that entry, which one
-     * follower has on its disk, and writes others at the same index.
+     * A leader sends an entry to one follower, and stops because its own fsync fails. After a restart it leads without
+     * that entry, and writes a different one at the same index.
      */
     FORCE_FAILS_AT_THE_LEADER {
         @Override
@@ -81,23 +81,24 @@ enum Script {
                     world,
                     "it leads again",
                     () -> leads(world, 0) && log(world, 0).lastIndex() >= index);
-            // With the power went the tag of the first write: the outcome of the second may stay unknown.
+            // A power failure may have lost the first write's request ID, so the second write's outcome may stay
+            // unknown.
             await(world, "the client knows what it can", client::isIdle);
             world.clients().forEach(SimClient::begin);
         }
     },
 
     /**
-     * The disk of the leader stands still for ten election timeouts, and its network does not. Another node leads as soon as the
-     * deadline and an election timeout have passed, and serves.
+     * The leader's disk stalls while its network works. Another node takes over after the disk deadline and an election
+     * timeout.
      */
     DISK_STANDS_STILL_UNDER_THE_LEADER(
             () -> Scenario.calm(3, 100, "keyBytesMax: 64, valueBytesMax: 2048, diskDeadlineMillis: 150"),
             LeaseScripts::diskStandsStill),
 
     /**
-     * Figure 8 of the Raft paper: an entry of an earlier term is on a majority, and still the next leader replaces it. Who
-     * commits it by counting copies loses it.
+     * Figure 8 of the Raft paper: an entry of an earlier term is on a majority, but the next leader replaces it.
+     * Committing it by counting replicas would lose a write.
      */
     FIGURE_8 {
         @Override
@@ -130,7 +131,7 @@ enum Script {
             await(world, "node 4 has an entry of its own", () -> leads(world, 4) && stores(world, 4, index));
             world.crash(4, false, FOR_EVER);
 
-            // (c) The first one is back, and brings the old entry to a majority, but not the NO-OP of its new term.
+            // (c) Node 0 returns, and replicates the old entry to a majority, but not the NO-OP of its new term.
             MessageFilter elect0 = onlyElects(0);
             world.filter((from, to, message) -> elect0.passes(from, to, message)
                     && !(hasEntriesAfter(term, message) && wouldBeAccepted(world, to, message)));
@@ -154,7 +155,7 @@ enum Script {
         }
     },
 
-    /** A node loses its folder right after it was the second to store an entry. */
+    /** A follower loses its data directory just after it has completed the majority for an entry. */
     REJOIN {
         @Override
         Scenario scenario() {
@@ -169,17 +170,14 @@ enum Script {
         }
     },
 
-    /**
-     * A node gets a copy of its folder back that was made whileit ran: no peer has noted a later life, and only what it had
-     * acknowledged since tells.
-     */
+    /** A node is restored from a copy of the same boot, so only its missing entries reveal the loss. */
     OLD_COPY_OF_THE_SAME_LIFE(
             () -> Scenario.calm(3, 300, "keyBytesMax: 64, valueBytesMax: 2048, batchBytesMax: 1KiB"),
             ForgettingScripts::oldCopy),
-    /** A refusal holds towards all peers, and after a restart. */
+    /** A node that one peer has refused as an old copy stays out of elections, even after a restart. */
     REFUSED_COPY_MEETS_UNINFORMED_PEER(
             () -> Scenario.calm(3, 300, Scenario.SMALL), CopyScripts::refusedCopyMeetsUninformedPeer),
-    /** Clones exit, and cost no member its place. */
+    /** Clones of members exit, and the originals keep working. */
     CLONES_OF_TWO_MEMBERS(() -> Scenario.calm(3, 300, Scenario.SMALL), CopyScripts::clonesOfTwoMembers),
     /** Only the process at a member's address can get that member banned. */
     OLD_CLONE_OF_AN_ABSENT_MEMBER(() -> Scenario.calm(3, 300, Scenario.SMALL), CopyScripts::oldCloneOfAnAbsentMember),
@@ -187,47 +185,47 @@ enum Script {
     OLD_COPY_ACCUSES_HEALTHY_MEMBER(
             () -> Scenario.calm(3, 300, Scenario.SMALL), CopyScripts::oldCopyAccusesHealthyMember),
 
-    /** Who repairs itself is answered first by a member that holds another entry there, which was never committed. */
+    /** The first peer that responds to a repair has a different, uncommitted entry at the corrupt index. */
     REPAIR_FROM_A_STALE_PEER(() -> Scenario.calm(3, 100, Scenario.SMALL), RepairScripts::stalePeer),
 
-    /** An answer comes when another message has taken the place of its own. */
+    /** A reply arrives after its slot in the ring of send times has been reused. */
     ANSWER_IN_A_REUSED_PLACE(
             () -> Scenario.calm(3, 1000, Scenario.SMALL).remembering(16), LateScripts::answerInAReusedPlace),
 
-    /** A new leader whose clock is fast, as it knows, waits for one that trusts its clock to a thousandth. */
+    /** A new leader with a fast clock waits for the lease of an old leader with a tight drift bound. */
     FAST_SUCCESSOR(
             () -> Scenario.calm(3, 1000, Scenario.SMALL).clock(0, 0.001, 0.9991).clock(1, 0.1, 1.099),
             LeaseScripts::fastSuccessor),
 
-    /** Whatever has entries is lost on its way from the leader, and heartbeats arrive. */
+    /** The leader's messages arrive only if they carry no entries. */
     ENTRIES_NEVER_ARRIVE(() -> Scenario.calm(3, 100, Scenario.SMALL), LeaseScripts::entriesNeverArrive),
 
-    /** A promise comes when the epoch that it was made to is over. */
+    /** A lease promise arrives after its epoch has ended. */
     PROMISE_TO_AN_OLD_EPOCH(() -> Scenario.calm(3, 1000, Scenario.SMALL), LateScripts::promiseToAnOldEpoch),
 
-    /** A message asks for a promise when the epoch that it speaks of is over. */
+    /** A request for a lease promise arrives after its epoch has ended. */
     MESSAGE_OF_AN_OLD_EPOCH(() -> Scenario.calm(3, 1000, Scenario.SMALL), LateScripts::messageOfAnOldEpoch),
 
-    /** A snapshot takes the place of a longer log. */
+    /** A snapshot replaces a longer log. */
     SNAPSHOT_OF_A_SHORTER_LOG(
             () -> Scenario.calm(3, 100, "keyBytesMax: 64, valueBytesMax: 256KiB, segmentBytes: 4KiB")
                     .slow(150, "everyLogBytes: 4KiB, keepLogBytes: 0KiB, bytesPerSecondMax: 64MiB"),
             LateScripts::snapshotOfAShorterLog),
 
-    /** An old request comes again when every node has begun to remember more of them than before. */
+    /** An old request is repeated after the deduplication window has been enlarged. */
     REPEAT_IN_A_LARGER_WINDOW(
             () -> Scenario.calm(3, 100, Scenario.SMALL + ", requestWindow: 8, segmentBytes: 4KiB")
                     .slow(150, "everyLogBytes: 4KiB, keepLogBytes: 0KiB, bytesPerSecondMax: 64MiB")
                     .nextLife(Scenario.SMALL + ", requestWindow: 4096, segmentBytes: 4KiB"),
             LateScripts::repeatInALargerWindow),
 
-    /** A node that has forgotten leads in a term whose leases it has once said to be over. */
+    /** A node that has lost its state leads a term whose leases it had released before. */
     RELEASE_OF_A_LATER_TERM(() -> Scenario.calm(3, 1000, Scenario.SMALL), ForgettingScripts::releaseOfALaterTerm),
 
-    /** Rot of the same entry on every member ends in a clear message. */
+    /** If the same entry is corrupt on every member, all stop with a clear message. */
     ROT_OF_ALL_COPIES(() -> Scenario.calm(3, 100, Scenario.SMALL), RepairScripts::allCopies),
 
-    /** Rot of the same entry on a majority, and an intact copy answers. */
+    /** The same entry is corrupt on two of three nodes, and both repair it from the third. */
     ROT_OF_A_MAJORITY(() -> Scenario.calm(3, 100, Scenario.SMALL), RepairScripts::majority),
 
     /** An emptied log on every member, or on a majority, is left as it is until the copies are back. */
@@ -244,27 +242,27 @@ enum Script {
     EMPTIED_TEXT_FILES(
             () -> Scenario.calm(3, 100, "keyBytesMax: 64, valueBytesMax: 2048"), MistakeScripts::allTextFiles),
 
-    /** A repair over a link that is slower than the first patience of who asks. */
+    /** A repair fetches a snapshot over a link with a round trip of 400 ms, and requests each chunk about once. */
     REPAIR_OVER_A_SLOW_LINK(
             () -> Scenario.calm(3, 1000, "keyBytesMax: 64, valueBytesMax: 256KiB, segmentBytes: 64KiB")
                     .slow(1500, "everyLogBytes: 1MiB, keepLogBytes: 0KiB, bytesPerSecondMax: 64MiB"),
             RepairScripts::slowLink),
 
-    /** A leader is asked right after a pause that its lease has not outlasted. */
+    /** A read reaches a leader whose lease has expired during a pause. */
     ASKED_AFTER_A_PAUSE(() -> Scenario.calm(3, 100, Scenario.SMALL), LeaseScripts::askedAfterAPause),
 
-    /** A leader that has just committed is asked before it has applied. */
+    /** A read reaches a new leader that has committed a write but not yet applied it. */
     ASKED_BEFORE_IT_IS_APPLIED(
             () -> Scenario.calm(3, 100, Scenario.SMALL).dedicated(), LeaseScripts::askedBeforeItIsApplied),
 
     /** Leadership is transferred under load, and its lease goes with it. */
     TRANSFER(() -> Scenario.calm(3, 1000, Scenario.SMALL), TransferScripts::transfer),
 
-    /** The lease is given up while a read that rests on it is under way. */
+    /** The leader releases its lease in the middle of a lease read. */
     TRANSFER_OVERTAKES_A_READ(
             () -> Scenario.calm(3, 1000, Scenario.SMALL).dedicated(), TransferScripts::overtakesARead),
 
-    /** The word to a successor comes when the leader has long since earned a new lease. */
+    /** TimeoutNow arrives after the leader has aborted the transfer and acquired a new lease. */
     LATE_WORD(() -> Scenario.calm(3, 1000, Scenario.SMALL), TransferScripts::lateWord),
 
     /** Leadership returns to the preferred node after a crash. */
@@ -278,15 +276,15 @@ enum Script {
 
     /** Leadership moves to the voter that reaches everyone, and returns only after the link has. */
     LEADER_HAS_A_CUT_LINK(HealthScripts::threeVoters, HealthScripts::cutLink),
-    /** A link that works in one direction is cut. */
+    /** The leader cannot send to one follower, but receives from it. */
     LEADER_CANNOT_SEND_TO_ONE(HealthScripts::threeVoters, world -> HealthScripts.oneWayLink(world, 0, 2)),
-    /** The same holds for the other direction. */
+    /** The leader cannot receive from one follower, but sends to it. */
     LEADER_CANNOT_HEAR_ONE(HealthScripts::threeVoters, world -> HealthScripts.oneWayLink(world, 2, 0)),
     /** A flapping link moves leadership once. */
     LEADER_HAS_A_FLAPPING_LINK(HealthScripts::threeVoters, HealthScripts::flappingLink),
     /** The voter with the widest reach takes over. */
     ONE_OF_FIVE_REACHES_ALL(() -> HealthScripts.world(5, 0), HealthScripts::severalCutLinks),
-    /** The region of a learner is served too. */
+    /** Leadership moves to a voter that can reach the learner. */
     LEADER_CANNOT_REACH_THE_LEARNER(() -> HealthScripts.world(3, 1), HealthScripts::learnerIsCutOff),
     /** A slow disk does not lead. */
     LEADER_HAS_A_SLOW_DISK(HealthScripts::threeVoters, HealthScripts::slowDisk),
@@ -294,13 +292,13 @@ enum Script {
     ALL_DISKS_ARE_SLOW(HealthScripts::threeVoters, HealthScripts::allDisksAreSlow),
     /** A member with lossy links does not lead. */
     LEADER_LOSES_MESSAGES(HealthScripts::threeVoters, HealthScripts::lossyLeader),
-    /** An unhealthy leader resigns if it cannot hand over. */
+    /** An unhealthy leader resigns if it cannot transfer leadership. */
     EVERY_TRANSFER_FAILS(HealthScripts::threeVoters, HealthScripts::everyTransferFails),
     /** Neither idleness nor a restart of followers moves leadership. */
     HEALTHY_LEADER_STAYS(HealthScripts::threeVoters, HealthScripts::followersRestart),
     /** Pongs that are late because of load do not move leadership. */
     SATURATED_LEADER_STAYS(HealthScripts::threeVoters, HealthScripts::saturatedLinks),
-    /** Nor do pongs that are late because their sender has paused. */
+    /** Pongs that are late because their sender has paused do not move leadership. */
     PAUSING_LEADER_STAYS(HealthScripts::threeVoters, HealthScripts::leaderPauses),
     /** Health counts only once every voter reports it. */
     OLD_VOTER_TURNS_HEALTH_OFF(() -> HealthScripts.threeVoters().withoutOffers(2), HealthScripts::oldVoter),
@@ -315,7 +313,7 @@ enum Script {
             () -> Scenario.calm(3, 100, "keyBytesMax: 64, valueBytesMax: 2048").memory(2, MemoryScripts.ROOM_BYTES),
             MemoryScripts::outgrown),
 
-    /** The first copy of a request for a lock comes last. */
+    /** A request for a lock arrives after its own retry. */
     LATE_LOCK(() -> Scenario.calm(3, 100, Scenario.SMALL).withSnapshots(), TransactionScripts::lateLock),
 
     /** A failover keeps the first half of the writes of one frame. */
@@ -333,14 +331,14 @@ enum Script {
     /** A new leader replaces the entry that a provisional response has named. */
     PROVISIONAL_ENTRY_IS_REPLACED(ConfirmationScripts::scenario, ConfirmationScripts::anotherEntryAtTheIndex),
 
-    /** A condition is judged by a leader that is none any more. */
+    /** A deposed leader evaluates a condition on stale data. */
     CONFLICT_AT_AN_OLD_LEADER(
             () -> Scenario.calm(3, 1000, Scenario.SMALL).clock(0, 0.1, 0.9), TransactionScripts::conflictAtAnOldLeader),
 
     /** Two requests for the same lock reach the leader in one turn. */
     TWO_LOCKS_IN_ONE_TURN(() -> Scenario.calm(3, 100, Scenario.SMALL), TransactionScripts::twoLocksInOneTurn),
 
-    /** The same with two compare-and-sets by revision. */
+    /** Two compare-and-sets of the same revision reach the leader in one turn. */
     TWO_COMPARE_AND_SETS_IN_ONE_TURN(
             () -> Scenario.calm(3, 1000, Scenario.SMALL), TransactionScripts::twoCompareAndSetsInOneTurn),
 
@@ -366,69 +364,69 @@ enum Script {
     /** A new leader learns the time from a voter. */
     EXPIRY_AT_A_LEADER_THAT_WAS_AWAY(() -> Scenario.calm(3, 100, Scenario.SMALL), ExpiryScripts::leaderThatWasAway),
 
-    /** What was noted of the time is too much for the next leader's entries. */
+    /** A node has persisted a cluster time that is ahead of the next leader's. */
     TIME_GOES_BACK(() -> Scenario.calm(3, 1000, Scenario.SMALL), ExpiryScripts::timeGoesBack),
 
-    /** A watched key goes within a snapshot. */
+    /** A node learns of the deletion of a watched key only through a snapshot. */
     DELETION_IN_A_SNAPSHOT(
             () -> Scenario.calm(3, 100, "keyBytesMax: 64, valueBytesMax: 256KiB, segmentBytes: 4KiB")
                     .slow(150, "everyLogBytes: 4KiB, keepLogBytes: 0KiB, bytesPerSecondMax: 64MiB"),
             WatchScripts::deletionInASnapshot),
 
-    /** A snapshot tells the time. */
+    /** A node recovers the cluster time from its snapshot. */
     TIME_OF_A_SNAPSHOT(() -> Scenario.calm(1, 100, Scenario.SMALL).withSnapshots(), ExpiryScripts::timeOfASnapshot),
 
-    /** A switch of formats that is never committed. */
+    /** The entry of a format upgrade is truncated before it commits. */
     SWITCH_IS_CUT(() -> Scenario.calm(3, 100, Scenario.SMALL), TransactionScripts::switchIsCut),
 
-    /** A switch while a member is down. */
+    /** The format is upgraded while a member is down. */
     SWITCH_WITHOUT_A_MEMBER(() -> Scenario.calm(3, 100, Scenario.SMALL), TransactionScripts::switchWithoutAMember),
 
-    /** Deletions when memory is used up. */
+    /** Deletions are accepted when memory is full, and free it. */
     DELETIONS_FREE_MEMORY(
             () -> Scenario.calm(3, 100, Scenario.SMALL).memory(2, MemoryScripts.ROOM_BYTES),
             TransactionScripts::fullMemory),
 
-    /** First deadlines when it is. */
+    /** Adding TTLs is refused when memory is full. */
     DEADLINES_TAKE_MEMORY(
             () -> Scenario.calm(3, 100, Scenario.SMALL).memory(2, MemoryScripts.ROOM_BYTES),
             TransactionScripts::deadlinesInFullMemory),
 
-    /** Deletions when all disks are. */
+    /** Deletions are accepted when all disks are full, and free space. */
     DELETIONS_FREE_DISKS(
             () -> Scenario.calm(3, 100, Scenario.SMALL + ", diskReserveBytes: " + Scenario.DISK_RESERVE_BYTES),
             TransactionScripts::fullDisks),
 
-    /** A repair for which the disk has no room. */
+    /** A repair on a full disk waits for free space, and then continues. */
     REPAIR_ON_A_FULL_DISK(() -> Scenario.calm(3, 100, Scenario.SMALL), RepairScripts::fullDisk),
 
-    /** A follower answers, and has what was acknowledged before. */
+    /** A follower read sees every write that was acknowledged before. */
     READ_AT_A_FOLLOWER(() -> Scenario.calm(3, 1000, Scenario.SMALL).dedicated(), ReadScripts::atAFollower),
 
-    /** A follower that is cut off answers until its data are older than asked, and not a moment longer. */
+    /** An isolated follower serves reads until its data exceeds the staleness bound. */
     READ_IN_AN_ISOLATED_REGION(() -> Scenario.calm(3, 1000, Scenario.SMALL), ReadScripts::inAnIsolatedRegion),
 
-    /** So does a leader that is cut off, when it leads no more. */
+    /** An isolated former leader serves reads until its data exceeds the staleness bound. */
     READ_IN_THE_ISOLATED_REGION_OF_THE_LEADER(
             () -> Scenario.calm(3, 1000, Scenario.SMALL), ReadScripts::atALeaderCutOff),
 
-    /** What a leader vouches for has been on its way for long. */
+    /** A delayed confirmation from the leader does not make a follower's data seem fresh. */
     READ_AFTER_A_LATE_ECHO(() -> Scenario.calm(3, 1000, Scenario.SMALL), ReadScripts::afterALateEcho),
 
-    /** Who has written reads at a node that has not heard of it. */
+    /** A client reads at a node that lacks the client's own write. */
     READ_OF_A_SESSION(() -> Scenario.calm(3, 1000, Scenario.SMALL), ReadScripts::ofASession),
 
-    /** A leader has committed what it has not applied; no follower may show it to readers before. */
+    /** No follower serves a write that reads at the leader could still miss. */
     READ_OF_WHAT_THE_LEADER_HAS_NOT_APPLIED(
             () -> Scenario.calm(3, 1000, Scenario.SMALL).dedicated(), ReadScripts::ofWhatTheLeaderHasNotApplied),
 
     /** A follower knows how much is committed, and does not have it yet. */
     READ_AT_A_FOLLOWER_THAT_LAGS(() -> Scenario.calm(3, 1000, Scenario.SMALL), ReadScripts::atAFollowerThatLags),
 
-    /** The answer to a follower's earlier question comes when it has asked again. */
+    /** A ReadIndex reply arrives after the follower has sent its next request. */
     READ_AFTER_A_LATE_ANSWER(() -> Scenario.calm(3, 1000, Scenario.SMALL), ReadScripts::afterALateAnswer),
 
-    /** A follower hears only the old leader, which has given up its lease and leads on. */
+    /** A follower reaches only an old leader that has released its lease but not stepped down. */
     READ_UNDER_A_LEADER_WITHOUT_A_LEASE(
             () -> Scenario.calm(5, 2000, Scenario.SMALL), ReadScripts::underALeaderWithoutALease),
 
@@ -457,7 +455,7 @@ enum Script {
     /** The next leader completes a change. */
     LEADER_DIES_WHILE_JOINT(() -> Scenario.calm(3, 1, 300, Scenario.SMALL), MemberTrapScripts::leaderDiesWhileJoint),
 
-    /** A leader hands over before it is removed. */
+    /** A leader transfers leadership before it is removed. */
     LEADER_REMOVES_ITSELF(() -> Scenario.calm(3, 1, 300, Scenario.SMALL), MemberTrapScripts::leaderRemovesItself),
 
     /** Only the voter that is leaving can be elected. */
@@ -508,7 +506,7 @@ enum Script {
             () -> Scenario.calm(1, 2, 300, Scenario.SMALL),
             world -> MemberTrapScripts.logEmptiedWithAnOutdatedConfiguration(world, true)),
 
-    /** It may also have had all of a change. */
+    /** A truncated log may have contained a whole change that configuration.txt lacks. */
     LOG_EMPTIED_WITH_TWO_VOTERS_ON_FILE(
             () -> Scenario.calm(1, 2, 300, Scenario.SMALL),
             world -> MemberTrapScripts.logEmptiedWithAnOutdatedConfiguration(world, false)),
@@ -517,7 +515,7 @@ enum Script {
     LOG_EMPTIED_AMONG_TWO_VOTERS(
             () -> Scenario.calm(1, 2, 300, Scenario.SMALL), MemberTrapScripts::logEmptiedAmongTwoVoters),
 
-    /** A learner does not limit the data. */
+    /** A learner's memory does not limit the size of the data. */
     LEARNER_WITH_A_SMALL_HEAP(
             () -> Scenario.calm(3, 1, 300, Scenario.SMALL).memory(3, 1500), MemberTrapScripts::learnerWithASmallHeap),
 
@@ -534,7 +532,7 @@ enum Script {
     REMOVAL_NEEDS_A_FULL_DISK(
             () -> Scenario.calm(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"),
             MemberTrapScripts::removalNeedsAFullDisk),
-    /** Nor does a format upgrade that leaves a member behind. */
+    /** A format upgrade that leaves a member behind does not make writes depend on a full disk. */
     UPGRADE_NEEDS_A_FULL_DISK(
             () -> Scenario.calm(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB")
                     .withOldRelease(2),
@@ -543,11 +541,11 @@ enum Script {
     JOIN_BEHIND_DROPPED_WRITES(
             () -> Scenario.calm(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"),
             MemberTrapScripts::joinBehindDroppedWrites),
-    /** So do writes ahead of a new leader's NO-OP. */
+    /** Writes ahead of a new leader's NO-OP use the disk reserve. */
     ELECTION_BEHIND_DROPPED_WRITES(
             () -> Scenario.calm(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"),
             MemberTrapScripts::electionBehindDroppedWrites),
-    /** They leave a part of the reserve free. */
+    /** Writes ahead of a change leave a part of the disk reserve free. */
     JOIN_WITHOUT_A_RESERVE(
             () -> Scenario.calm(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"),
             MemberTrapScripts::joinWithoutAReserve),
@@ -611,12 +609,12 @@ enum Script {
     DEPOSED_LEADER_KEEPS_SENDING(
             () -> Scenario.calm(5, 1000, Scenario.SMALL).clock(0, 0.1, 1).patient(),
             ReadLeaseScripts::deposedLeaderKeepsSending),
-    /** A grant ends at the last index. */
+    /** Only a message that reaches the leader's last index grants a read lease. */
     HOLDER_CATCHES_UP(
             () -> Scenario.calm(3, 300, Scenario.SMALL + ", batchBytesMax: 4KiB")
                     .patient(),
             ReadLeaseScripts::holderCatchesUp),
-    /** A read lease counts from its stamp. */
+    /** A read lease counts from when the holder sent its timestamp, not from when the grant arrives. */
     GRANT_ARRIVES_LATE(() -> Scenario.calm(3, 300, Scenario.SMALL).patient(), ReadLeaseScripts::grantArrivesLate),
     /** Commits wait for holders, whatever their clocks do within the bound. */
     HOLDERS_ARE_CUT_OFF(
@@ -626,7 +624,7 @@ enum Script {
                     .clock(2, 0.001, 0.999)
                     .patient(),
             ReadLeaseScripts::holdersAreCutOff),
-    /** A new leader presumes grants. */
+    /** A new leader assumes that its predecessor has granted read leases. */
     SUCCESSOR_CANNOT_REACH_THE_HOLDER(
             () -> Scenario.calm(3, 300, Scenario.SMALL).patient(), ReadLeaseScripts::successorCannotReachTheHolder),
     /** A presumed grant counts from the end of the old lease. */
@@ -640,10 +638,10 @@ enum Script {
     /** A holder that is switched off drops its lease. */
     SWITCHED_OFF_AND_CUT_OFF(
             () -> Scenario.calm(3, 300, Scenario.SMALL).patient(), ReadLeaseScripts::switchedOffAndCutOff),
-    /** A holder that is switched off drops its stamps. */
+    /** A holder ignores grants from before its read lease was switched off. */
     OLD_GRANT_AFTER_SWITCHING_ON_AGAIN(
             () -> Scenario.calm(3, 300, Scenario.SMALL).patient(), ReadLeaseScripts::oldGrantAfterSwitchingOnAgain),
-    /** A holder publishes its limbo first. */
+    /** A holder blocks reads of a key before it acknowledges a write to that key. */
     READS_AT_A_HOLDER(
             () -> Scenario.calm(3, 300, Scenario.SMALL).dedicated().patient(), ReadLeaseScripts::readsAtAHolder),
     /** A holder that stores nothing delays one write. */
@@ -668,7 +666,7 @@ enum Script {
     LEARNER_IS_REMOVED(() -> PrefixLeaseScripts.scenario(3, 1), PrefixLeaseScripts::learnerIsRemoved),
     /** Pulses keep the lease while a large entry travels. */
     LARGE_ENTRY_ON_NARROW_LINKS(() -> NarrowLinkScripts.scenario(3), NarrowLinkScripts::largeEntry),
-    /** The same with five voters. */
+    /** Pulses keep the lease while a large entry travels to four followers. */
     LARGE_ENTRY_FOR_FIVE_VOTERS(() -> NarrowLinkScripts.scenario(5), NarrowLinkScripts::largeEntry),
     /** Pulses are no progress for the commit watchdog. */
     STALLED_MAIN_CONNECTIONS(() -> NarrowLinkScripts.scenario(3), NarrowLinkScripts::stalledMainConnections),
@@ -687,28 +685,26 @@ enum Script {
     private static final long MILLI = 1_000_000;
     private static final long FOR_EVER = 1_000_000_000_000L;
 
-    @SuppressWarnings("ImmutableEnumChecker") // a lambda without state
+    @SuppressWarnings("ImmutableEnumChecker") // The lambda has no state.
     private final Supplier<Scenario> scenario;
 
-    @SuppressWarnings("ImmutableEnumChecker") // a method
+    @SuppressWarnings("ImmutableEnumChecker") // The lambda has no state.
     private final Consumer<World> schedule;
 
     Script() {
         this(null, null);
     }
 
-    /** What the world is like, and what happens in it before the clients begin. */
+    /** The schedule runs before the clients start their random workload. */
     Script(Supplier<Scenario> scenario, Consumer<World> schedule) {
         this.scenario = scenario;
         this.schedule = schedule;
     }
 
-    /** What the world is like. */
     Scenario scenario() {
         return scenario.get();
     }
 
-    /** Makes it happen. */
     void play(World world) {
         schedule.accept(world);
         world.clients().forEach(SimClient::begin);
@@ -733,7 +729,7 @@ enum Script {
         await(world, "node 0 leads", () -> leads(world, 0));
     }
 
-    /** The same, and the first two clients know it. */
+    /** Elects node 0, and connects the first two clients to it. */
     static void startAndMeet0(World world) {
         startAndElect0(world);
         SimClient writer = world.clients().get(0);

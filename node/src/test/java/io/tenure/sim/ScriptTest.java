@@ -9,7 +9,7 @@ class ScriptTest {
     @ParameterizedTest
     @EnumSource(Script.class)
     void holds(Script script) {
-        // To put a story into words takes longer than to play it.
+        // Formatting the trace takes longer than the run itself, so only a failed script is repeated with a trace.
         assertThat(Simulation.run(script, new Story(0, false)).failure())
                 .as(() -> Simulation.run(script, new Story(200, true)).story())
                 .isEmpty();

@@ -17,7 +17,7 @@ final class ScriptedCluster {
     final World world;
     private final RandomGenerator random = new SplittableRandom(1);
 
-    /** Starts the founding members, and has so many spare machines join as learners. Only node 0 can be elected until that is changed. */
+    /** Starts the founding members, and has the given number of spare machines join as learners. Only node 0 can be elected until that is changed. */
     ScriptedCluster(World world, int learners) {
         this.world = world;
         Script.startAndElect0(world);
@@ -49,7 +49,7 @@ final class ScriptedCluster {
         world.runUntil(() -> false, millis * MILLI);
     }
 
-    /** Requires that the condition does not come true for so long. */
+    /** Fails if the condition becomes true within {@code millis}. */
     void never(String what, BooleanSupplier condition, long millis) {
         check(!world.runUntil(condition, millis * MILLI), what);
     }
@@ -126,7 +126,7 @@ final class ScriptedCluster {
         world.process(leader).tell(new Input.Reconfigure(current.withMembers(members)));
     }
 
-    /** Has node 0 append a joint configuration. Only those nodes get it, and nobody gets a later entry of node 0. Returns its index. */
+    /** Makes node 0 append a joint configuration. Only those nodes get it, and nobody gets a later entry of node 0. Returns its index. */
     long appendJoint(List<Integer> add, List<Integer> remove, List<Integer> reached) {
         long index = node(0).log.lastIndex() + 1;
         world.post().limitEntries((from, to) -> from != 0 ? Long.MAX_VALUE : reached.contains(to) ? index : index - 1);

@@ -21,7 +21,7 @@ final class SimChange {
             MembersReply.newBuilder().setConfigurationIndex(-1).build();
     private String refusal;
 
-    /** Begins at once. */
+    /** Sends the first request at once. */
     SimChange(World world, SimClient client, MembersRequest change, Consumer<SimChange> onEnd) {
         this.world = world;
         this.client = client;
@@ -55,7 +55,7 @@ final class SimChange {
         return reply.getDone();
     }
 
-    /** Null unless the leader has refused it. */
+    /** Returns the reason for the leader's refusal, or null. */
     String refusal() {
         return refusal;
     }

@@ -21,18 +21,18 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * A client with the SDK's own request logic: writes unique values and reads, a few at once, and asks again for writes of
- * unknown outcome. Everything that it was told goes into the history.
+ * A client that uses the SDK's request logic. It reads and writes unique values concurrently, retries writes with an
+ * unknown outcome, and records all results for the linearizability check.
  */
 final class SimClient {
     private static final long MILLI = 1_000_000;
     private static final int ASKS_MAX = 3;
-    /** Longer than a connection that hung when all faults were over takes to break (3.1 s), and to be made anew (1 s at most). */
+    /** This is long enough for a hung connection to time out (3.1 s) and be reopened (1 s). */
     private static final long PATIENCE_NANOS = 5000 * MILLI;
 
     private static final long ASK_AGAIN_NANOS_MAX = 300 * MILLI;
 
-    /** Every operation ends at its deadline, and is asked for again only so often: then nothing is open, whatever the nodes do. */
+    /** After this time, every operation has used up its timeouts and retries, whatever the nodes do. */
     static final long IDLE_NANOS_MAX = (1 + ASKS_MAX) * PATIENCE_NANOS + ASKS_MAX * ASK_AGAIN_NANOS_MAX + 200 * MILLI;
 
     private static final class Open {
@@ -64,7 +64,7 @@ final class SimClient {
     private final Map<Long, Open> open = new TreeMap<>();
     private final List<Open> askedLater = new ArrayList<>();
     private final List<Operation> told = new ArrayList<>();
-    /** The newest version of each key that this client was told of. */
+    /** The newest version of each key that this client has seen. */
     private final Map<String, Long> seen = new TreeMap<>();
 
     private final Map<Long, Consumer<Result>> memberRequests = new TreeMap<>();
@@ -119,12 +119,11 @@ final class SimClient {
         return logic;
     }
 
-    /** Time as the request logic counts it. */
     long now() {
         return world.timeline().now();
     }
 
-    /** Begins to work. */
+    /** Starts the random workload. */
     void begin() {
         if (finished) {
             return;
@@ -139,7 +138,7 @@ final class SimClient {
         world.timeline().in(1 + (long) (-Math.log(1 - random.nextDouble()) * world.scenario().thinkNanos), this::begin);
     }
 
-    /** Asks for nothing more, but for what is unanswered and one last look at every key. */
+    /** Stops the workload, and reads every key one last time. */
     void finish() {
         finished = true;
         transactions.finish();
@@ -150,7 +149,7 @@ final class SimClient {
         }
     }
 
-    /** How many operations it was told to be done. */
+    /** Returns how many operations have succeeded. */
     long done() {
         return told.stream()
                 .filter(each -> each.outcome() == Operation.Outcome.OK)
@@ -180,12 +179,12 @@ final class SimClient {
         return found;
     }
 
-    /** Whether nothing is unanswered. */
+    /** Returns whether no request is pending. */
     boolean isIdle() {
         return open.isEmpty() && askedLater.isEmpty() && transactions.isIdle() && watcher.isIdle();
     }
 
-    /** Adds what this client was told to the history; what is still open stays unknown. */
+    /** Adds this client's results to the history. Pending writes count as unknown. */
     void writeDown(History history) {
         told.forEach(history::add);
         askedLater.forEach(each -> history.add(unknown(each)));
@@ -196,7 +195,7 @@ final class SimClient {
         }
     }
 
-    /** A process died: connections to it break, which is noticed unless the way is cut. */
+    /** Breaks the connections to a process that has died. */
     void onDeath(SimProcess process) {
         for (SimLink link : List.copyOf(links.values())) {
             if (link.leadsTo(process)) {
@@ -205,7 +204,7 @@ final class SimClient {
         }
     }
 
-    /** Carries out what the logic wants done, and wakes it when it wants to be woken. */
+    /** Performs the actions of the request logic, and schedules its next timer. */
     void act() {
         for (Action action : logic.takeActions()) {
             if (action instanceof Action.Connect connect) {
@@ -238,7 +237,7 @@ final class SimClient {
         });
     }
 
-    /** What arrived together on a connection. */
+    /** Processes messages that have arrived together on a connection. */
     void receive(int connection, List<Object> messages) {
         for (Object message : messages) {
             if (message instanceof HelloReply hello) {
@@ -253,13 +252,13 @@ final class SimClient {
         act();
     }
 
-    /** The logic was told that a connection is gone. */
+    /** Removes a closed connection. */
     void forget(int connection) {
         links.remove(connection);
     }
 
     private static String key(int number) {
-        // Some that need escapes, and an empty one.
+        // The keys include an empty one and some that need escapes.
         return switch (number) {
             case 0 -> "k0";
             case 1 -> "";
@@ -277,7 +276,7 @@ final class SimClient {
         act();
     }
 
-    /** Writes a value of at least so many characters to some key. */
+    /** Writes a value of at least {@code length} characters to a random key. */
     void write(int length) {
         write(random.nextInt(world.scenario().keys), length);
     }
@@ -287,7 +286,7 @@ final class SimClient {
         submitRead(key(key), ReadMode.LEASE);
     }
 
-    /** Writes a value of at least so many characters to that key. */
+    /** Writes a value of at least {@code length} characters. */
     void write(int key, int length) {
         startWrite(key, length);
         act();
@@ -316,7 +315,7 @@ final class SimClient {
         world.timeline().in(0, this::act);
     }
 
-    /** Has that node lead. */
+    /** Requests a leadership transfer. */
     void transfer(int target) {
         long number = logic.transfer(now(), target, now() + drawPatience());
         open.put(number, new Open("", null, false, now(), 0));
@@ -334,7 +333,7 @@ final class SimClient {
         submitRead(key(random.nextInt(world.scenario().keys)), mode);
     }
 
-    /** Reads that key in that mode, of data that are not older than that if the read is bounded. */
+    /** Reads a key. {@code ageMillisMax} applies only to bounded reads. */
     void read(int key, ReadMode mode, long ageMillisMax) {
         submitRead(key(key), mode, ageMillisMax);
     }

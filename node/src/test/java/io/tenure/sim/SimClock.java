@@ -3,8 +3,8 @@ package io.tenure.sim;
 import io.tenure.stage.Clock;
 
 /**
- * A node's monotonic clock: runs at a rate that may differ from real time by at most the bound that the lease algorithm
- * is told (docs/internals/lease.md, 1.1), from an arbitrary offset. The rate may change on the way.
+ * A node's monotonic clock, with an arbitrary offset and a drift that may change during a run (docs/internals/lease.md,
+ * 1.1).
  */
 final class SimClock implements Clock {
     private final Timeline timeline;
@@ -30,7 +30,7 @@ final class SimClock implements Clock {
         return rate;
     }
 
-    /** Goes on at another rate, from what it shows now; a rate of 0 stops it. */
+    /** Changes the rate without a jump in time. A rate of 0 stops the clock. */
     void changeRate(double newRate) {
         sinceLocal = nanoTime();
         sinceReal = timeline.now();

@@ -46,7 +46,7 @@ final class SimClone {
         restart();
     }
 
-    /** Whether it has found that it is a duplicate. */
+    /** Returns whether the clone has exited because it found that it is a duplicate. */
     boolean hasExited() {
         return hasExited;
     }

@@ -14,12 +14,12 @@ import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
 /**
- * A disk that outlives the processes that use it. Operations take time, though calls return at once: whoever gives a
- * process a turn asks {@link #endNanos} when what it did would have been done, and holds back until then what follows from
- * it. If the process dies before, then what lay after its death has not happened (see {@link SimInode}).
+ * A simulated disk that outlives processes. Calls return at once, but the operations complete later in virtual time, so
+ * callers delay their consequences until {@link #endNanos}. A crash discards the operations that had not started by
+ * then (see {@link SimInode}).
  */
 final class SimDisk {
-    /** Marks the messages of errors that were ordered. */
+    /** Marks the messages of injected errors. */
     static final String SIMULATED = "(simulated)";
 
     private final Timeline timeline;
@@ -55,7 +55,7 @@ final class SimDisk {
         return mount != null;
     }
 
-    /** When all operations so far are done. */
+    /** Returns the time at which all issued operations are complete. */
     long endNanos() {
         return Math.max(cursor, timeline.now());
     }
@@ -64,50 +64,50 @@ final class SimDisk {
         return pace;
     }
 
-    /** Operations so far. */
     long operations() {
         return operations;
     }
 
-    /** Bytes that power losses have taken, all in all. */
+    /** Returns the total number of bytes lost in power failures. */
     long bytesLost() {
         return bytesLost;
     }
 
-    /** Tells {@code doom} at which time the {@code k}-th operation from now is under way, for a crash at that very time. */
+    /** Passes the callback a time during the {@code k}-th operation from now, so that it can schedule a crash. */
     void doomOperation(int k, LongConsumer doom) {
         this.doomedOperation = operations + k;
         this.doom = doom;
     }
 
-    /** Has the {@code k}-th force from now fail. */
+    /** Makes the {@code k}-th fsync from now fail. */
     void failForce(int k) {
         forcesUntilFailure = k;
     }
 
-    /** Somebody else fills the disk: there is room for so many bytes more. */
+    /** Leaves only {@code bytesLeft} of free space, as if another program had filled the disk. */
     void fill(long bytesLeft) {
         capacityBytes = root.bytes() + bytesLeft;
     }
 
-    /** What somebody else has put on the disk is gone. */
+    /** Undoes {@link #fill}. */
     void makeRoom() {
         capacityBytes = Long.MAX_VALUE;
     }
 
-    /** What a process may still write. */
     long usableBytes() {
         return capacityBytes == Long.MAX_VALUE ? capacityBytes : Math.max(0, capacityBytes - root.bytes());
     }
 
-    /** The least room that the disk has now, or that a process was told of since this was last asked. */
+    /**
+     * Returns the least free space that a process has seen since the last call, or the current value if that is lower.
+     */
     long takeLeastUsableBytes() {
         long least = Math.min(leastToldBytes, usableBytes());
         leastToldBytes = Long.MAX_VALUE;
         return least;
     }
 
-    /** Nothing of what was ordered will happen any more. */
+    /** Cancels all injected faults. */
     void behave() {
         doomedOperation = Long.MAX_VALUE;
         forcesUntilFailure = Integer.MAX_VALUE;
@@ -115,31 +115,31 @@ final class SimDisk {
         pace.recover(timeline.now());
     }
 
-    /** The process dies now; the system lives on. */
+    /** Simulates a process crash, which keeps unsynced writes in the page cache. */
     void onProcessDeath() {
         unmount();
         root.onProcessDeath(timeline.now(), random.nextBoolean());
     }
 
-    /** The machine loses power now; {@code survival} is the share of unforced sectors that were written in time. */
+    /** Simulates a power failure. {@code survival} is the fraction of unsynced sectors that reach the disk. */
     void onPowerLoss(double survival) {
         unmount();
         bytesLost += root.onPowerLoss(timeline.now(), survival, random);
     }
 
-    /** A file on the platter, to be damaged. */
+    /** Returns a durable file, so that a fault can corrupt it. */
     SimInode inode(String path) {
         return (SimInode) durableNode(path);
     }
 
-    /** What the platter holds of the files in a folder; nobody uses the disk now. */
+    /** Returns the durable content of each file in a directory. */
     Map<String, byte[]> copyFolder(String path) {
         Map<String, byte[]> copy = new TreeMap<>();
         durableNames(path).forEach(name -> copy.put(name, durableContent(path + '/' + name)));
         return copy;
     }
 
-    /** A folder is gone, and with {@code copy} something else in its place; after a power loss, while nobody uses the disk. */
+    /** Replaces a directory with {@code copy}, or deletes it if that is null. The disk must not be mounted. */
     void replaceFolder(String path, Map<String, byte[]> copy) {
         if (mount != null) {
             throw new IllegalStateException("a process uses the disk");
@@ -152,18 +152,18 @@ final class SimDisk {
         ((SimFolder) durableNode(slash < 0 ? "." : path.substring(0, slash))).put(name(path), folder);
     }
 
-    /** Whether the platter holds these bytes in the file now. */
+    /** Whether the disk holds these bytes in the file now. */
     boolean isDurable(String path, long position, byte[] bytes, int offset, int length) {
         return durableNode(path) instanceof SimInode inode
                 && inode.isDurable(timeline.now(), position, bytes, offset, length);
     }
 
-    /** What the platter holds of a file now; null if the file is not there. */
+    /** Returns the durable content of a file, or null if the file does not exist. */
     byte[] durableContent(String path) {
         return durableNode(path) instanceof SimInode inode ? inode.durableContent(timeline.now()) : null;
     }
 
-    /** The names of the files that the platter holds in a folder now. */
+    /** The names of the files that the disk holds in a directory now. */
     List<String> durableNames(String path) {
         return durableNode(path) instanceof SimFolder folder ? folder.durableNames(timeline.now()) : List.of();
     }
@@ -220,7 +220,7 @@ final class SimDisk {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
-    /** Begins an operation; returns when it is issued. */
+    /** Queues an operation, and returns its start time. */
     private long operation(long bytes) {
         long begin = endNanos();
         cursor = pace.endOfOperation(begin, bytes);
@@ -234,7 +234,7 @@ final class SimDisk {
         }
     }
 
-    /** The disk in the eyes of one process. */
+    /** One process's view of the disk. */
     private final class Mount implements Disk {
         private boolean alive = true;
 

@@ -37,7 +37,7 @@ class SimDiskTest {
             assertThat(after.length()).isIn(512, 1024, 1536);
             outcomes.add(summary(after));
         }
-        // Sizes and sectors survive independently: holes of zeros, too.
+        // The size and the sectors survive independently, so a file can have holes of zeros.
         assertThat(outcomes).contains("A", "AB", "ABC", "A0", "A0C", "AB0", "A00");
     }
 
@@ -294,7 +294,7 @@ class SimDiskTest {
         return ByteBuffer.wrap(text.getBytes(UTF_8));
     }
 
-    /** One character a sector. */
+    /** Returns the first character of each sector. */
     private static String summary(String content) {
         StringBuilder summary = new StringBuilder();
         for (int at = 0; at < content.length(); at += 512) {

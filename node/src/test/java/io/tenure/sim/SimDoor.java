@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The handshakes of one life of a node, judged by the code that production uses. A connection is made when its first frame arrives, and
- * frames of a node that is refused vanish. Where members may change, a node also dials its peers at intervals, because it may have
- * nothing to send to those that must learn of it, or that must tell it of its removal.
+ * The peer handshakes of one process, validated by the production code. A connection is made when its first frame
+ * arrives, and the frames of a refused node are dropped. If members may change, a node also dials its peers
+ * periodically, so that joins and removals are noticed without other traffic.
  */
 final class SimDoor {
     private static final long DIAL_NANOS = 50_000_000;
@@ -42,7 +42,7 @@ final class SimDoor {
     private final Membership membership;
     private final HandshakeValidator validator;
 
-    /** The lives of other nodes whose connections to this one were accepted, or refused for good. */
+    /** For each peer process, whether its connection was accepted or permanently refused. */
     private final Map<SimDoor, Boolean> admitted = new HashMap<>();
 
     /** The peers to which this node wants a new connection, to see which process responds. */
@@ -78,14 +78,13 @@ final class SimDoor {
         return node.id;
     }
 
-    /** The process takes part from now on. */
+    /** Starts dialing peers, if the members may change. */
     void open() {
         if (world.scenario().machines > world.scenario().nodes) {
             world.timeline().in(0, this::dial);
         }
     }
 
-    /** The process has died. */
     void close() {
         open = false;
     }
@@ -131,7 +130,10 @@ final class SimDoor {
         }
     }
 
-    /** Whether frames of the other one are let in. A frame of a life that is over is, as long as its folder is the same. */
+    /**
+     * Returns whether the sender's frames are accepted. Frames of a dead process still are, unless its data directory
+     * was replaced.
+     */
     boolean admits(SimDoor from) {
         if (from.self.incarnation() != from.node.incarnation) {
             return false;
@@ -228,7 +230,7 @@ final class SimDoor {
         return world.forgetting().isUnaware(node.id);
     }
 
-    /** A peer's log went back: its frames are let in no more, unless it knows. */
+    /** Bans a peer that has lost acknowledged entries, until it rejoins. */
     void shutOut(int peer) {
         membership.known().shutOut(peer);
         admitted.keySet().removeIf(other -> other.nodeId() == peer);

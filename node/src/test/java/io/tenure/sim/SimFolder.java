@@ -7,11 +7,11 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * The names in a folder: as processes see them, as they are on the platter, and the changes in between. A rename is one
- * change (see {@link io.tenure.storage.disk.Disk}); everything else survives a power loss name by name.
+ * A simulated directory: its visible names, its durable names, and the unsynced changes. A rename is atomic (see
+ * {@link io.tenure.storage.disk.Disk}). Other changes survive a power failure independently.
  */
 final class SimFolder {
-    /** @param end when a force is done; the time of issue for the others */
+    /** A change or an fsync. {@code end} is the completion time of an fsync, and otherwise equals {@code time}. */
     private record Change(Kind kind, long time, long end, String name, String newName, Object node) {}
 
     private enum Kind {
@@ -30,7 +30,7 @@ final class SimFolder {
         return current.get(name);
     }
 
-    /** What all files take, as processes see them. */
+    /** Returns the total size of all files, including unsynced data. */
     long bytes() {
         long bytes = 0;
         for (Object node : current.values()) {
@@ -60,7 +60,7 @@ final class SimFolder {
         pending.add(new Change(Kind.FORCE, time, end, null, null, null));
     }
 
-    /** Has the name stand for this, in every view; for nothing if it is null. */
+    /** Sets a name durably and at once, or removes it if {@code node} is null. */
     void put(String name, Object node) {
         if (node == null) {
             current.remove(name);
@@ -71,7 +71,7 @@ final class SimFolder {
         }
     }
 
-    /** What has this name on the platter at {@code now}, or null. */
+    /** Returns the file or directory that durably has this name, or null. */
     Object durable(long now, String name) {
         settle(now);
         return durable.get(name);
@@ -119,7 +119,7 @@ final class SimFolder {
         return lost;
     }
 
-    /** In the order of their names; a file that is known by two names comes once. */
+    /** Returns the children in name order, listing a hard-linked file once. */
     private List<Object> children() {
         List<Object> children = new ArrayList<>();
         for (Object child : current.values()) {

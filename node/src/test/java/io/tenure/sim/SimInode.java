@@ -11,14 +11,14 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * The content of a file: as processes see it, as it is on the platter, and the changes in between that no force has
- * covered yet. Every change carries the time at which it was issued, as a process that dies has issued nothing after that.
+ * A simulated file: its visible content, its durable content, and the unsynced changes. Each change has a start time,
+ * so that a crash can discard the later ones.
  */
 final class SimInode {
-    /** What a disk writes whole or not at all. */
+    /** A disk writes this many bytes atomically. */
     static final int SECTOR_BYTES = 512;
 
-    /** As the real disk shows a node what it can't read. */
+    /** The product's disk layer returns this byte for unreadable data. */
     private static final byte UNREADABLE = (byte) 0xff;
 
     private enum Kind {
@@ -31,7 +31,7 @@ final class SimInode {
     private static final class Change {
         private final Kind kind;
         private final long time;
-        /** When a force is done; the time of issue for the others. */
+        /** The completion time of an fsync, or the start time of any other change. */
         private final long end;
         /** Where a write begins, or the size after a truncation. */
         private final int position;
@@ -49,15 +49,15 @@ final class SimInode {
 
     private Bytes current = new Bytes();
     private Bytes durable = new Bytes();
-    /** What the system's cache shows of all that forces have dealt with: more than the platter, after one that failed. */
+    /** The page cache as of the last fsync. After a failed fsync, it has data that the disk lacks. */
     private Bytes cached = new Bytes();
 
     private final List<Change> pending = new ArrayList<>();
 
-    /** Sectors that were unreadable once, and are as long as nothing else stands there. */
+    /** The sectors that a fault has destroyed. They stay unreadable until they are overwritten. */
     private final BitSet lost = new BitSet();
 
-    /** A file that has held this for long. */
+    /** Returns a file with this durable content. */
     static SimInode holding(byte[] bytes) {
         SimInode inode = new SimInode();
         inode.write(0, 0, ByteBuffer.wrap(bytes));
@@ -88,18 +88,23 @@ final class SimInode {
         change(new Change(Kind.TRUNCATE, time, time, size, null));
     }
 
-    /** Forces everything issued so far; it is on the platter at {@code end}. A process may be ahead of the present. */
+    /**
+     * Makes all earlier changes durable at time {@code end}. The fsync starts at {@code time}, which may be after
+     * {@code now}.
+     */
     void force(long now, long time, long end) {
         settle(now);
         pending.add(new Change(Kind.FORCE, time, end, 0, null));
     }
 
-    /** A force that fails: the dirty pages count as clean afterwards and are never written, though reads may show them. */
+    /**
+     * Simulates a failed fsync: the dirty pages are marked clean and never written, though reads may still return them.
+     */
     void failForce(long time, long end) {
         pending.add(new Change(Kind.FAILED_FORCE, time, end, 0, null));
     }
 
-    /** Whether the platter holds {@code bytes} at {@code position}, at {@code now}. */
+    /** Whether the disk holds {@code bytes} at {@code position}, at {@code now}. */
     boolean isDurable(long now, long position, byte[] bytes, int offset, int length) {
         settle(now);
         return position + length <= durable.size
@@ -107,7 +112,7 @@ final class SimInode {
                         durable.bytes, (int) position, (int) position + length, bytes, offset, offset + length);
     }
 
-    /** A bit turns, in every copy that there is. */
+    /** Flips a bit, both on disk and in the cache. */
     void turnBit(int position, int bit) {
         for (Bytes copy : List.of(durable, cached, current)) {
             if (position < copy.size) {
@@ -116,14 +121,14 @@ final class SimInode {
         }
     }
 
-    /** The file ends early, in every copy that there is. */
+    /** Truncates the file, both on disk and in the cache. */
     void cutShort(int size) {
         for (Bytes copy : List.of(durable, cached, current)) {
             copy.resize(Math.min(copy.size, size));
         }
     }
 
-    /** A sector can't be read any more, in any copy that there is. */
+    /** Makes a sector unreadable, both on disk and in the cache. */
     void loseSector(int sector) {
         lost.set(sector);
         for (Bytes copy : List.of(durable, cached, current)) {
@@ -131,7 +136,7 @@ final class SimInode {
         }
     }
 
-    /** Whether a read from {@code from} to {@code end} comes by an unreadable sector. */
+    /** Returns whether the range includes an unreadable sector. */
     boolean isUnreadable(int from, int end) {
         int sector = lost.nextSetBit(from / SECTOR_BYTES);
         while (sector >= 0 && sector * SECTOR_BYTES < end) {
@@ -143,13 +148,12 @@ final class SimInode {
         return false;
     }
 
-    /** What the platter holds at {@code now}. */
     byte[] durableContent(long now) {
         settle(now);
         return Arrays.copyOf(durable.bytes, durable.size);
     }
 
-    /** The process died at {@code now}; what it had written stays in the cache of its system, forced or not. */
+    /** Simulates a process crash. Unsynced writes stay in the page cache. */
     void onProcessDeath(long now, boolean cacheIsDropped) {
         forgetTheFuture(now);
         if (cacheIsDropped) {
@@ -160,10 +164,10 @@ final class SimInode {
     }
 
     /**
-     * The machine lost power at {@code now}: of everything that no force has covered, each sector keeps one of the
-     * contents that it has had since, and so does the size. {@code survival} is the share that got to the platter in time.
+     * Simulates a power failure. Each sector, and the file size, keeps one of its versions since the last fsync.
+     * {@code survival} is the chance that it keeps the newest for certain.
      *
-     * @return how many bytes of the file are not what a process would have read
+     * @return how many bytes were lost or changed
      */
     long onPowerLoss(long now, double survival, RandomGenerator random) {
         onProcessDeath(now, false);
@@ -201,7 +205,7 @@ final class SimInode {
         current.apply(change);
     }
 
-    /** Draws how many of the changes a sector saw: usually all or none. */
+    /** Picks how many of the unsynced changes have reached a sector. */
     private static int draw(int versions, double survival, RandomGenerator random) {
         if (random.nextDouble() < survival) {
             return versions;
@@ -209,7 +213,7 @@ final class SimInode {
         return random.nextInt(versions + 1);
     }
 
-    /** Moves to the platter what a force that is done by {@code now} has covered. */
+    /** Makes the changes durable whose fsync has completed by {@code now}. */
     private void settle(long now) {
         int settled = 0;
         for (int i = 0; i < pending.size(); i++) {
@@ -222,7 +226,7 @@ final class SimInode {
                 covered.forEach(each -> cached.apply(each));
                 if (force.kind == Kind.FORCE) {
                     covered.forEach(each -> durable.apply(each));
-                    // Pages can be lost for good; the size goes out whole, as the system knows it, with each force.
+                    // A failed fsync loses pages for good, but every successful fsync persists the current size.
                     durable.resize(cached.size);
                 }
                 settled = i + 1;
@@ -258,7 +262,7 @@ final class SimInode {
             }
         }
 
-        /** The part of a change that falls between two positions; the size only grows. */
+        /** Applies the part of a change between two offsets, without shrinking the file. */
         void apply(Change change, int from, int to) {
             int begin = Math.max(from, change.position);
             if (change.kind == Kind.TRUNCATE) {

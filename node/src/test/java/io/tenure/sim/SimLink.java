@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * A client's connection to a node, both ends: ordered and complete as long as it stands, as TCP is. If the way is cut
- * while something should travel, it hangs for a while and then breaks. What travels are the bytes of frames.
+ * Both ends of a client's TCP connection to a node, carrying encoded frames in order. If data is sent during a
+ * partition, the connection hangs for a while and then breaks.
  */
 final class SimLink implements ClientConnection {
     private static final long MILLI = 1_000_000;
@@ -32,7 +32,7 @@ final class SimLink implements ClientConnection {
     private final int number;
     private final int nodeId;
     private final RandomGenerator random;
-    /** The request that the gateway looks at right now: what it answers meanwhile, it answers alone. */
+    /** The request that the gateway is processing. A response during that call has not gone through the core. */
     private long inRequest = NO_REQUEST;
 
     private SimProcess process;
@@ -106,14 +106,14 @@ final class SimLink implements ClientConnection {
         }
     }
 
-    /** The client drops it. */
+    /** Closes the client's end. */
     void close() {
         clientEndOpen = false;
         clientEnd.close();
         disconnectGateway();
     }
 
-    /** It breaks; the client notices a little later, unless the way is cut. */
+    /** Breaks the connection. The client notices soon, or after a timeout if the link is cut. */
     void breakOff(String reason) {
         nodeEnd.close();
         if (!world.network().isCut(nodeId, world.placeOf(client))) {
@@ -132,7 +132,7 @@ final class SimLink implements ClientConnection {
         client.act();
     }
 
-    /** Nothing gets through any more; somebody will notice in the end. */
+    /** Drops all further traffic, and lets the client time out. */
     private void hang() {
         if (!hangs) {
             hangs = true;
@@ -222,7 +222,7 @@ final class SimLink implements ClientConnection {
             world.onDiskFullAnswer();
         }
         boolean atOnce = reply.getId() == inRequest && asked.key != null && reply.getOutcome() == Outcome.DONE;
-        // Who has no lease tells an age, or that it knows none.
+        // Only a read under a lease reports an age of 0.
         boolean byLease = atOnce && reply.getAgeMillis() == 0;
         if (byLease) {
             world.witness().leaseRead(process.node(), asked.key);

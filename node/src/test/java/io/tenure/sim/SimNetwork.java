@@ -6,12 +6,12 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Carries frames between places (nodes and clients, numbered together). Each direction of each pair can be cut on its own;
- * what is under way when a direction is cut still arrives, unless it is dropped by chance. Frames are lost, repeated,
- * delayed and overtake each other, as far as the {@link Weather} allows.
+ * Carries frames between endpoints, which are the nodes followed by the clients. Each direction of a link can be cut,
+ * but frames in flight still arrive. Frames are lost, duplicated, delayed and reordered as the {@link Weather}
+ * specifies.
  *
- * <p>Nodes have two separately ordered lanes. Only the main lane waits for bandwidth, because TCP gives the few bytes of
- * the control lane their share at once.
+ * <p>Nodes have two separately ordered lanes. Only the main lane waits for bandwidth, because TCP gives the few bytes
+ * of the control lane their share at once.
  */
 final class SimNetwork {
     /**
@@ -32,7 +32,7 @@ final class SimNetwork {
             double lossShare,
             double repeatShare,
             boolean ordered) {
-        /** A local network on a good day. */
+        /** A healthy local network. */
         static final Weather FAIR = new Weather(100_000, 500_000, 0, 0, 0, 0, true);
     }
 
@@ -47,12 +47,12 @@ final class SimNetwork {
     private final long[][] lastArrival;
     private final long[][] lastControlArrival;
     private final SendQueue[][] queues;
-    /** Larger frames than that are lost. */
+    /** The size above which each link drops frames. */
     private final int[][] frameBytesMax;
-    /** What the way from and to a place takes on top. */
+    /** The extra one-way latency of each endpoint. */
     private final long[] remoteNanos;
 
-    /** For each place, the place on whose machine it is. That is usually the place itself. */
+    /** The machine of each endpoint. Only a client that runs next to a node shares a machine. */
     private final int[] hosts;
 
     private Weather weather;
@@ -78,7 +78,6 @@ final class SimNetwork {
         }
     }
 
-    /** How the network behaves from now on. */
     void changeWeather(Weather changed) {
         weather = changed;
     }
@@ -87,12 +86,11 @@ final class SimNetwork {
         return weather;
     }
 
-    /** Frames carried so far, and frames lost. */
     String report() {
         return carried + " frames carried, " + lost + " lost";
     }
 
-    /** Has {@code arrive} happen when a frame of so many bytes gets there, if it does; maybe twice. */
+    /** Sends a frame, and runs {@code arrive} on delivery, which may happen never, once or twice. */
     void send(int from, int to, Lane lane, int bytes, Runnable arrive) {
         if (lane == Lane.CONTROL) {
             travel(from, to, lastControlArrival, bytes, arrive);
@@ -106,7 +104,7 @@ final class SimNetwork {
         return queues[from][to];
     }
 
-    /** Removes all bandwidth limits, which {@link #mendAll} leaves as they are. */
+    /** Removes all bandwidth limits, which {@link #healAll} leaves as they are. */
     void widenAll() {
         Arrays.stream(queues).flatMap(Arrays::stream).forEach(queue -> queue.limit(SendQueue.UNLIMITED));
     }
@@ -123,7 +121,7 @@ final class SimNetwork {
         }
     }
 
-    /** The same for a stream: neither lost by chance, nor repeated, nor overtaken; only a cut swallows it. */
+    /** Sends a frame reliably and in order. Returns false if the link is cut. */
     boolean stream(int from, int to, Runnable arrive) {
         if (cut[from][to]) {
             lost++;
@@ -140,12 +138,11 @@ final class SimNetwork {
         cut[from][to] = true;
     }
 
-    /** Has only frames of up to so many bytes pass in one direction; {@link #mendAll} leaves that as it is. */
+    /** Drops larger frames in one direction. {@link #healAll} does not remove this limit. */
     void choke(int from, int to, int bytesMax) {
         frameBytesMax[from][to] = bytesMax;
     }
 
-    /** Has frames of every size pass everywhere. */
     void unchokeAll() {
         for (int[] row : frameBytesMax) {
             Arrays.fill(row, ANY_SIZE);
@@ -162,7 +159,7 @@ final class SimNetwork {
         return cut[from][to];
     }
 
-    /** Cuts a place off from the first {@code places} places. */
+    /** Cuts an endpoint off from the first {@code endpoints} endpoints. */
     void isolate(int place, int places) {
         for (int other = 0; other < places; other++) {
             if (other != place) {
@@ -171,13 +168,13 @@ final class SimNetwork {
         }
     }
 
-    /** Mends both directions. */
+    /** Restores both directions. */
     void mend(int a, int b) {
         cut[a][b] = false;
         cut[b][a] = false;
     }
 
-    /** Has every frame from and to a place take so much longer. */
+    /** Adds latency to all frames from and to an endpoint. */
     void moveAway(int place, long nanos) {
         remoteNanos[place] = nanos;
     }
@@ -187,7 +184,7 @@ final class SimNetwork {
         hosts[place] = node;
     }
 
-    /** Mends everything, and has all places near again. */
+    /** Restores all links, and removes all extra latency. */
     void mendAll() {
         Arrays.fill(remoteNanos, 0);
         for (boolean[] row : cut) {

@@ -14,7 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
-/** A node as a god sees it: what outlives its processes, and the inside of the one that runs, if any. */
+/**
+ * A simulated machine: the state that survives restarts, and the internals of the running process for invariants to
+ * inspect.
+ */
 final class SimNode {
     private static final Pattern LOG_START = Pattern.compile("(?m)^logStart (\\d+) (-?\\d+) (\\d+) ");
     private static final long JUST_BEFORE_NANOS = 2_000_000;
@@ -24,69 +27,68 @@ final class SimNode {
 
     /** Whether a machine is used. */
     enum Presence {
-        /** It has not joined yet. */
+        /** The machine has not joined yet. */
         SPARE,
         IN_SERVICE,
-        /** It is switched off for good. */
+        /** The machine is switched off permanently. */
         RETIRED
     }
 
     final int id;
     Presence presence;
 
-    /** Whether a command has asked to remove or replace it. */
+    /** Whether a command has asked to remove or replace this node. */
     boolean isNamedForRemoval;
 
     /** The configurations in {@link #log}. */
     final Rosters rosters;
 
-    /** The newest of them before its latest turn. */
+    /** The newest configuration before the node's latest turn. */
     Roster rosterBeforeTurn;
 
     /** The members as its process has published them. */
     AtomicReference<MemberView> members;
 
-    /** Of its latest life. */
+    /** The settings of the latest boot. */
     Settings settings;
 
     Parameters parameters;
-    /** How often it was started. */
     int lives;
 
     final SimClock clock;
     final SimDisk disk;
-    /** Folder of its journal on its disk. */
+    /** The path of the data directory. */
     final String folder;
-    /** The log when the god last looked. */
+    /** The log as of the latest turn. */
     LogMirror log = new LogMirror();
-    /** What its log began after when the god last looked. */
+    /** The last compacted entry as of the latest turn. */
     EntryId base = EntryId.NONE;
-    /** Up to here the log that the process recovered equals that of its predecessor. */
+    /** The last index up to which the recovered log equals the log before the restart. */
     long recoveredSame;
-    /** Whether a process has repaired the files since one served, or begun to, and so may have cut what was never committed. */
+    /** Whether a repair has started since the node last served. A repair may truncate uncommitted entries. */
     boolean repairBegun;
-    /** Whether so it was: the predecessor's log went on with an entry in whose place another one is committed. */
+    /** Whether a repair has truncated an entry that conflicted with the committed log. */
     boolean wasCut;
 
-    /** Of the folder that its latest process found. */
+    /** The random ID of the data directory at the latest boot. */
     long incarnation;
-    /** The log that it has lost with its folder, while it has not caught up; else null. */
+    /** The log that the node has lost with its data directory, or null once it has caught up. */
     LogMirror lostLog;
-    /** Up to here it had stored {@link #lostLog}. */
+    /** The last synced index of {@link #lostLog}. */
     long lostStored;
 
-    /** What keys and values may take of its memory. */
+    /** The memory limits for keys and values. */
     MemoryBounds room = MemoryBounds.NONE;
 
     /** Null while no process runs. */
     Raft raft;
-    /** What the read path may rest on; of the process that runs. */
+    /** The lease that the running process has published to its readers. */
     AtomicReference<Lease> lease;
 
     AtomicReference<Lease> readLease;
 
     StateMachine store;
-    /** What its process has last read from its clock. */
+    /** The process's latest clock reading. */
     long clockReadNanos;
     /** Whether the process was paused inside the turn that it is in, so that it acts on an old reading of its clock. */
     boolean pausedInTurn;
@@ -102,13 +104,13 @@ final class SimNode {
         this.folder = settings.nodeFolder();
     }
 
-    /** Its settings say something else from the next start on. */
+    /** Changes the settings for the next boot. */
     final void configure(Settings changed) {
         settings = changed;
         parameters = changed.toParameters();
     }
 
-    /** Where in the text of the whole log the files on the platter begin. */
+    /** Returns the offset in the whole log at which the remaining files start. */
     long logStartOffset() {
         return logStart()[2];
     }
@@ -125,7 +127,7 @@ final class SimNode {
         return bytes;
     }
 
-    /** First index of the rolled file on the platter that has this entry; 0 if none has. */
+    /** First index of the rolled file on the disk that has this entry; 0 if none has. */
     long firstIndexOfRolled(long index) {
         long first = 0;
         for (String name : disk.durableNames(folder)) {
@@ -135,7 +137,7 @@ final class SimNode {
         return first;
     }
 
-    /** First index of a rolled text; 0 if it is another file. */
+    /** Returns the first index of a rolled segment, or 0 for any other file. */
     private static long firstIndexOf(String name) {
         Matcher rolled = ROLLED.matcher(name);
         return rolled.matches() ? Long.parseLong(rolled.group(1)) : 0;
@@ -153,7 +155,7 @@ final class SimNode {
         return start;
     }
 
-    /** The newer good copy of the metadata on the platter; empty if there is none. */
+    /** The newer good copy of the metadata on the disk; empty if there is none. */
     String durableMetadata() {
         String newest = "";
         long newestWrite = -1;
@@ -185,13 +187,13 @@ final class SimNode {
         return raft != null;
     }
 
-    /** Its process reads the clock, and sees that. */
+    /** Records a clock reading of the process, and returns it. */
     long onClockRead(long nanos) {
         clockReadNanos = nanos;
         return nanos;
     }
 
-    /** When a turn comes that is due at {@code time}: what clients ask just before the lease ends is answered at that very instant. */
+    /** Delays a turn that is due just before the lease ends until exactly that end, to test reads at the boundary. */
     long putOffToEndOfLease(long time) {
         Lease published = isAlive() ? lease.get() : null;
         long left = published == null ? 0 : published.endNanos() - clock.nanoTime();

@@ -8,7 +8,7 @@ import io.tenure.transport.peer.PeerCodec;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a process says to its peers in a turn; it leaves when the turn is over. */
+/** Collects the messages that a process sends to peers during a turn. */
 final class SimOutbox implements PeerSender {
     private record Sent(int to, PeerMessage message) {}
 
@@ -63,7 +63,7 @@ final class SimOutbox implements PeerSender {
         return world.network().queue(process.node().id, peer).queuedBytes();
     }
 
-    /** The turn is over. */
+    /** Sends the collected messages at the end of a turn. */
     void carryAll(boolean witnessed) {
         SimNode node = process.node();
         for (Sent each : sent) {

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Carries frames between nodes, as far as a filter lets them pass. On request it keeps some back for long that speak of leases, and
- * brings words that release one once more when they are long out of date.
+ * Carries frames between nodes, subject to the filters of a script. It can also delay lease promises and releases, and
+ * deliver releases again much later.
  */
 final class SimPost {
     /** Which entries a script lets through. */
@@ -38,12 +38,12 @@ final class SimPost {
         this.random = random;
     }
 
-    /** Only what passes travels from now on. */
+    /** Drops all further peer messages that do not pass the filter. */
     void filter(MessageFilter newFilter) {
         filter = newFilter;
     }
 
-    /** Whether words that release leases, and promises, come late now and then; the former twice as well. */
+    /** Sets whether promises and releases are sometimes delayed, and releases duplicated. */
     void delayLeaseTalk(boolean delays) {
         delaysLeaseTalk = delays;
     }
@@ -162,7 +162,9 @@ final class SimPost {
         return random.nextLong(3L * 1_000_000 * world.scenario().electionMillisMax);
     }
 
-    /** Whoever starts in another folder than that of {@code addressee} has no connection on which the frame could come. */
+    /**
+     * Sends a frame. It is dropped if the receiver's data directory no longer has the ID {@code addressee} on arrival.
+     */
     private void send(SimDoor sender, int to, long addressee, Lane lane, byte[] frame) {
         int from = sender.nodeId();
         world.network().send(from, to, lane, frame.length, () -> {
@@ -180,7 +182,7 @@ final class SimPost {
         return world.process(to) != null && !world.network().isCut(from, to);
     }
 
-    /** A process died: most of the others find out that nobody listens there, if they can get there. */
+    /** Notifies most of the reachable peers that a process has died, as a refused connection would. */
     void gone(int id) {
         for (SimNode node : world.nodes()) {
             long delay = random.nextLong(25_000_000);
@@ -197,7 +199,7 @@ final class SimPost {
         }
     }
 
-    /** A process takes part: it and the others learn, soon, that there are links between them. */
+    /** Notifies a new process and its peers, after a short delay, that they are connected. */
     void linkUp(SimProcess process) {
         for (SimNode node : world.nodes()) {
             SimProcess other = world.process(node.id);

@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * One life of a node: the wiring of production, with its threads run by hand. The process can be paused anywhere between
- * turns, and inside a turn where it reads the clock.
+ * One boot of a node, wired as in production but with simulated threads. The process can be paused between turns, and
+ * within a turn wherever it reads the clock.
  */
 final class SimProcess {
     /** Thrown through the stages of a process that died inside a turn; nobody else may catch it. */
@@ -46,7 +46,7 @@ final class SimProcess {
     private final RandomGenerator random;
     private final PeerCodec codec;
     private final Replica replica;
-    private final SimThread repairThread; // null unless the folder is damaged
+    private final SimThread repairThread; // null unless the files are corrupt
     private final SimThread raftThread;
     private final SimThread gatewayThread;
     private final SimThread applierThread;
@@ -56,7 +56,7 @@ final class SimProcess {
     private final SimThread scrubThread;
     private final SimThread checkThread;
     private final SimThread historyThread;
-    /** Apart from the other jitter, so that a script without checks does not depend on their thread. */
+    /** A separate generator, so that the thread for consistency checks does not affect scripts that run none. */
     private final RandomGenerator checkRandom;
 
     private final Dependencies.Bounds bounds;
@@ -68,12 +68,12 @@ final class SimProcess {
     private long pausedUntil;
     private long checksSeen;
     private long pauseAtNextClockNanos;
-    /** Whether the raft agent is at work, and no other stage in the midst of its turn. */
+    /** Whether the Raft agent is executing, and no other stage has interrupted it. */
     private boolean inRaftTurn;
-    /** Whether the raft agent is at work, perhaps with another stage in the midst of its turn. */
+    /** Whether a turn of the Raft agent is in progress, even if another stage has interrupted it. */
     private boolean raftTurnIsOpen;
 
-    /** What the core is told in the midst of a read, or null. */
+    /** The input to give the core in the middle of a read, or null. */
     private Input overtaking;
 
     private int clockReadsUntilOvertaken;
@@ -81,7 +81,7 @@ final class SimProcess {
     private int clockReadsInRaftTurn;
     private int readsOfClockSincePause;
 
-    /** Recovers; {@link #serve} is due when the disk is done with that. */
+    /** Recovers the node's state. Call {@link #serve} once the disk operations of the recovery are complete. */
     SimProcess(World world, SimNode node, Settings settings, RandomGenerator random) {
         this.world = world;
         this.node = node;
@@ -131,7 +131,7 @@ final class SimProcess {
         }
     }
 
-    /** Null if the folder is damaged: then it is repaired first. */
+    /** Creates the replica, or returns null if the files are corrupt and need a repair first. */
     private Replica assemble(Settings settings, Disk disk) {
         try {
             return new Replica(settings, dependencies(disk, () -> node.onClockRead(readClock())));
@@ -154,12 +154,12 @@ final class SimProcess {
                 PastIsExact.resources(world.timeline()));
     }
 
-    /** Whether it repairs its files, and takes no part. */
+    /** Returns whether the process is repairing its files instead of running Raft. */
     boolean isRepairing() {
         return repairThread != null;
     }
 
-    /** Takes part from now on, or repairs itself. */
+    /** Starts the threads of the replica, or of the repair. */
     void serve() {
         serving = true;
         door.open();
@@ -181,7 +181,7 @@ final class SimProcess {
         return node;
     }
 
-    /** Whether frames of the other one get in; while it recovers, nobody is there. */
+    /** Returns whether the sender's frames are accepted. A recovering process accepts none. */
     boolean hears(SimDoor sender) {
         return alive && serving && door.admits(sender);
     }
@@ -203,7 +203,7 @@ final class SimProcess {
         return replica.gateway();
     }
 
-    /** Times that it has read all its files and found them good. */
+    /** Returns how often the scrub has verified all files. */
     long scrubPasses() {
         return replica.scrubPasses();
     }
@@ -216,7 +216,7 @@ final class SimProcess {
         return alive;
     }
 
-    /** Whether it takes part; a process that recovers does not yet. */
+    /** Returns whether the process has finished recovery and runs Raft. */
     boolean isServing() {
         return alive && serving && !isRepairing();
     }
@@ -244,13 +244,13 @@ final class SimProcess {
         pauseAtNextClockNanos = nanos;
     }
 
-    /** Has the core take a turn with {@code input} when the gateway, on a thread of its own, reads the clock for the k-th time. */
+    /** Runs a turn of the core with {@code input} at the gateway thread's {@code k}-th clock reading from now. */
     void overtakeGateway(int k, Input input) {
         overtaking = input;
         clockReadsUntilOvertaken = k;
     }
 
-    /** Something changed about its clock. */
+    /** Wakes all threads, so that they reschedule their timers after a change of the clock rate. */
     void ringAll() {
         threads().forEach(SimThread::ring);
     }
@@ -299,26 +299,24 @@ final class SimProcess {
         }
     }
 
-    /** The link to a peer broke. */
     void linkLost(int peer) {
         tell(new Input.LinkLost(peer));
     }
 
-    /** A link to a peer stands. */
     void linkUp(int peer) {
         if (door.dials(peer)) {
             tell(new Input.LinkUp(peer));
         }
     }
 
-    /** Tells the core something that may be lost. */
+    /** Offers an input to the core. The input may be dropped. */
     void tell(Input hint) {
         if (isServing()) {
             replica.offer(hint);
         }
     }
 
-    /** Leads no more, as at a stop; done when it may end. */
+    /** Gives up leadership as in a graceful stop. The future completes when the process may exit. */
     CompletableFuture<Void> resign(long patienceNanos) {
         return replica.resign(patienceNanos);
     }
@@ -339,7 +337,7 @@ final class SimProcess {
         }
     }
 
-    /** Gives a stage its turn; whether it wants another one at once. */
+    /** Runs one turn of a stage, and returns whether the stage has more work. */
     boolean work(SimThread thread, Part part) {
         if (isRepairing()) {
             boolean goesOn = part.stage().doWork() > 0;
@@ -384,7 +382,7 @@ final class SimProcess {
         world.onRaftTurn(node);
     }
 
-    /** A stage is asked to take a turn, maybe by another one in the midst of its own. */
+    /** Wakes a stage. Sometimes the stage runs at once, interrupting the stage that woke it. */
     void onBell(SimThread thread, Part part) {
         if (isRepairing()) {
             thread.ring();
@@ -428,12 +426,12 @@ final class SimProcess {
             overtaking = null;
             raftThread.turnAtOnce();
         }
-        // A turn of the raft agent is one step to the god, so it is interrupted at its beginning or not at all.
+        // The invariants treat a turn of the Raft agent as atomic, so it can be paused only at its first clock reading.
         boolean splitsStep = raftTurnIsOpen && clockReadsInRaftTurn++ > 0;
         if (pauseAtNextClockNanos == 0 || !serving || world.isInsidePause() || splitsStep) {
             return node.clock.nanoTime();
         }
-        // Now and then it goes a few reads further before it stops, so that every place has its turn.
+        // Skip a random number of clock readings, so that a pause can hit any of them.
         if (readsOfClockSincePause++ < random.nextInt(4)) {
             return node.clock.nanoTime();
         }

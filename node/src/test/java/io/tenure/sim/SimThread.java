@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * A thread of a simulated process: gives one or more stages turns when it is rung and when they are due, some microseconds
- * late, and runs tasks between. A turn takes no time, but the next one comes only when the thread is free again.
+ * A simulated thread that runs tasks and the turns of its stages, a few microseconds after a wake-up or timer. A turn
+ * takes no virtual time, but the thread may stay busy afterwards.
  */
 final class SimThread {
     private static final long LATENCY_NANOS_MAX = 20_000;
@@ -20,7 +20,7 @@ final class SimThread {
     private final RandomGenerator random;
     private final List<Part> parts;
     private final Deque<Runnable> tasks = new ArrayDeque<>();
-    /** Of each part, whether it has thrown: as in a real process, it gets no turn any more. */
+    /** Which stages have thrown an exception. As in production, they get no more turns. */
     private final boolean[] ended;
 
     private Timeline.Event turn;
@@ -37,7 +37,7 @@ final class SimThread {
         this.ended = new boolean[parts.size()];
     }
 
-    /** Answers the bells of its stages from now on. */
+    /** Connects the stages' wake-ups to this thread, and schedules the first turn. */
     void start() {
         for (Part part : parts) {
             part.wakeup().connect(() -> process.onBell(this, part));
@@ -45,7 +45,7 @@ final class SimThread {
         ring();
     }
 
-    /** Has a turn soon. */
+    /** Schedules a turn. */
     void ring() {
         rung = true;
         if (!running && turn == null) {
@@ -53,7 +53,7 @@ final class SimThread {
         }
     }
 
-    /** Has {@code task} run on this thread, after those before it. */
+    /** Queues a task for this thread. */
     void submit(Runnable task) {
         tasks.add(task);
         ring();
@@ -63,12 +63,12 @@ final class SimThread {
         return running;
     }
 
-    /** The thread is busy until then: it waits for a disk, or does something else. */
+    /** Blocks the thread until {@code time}, for example while it waits for the disk. */
     void stayBusyUntil(long time) {
         busyUntil = Math.max(busyUntil, time);
     }
 
-    /** A turn at once, if the thread is free: another thread of the process has just rung, and this one is quick. */
+    /** Runs a turn immediately if the thread is free, to simulate a race with the thread that woke it. */
     void turnAtOnce() {
         if (!running && timeline.now() >= busyUntil && process.isRunnable()) {
             takeTurn();

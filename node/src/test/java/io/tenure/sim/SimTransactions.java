@@ -26,17 +26,20 @@ final class SimTransactions {
     /** Longer than any run. */
     static final long LONG_MILLIS = 1L << 40;
 
-    /** What conditions compare the rest of a key's life with; steps give just so much, too. */
+    /** The remaining TTLs that conditions compare with. Steps set the same TTLs, to hit the boundaries. */
     private static final List<Integer> LEFT_MILLIS = List.of(1, 8, 30, 100);
 
     private static final long MILLI = 1_000_000;
     private static final int ASKS_MAX = 3;
     private static final int OPEN_MAX = 3;
 
-    /** Planted bugs name seeds below it, which one more draw would make other ones. */
+    /** Lower seeds send no compare-and-sets, because another random choice would change their runs. */
     private static final long COMPARE_AND_SET_SEED_MIN = 2000;
 
-    /** Of their own, as values here come again. The last two sort otherwise as UTF-16. */
+    /**
+     * These keys differ from the plain client's, because their values repeat. The last two sort differently in UTF-16
+     * and as bytes.
+     */
     private static final List<ByteString> KEYS =
             List.of(text("t0"), text("UNTIL"), text("t\uff21"), ByteString.fromHex("74f00020"));
 
@@ -56,7 +59,7 @@ final class SimTransactions {
             StepKind.ADD_DECIMAL,
             StepKind.EXPIRE);
 
-    /** A transaction under way, over all its attempts. */
+    /** A transaction in flight, over all its attempts. */
     final class Open implements Caller {
         private final TransactionRequest request;
         private final long floor = answers.floor();
@@ -64,7 +67,7 @@ final class SimTransactions {
         private WriteId name;
         private int asks;
 
-        /** Null until it is over. */
+        /** The result, or null while the transaction is pending. */
         Result result;
 
         private Open(TransactionRequest request) {
@@ -98,7 +101,7 @@ final class SimTransactions {
         return ByteString.copyFromUtf8(text);
     }
 
-    /** Begins to work. */
+    /** Starts the random workload. */
     void begin() {
         if (finished) {
             return;
@@ -125,7 +128,7 @@ final class SimTransactions {
         return open.isEmpty();
     }
 
-    /** For scripts. */
+    /** Sends a transaction for a script. */
     Open send(TransactionRequest request) {
         Open sent = new Open(request);
         start(sent, null);
@@ -133,7 +136,7 @@ final class SimTransactions {
         return sent;
     }
 
-    /** Whether that operation was one of these. */
+    /** Handles a result, and returns false if the operation belongs to another part of the client. */
     boolean complete(long number, Result result) {
         Consumer<Result> waiting = open.remove(number);
         if (waiting != null) {
@@ -260,7 +263,7 @@ final class SimTransactions {
         return world.scenario().seed >= COMPARE_AND_SET_SEED_MIN && random.nextInt(3) == 0;
     }
 
-    /** In ASCII, so that it takes its short way; mostly one that held a moment ago. */
+    /** Picks a compare-and-set that is likely to succeed. It uses ASCII, so that it takes the fast path. */
     private TransactionRequest drawCompareAndSet() {
         ByteString key = KEYS.get(random.nextInt(2));
         long revision =
@@ -298,7 +301,7 @@ final class SimTransactions {
         return (random.nextInt(6) == 0 ? step.addConditions(drawCondition()) : step).build();
     }
 
-    /** Mostly one that held a moment ago. */
+    /** Picks a condition that is likely to succeed. */
     private KeyCondition.Builder drawCondition() {
         KeyCondition.Builder condition = KeyCondition.newBuilder().setKey(pick(KEYS));
         KeyVersion seen = model.at(condition.getKey(), answers.floor());

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** Has a {@link SimClient} watch one span after the other: from the present, from the past, or with a listing; mostly keen, at times away. */
+/**
+ * Watches random key ranges through a {@link SimClient}, starting from the present, the past or a listing. It sometimes
+ * pauses for seconds.
+ */
 final class SimWatcher {
     private static final long MILLI = 1_000_000;
     private static final List<KeySpan> SPANS = List.of(
@@ -25,7 +28,7 @@ final class SimWatcher {
     private WatchLogic logic;
     private WatchTellsAll judge;
     private long operation;
-    /** It ends once it has come so far. */
+    /** The watcher stops when it has reached this index. */
     private long lastIndex = Long.MAX_VALUE;
 
     private int changes;
@@ -69,7 +72,7 @@ final class SimWatcher {
         return judge == null || judge.index() >= lastIndex;
     }
 
-    /** That it was told. */
+    /** Returns how many changes the watcher has received. */
     int changes() {
         return changes;
     }
@@ -81,7 +84,7 @@ final class SimWatcher {
         }
     }
 
-    /** Whether that operation was its own. */
+    /** Handles a result, and returns false if the operation belongs to another part of the client. */
     boolean complete(long number, Result result) {
         if (number != operation) {
             return false;

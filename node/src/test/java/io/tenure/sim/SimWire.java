@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** One end of a client's connection: what production writes and reads frames with, over bytes that the world carries. */
+/** One end of a client connection, which encodes and decodes frames with the production code. */
 final class SimWire {
     private static final Parser<ClientRequest> REQUESTS = DiscardUnknownFieldsParser.wrap(ClientRequest.parser());
     private static final byte[] NOTHING = {};
@@ -32,7 +32,7 @@ final class SimWire {
     private final EmbeddedChannel channel;
     private final FrameGroup frames;
 
-    /** Messages wait here, where production has done with one before the next is read. */
+    /** Copies reusable frames, because the simulator queues messages that production would process at once. */
     private static final class Keeping extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
@@ -46,7 +46,7 @@ final class SimWire {
         this.frames = new FrameGroup(channel);
     }
 
-    /** The end of a client: it reads the answer to its hello, then answers to requests. */
+    /** Returns a client's end, which reads the handshake reply and then responses. */
     static SimWire ofClient() {
         return new SimWire(ConnectHandshake.newDecoder());
     }
@@ -58,7 +58,7 @@ final class SimWire {
         return wire;
     }
 
-    /** A message of a peer as the bytes of its frame. */
+    /** Encodes a peer message. */
     static byte[] bytesOf(PeerFrame message) {
         ByteBuf frame = Frames.encode(message, ByteBufAllocator.DEFAULT);
         try {
@@ -68,12 +68,12 @@ final class SimWire {
         }
     }
 
-    /** The message of a peer in a frame. */
+    /** Decodes a peer message. */
     static PeerFrame peerFrame(byte[] frame) {
         return Frames.decode(Unpooled.wrappedBuffer(frame), PeerFrame.parser(), Limits.PEER_FRAME_BYTES_MAX);
     }
 
-    /** Takes messages that are to be sent. */
+    /** Returns the buffer for outgoing messages. */
     FrameGroup frames() {
         return frames;
     }
@@ -91,7 +91,7 @@ final class SimWire {
         return bytes;
     }
 
-    /** The messages in bytes that arrived, in order; some come in two pieces, as TCP would have it. */
+    /** Decodes received bytes. Some are split in two first, as TCP might do. */
     List<Object> read(byte[] bytes) {
         int cut = bytes.length % 4 == 0 ? bytes.length / 3 : 0;
         if (cut > 0) {

@@ -12,16 +12,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Runs many seeds side by side: {@code --seeds N [--from SEED] [--nodes N]}, or one with its story: {@code --seed S}. Exit
- * code 0 if nothing was found, 1 on a violation or a failure, 2 on bad arguments.
- */
+/** The program behind {@code node/sim.sh}, which documents its arguments and exit codes. */
 public final class Simulate {
     private static final String USAGE =
             "usage: sim.sh [--seeds N] [--from SEED] [--nodes N] [--threads N] [--keep-going 1] [--copies 1 | --geo-writes 1] | --seed SEED [--nodes N] [--lines N] [--messages 1] [--beyond-bound 1 | --copies 1 | --geo-writes 1]"
                     + " | --script NAME [--lines N] [--messages 1]";
     private static final int STORY_LINES = 120;
-    /** A run that is cut short has told how far it came. */
+    /** Progress is printed after this many seeds, in case the run is interrupted. */
     private static final int PROGRESS_SEEDS = 500;
 
     private long seeds = 100;

@@ -3,12 +3,12 @@ package io.tenure.sim;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
-/** Runs seeds. */
+/** Runs one seed or script, and returns its report or failure. */
 final class Simulation {
-    /** How long there is trouble in a run, in simulated time. */
+    /** The length of a run's fault phase, in virtual time. */
     static final long TROUBLE_NANOS = 16_000_000_000L;
 
-    /** What came of a seed: either a report, or a failure with its story. */
+    /** The outcome of a run: either a report, or a failure with its trace. */
     record Result(long seed, Report report, String failure, String story) {
         boolean isGood() {
             return report != null;
@@ -17,12 +17,7 @@ final class Simulation {
 
     private Simulation() {}
 
-    /**
-     * Runs one seed.
-     *
-     * @param nodes 0 to have the seed draw it
-     * @param story takes in what happens
-     */
+    /** Runs one seed. If {@code nodes} is 0, the seed picks the cluster size. */
     static Result run(long seed, int nodes, Story story) {
         SplittableRandom random = new SplittableRandom(seed);
         return judge(seed, story, () -> {
@@ -50,7 +45,7 @@ final class Simulation {
                 () -> new World(Scenario.withGeoWrites(seed, nodes, random.split()), random, story).run(TROUBLE_NANOS));
     }
 
-    /** Runs one seed with clocks that break the bound which nodes are told: leases then prove nothing. */
+    /** Runs one seed with clocks that exceed the configured drift bound, which makes leases unsafe. */
     static Result runBeyondClockBound(long seed, int nodes, Story story) {
         SplittableRandom random = new SplittableRandom(seed);
         return judge(seed, story, () -> {
@@ -60,7 +55,10 @@ final class Simulation {
         });
     }
 
-    /** Has the leader's clock stop, as that of a virtual machine may while it is moved: an assumption is broken. */
+    /**
+     * Stops the leader's clock, as the migration of a virtual machine might. This breaks the clock assumption of
+     * leases.
+     */
     static Result runWithStoppedClock(Story story) {
         return judge(-1, story, () -> {
             Scenario calm = Scenario.calm(3, 100, "keyBytesMax: 64, valueBytesMax: 2048");

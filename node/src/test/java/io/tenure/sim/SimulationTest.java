@@ -28,7 +28,9 @@ class SimulationTest {
     private static final LongAdder CHECKS = new LongAdder();
     private static final LongAdder JOINED = new LongAdder();
 
-    /** Each of them once found something; what they draw changes as faults are added, so scripts and unit tests keep it, too. */
+    /**
+     * Seeds that once found a bug. New faults change what a seed does, so scripts and unit tests cover those bugs too.
+     */
     private static final long[] REGRESSIONS = {
         98, 400, 401, 435, 1801, 1959, 2901, 11898, 70313, 202827, 304311, 304934, 401423, 407886, 424369, 443539,
         10008498, 20015524, 60002257, 11851, 19567, 19679
@@ -36,7 +38,7 @@ class SimulationTest {
 
     private static final ResourceLeakDetector.Level LEAK_DETECTION = ResourceLeakDetector.getLevel();
 
-    /** It takes time here, and other tests look for leaks. */
+    /** Leak detection slows the simulator down, and other tests already look for leaks. */
     @BeforeAll
     static void endLeakDetection() {
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
@@ -122,7 +124,7 @@ class SimulationTest {
         return result.report().earlyLeaseReads();
     }
 
-    /** The assumption that everything about leases rests on: one that did not matter would not be one. */
+    /** A negative control: the simulator must detect that leases are unsafe beyond the drift bound. */
     @Test
     @Tag("full")
     void clocksBeyondTheBoundBreakLeases() {
@@ -134,7 +136,7 @@ class SimulationTest {
         assertThat(failure).startsWith("VIOLATED LeaseDisjointFromCommit");
     }
 
-    /** The other half of that assumption: a clock that stands still while others go on makes a lease last for ever. */
+    /** A negative control: a stopped clock makes a lease last forever. */
     @Test
     void aClockThatStopsHasTheOldLeaderTellThePast() {
         assertThat(Simulation.runWithStoppedClock(new Story(200, true)).failure())

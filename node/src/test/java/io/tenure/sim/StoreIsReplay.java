@@ -4,10 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.storage.entry.KeyValue;
 
-/**
- * The keys and values of a node are what the committed log up to its applied index makes of nothing (paper, 7: a snapshot is
- * the state at one index).
- */
+/** A node's store equals the result of replaying the committed log up to its applied index (paper, section 7). */
 final class StoreIsReplay extends Invariant {
     private final Committed committed;
 
@@ -20,7 +17,7 @@ final class StoreIsReplay extends Invariant {
         check(node);
     }
 
-    /** Looks at all of it. */
+    /** Compares the node's whole store with the model. */
     void check(SimNode node) {
         long index = node.isAlive() ? node.store.appliedIndex() : 0;
         if (index <= 0) {

@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
- * What happened, for people: the last lines of it, and all of it as one number, by which two runs can be compared. Nothing
- * is put into words unless somebody will read them.
+ * The event log of a run: its last lines, and a fingerprint for comparing runs. The fingerprint includes the text
+ * passed to {@link #add}, so rewording an event changes it.
  */
 final class Story {
     private static final int LINE_CHARS_MAX = 300;
@@ -20,10 +20,10 @@ final class Story {
     private long digest = 17;
 
     /**
-     * Begins a story.
+     * Creates an empty trace.
      *
-     * @param linesMax how many lines to keep; 0 to keep none and be quick
-     * @param messagesToo whether messages between nodes belong to it
+     * @param linesMax how many lines to keep; 0 is fastest
+     * @param messagesToo whether to include the messages between nodes
      */
     Story(int linesMax, boolean messagesToo) {
         this.linesMax = linesMax;
@@ -36,7 +36,7 @@ final class Story {
         keep(now, line);
     }
 
-    /** Adds a line that is made only if it will be kept. */
+    /** Adds a line that is formatted only if lines are kept, and is not part of the fingerprint. */
     void tellIfKept(long now, Supplier<String> line) {
         if (linesMax > 0) {
             keep(now, line.get());
@@ -56,13 +56,13 @@ final class Story {
         }
     }
 
-    /** Takes in something that is not worth a line. */
+    /** Adds an event to the fingerprint only. */
     void mix(long a, long b, long c) {
         digest = (digest * 31 + a) * 31 + b;
         digest = Long.rotateLeft(digest * 0x9E3779B97F4A7C15L, 29) + c;
     }
 
-    /** The whole story in a number. */
+    /** Returns the fingerprint of the run so far. */
     long digest() {
         return digest;
     }

@@ -4,11 +4,14 @@ import io.tenure.raft.Entry;
 import io.tenure.storage.entry.Format;
 import java.util.List;
 
-/** Nothing of the second format is written before all members allow it, or in a folder that an older program would open. */
+/**
+ * No entry of a newer format is written before all members allow it, or into a data directory that an older version
+ * would open.
+ */
 final class SwitchIsSafe extends Invariant {
     private final List<SimNode> nodes;
 
-    /** By node: where its log has the switch, 0 if nowhere; and what its folder was last seen to say. */
+    /** The index of the upgrade to format 2 in each node's log, or 0. */
     private final long[] switchIndex;
 
     private final boolean[] wasMarked;

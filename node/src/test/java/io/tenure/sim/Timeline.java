@@ -3,15 +3,14 @@ package io.tenure.sim;
 import java.util.PriorityQueue;
 
 /**
- * The one clock of a simulated world and what is due on it. Time is real time as a god would measure it, in nanoseconds
- * from 0; it moves only from one event to the next. Events due at the same instant run in the order in which they were
- * scheduled, so that a run depends on nothing but its seed.
+ * The virtual clock and event queue of a run. It counts true time in nanoseconds from 0, and jumps from event to event.
+ * Simultaneous events run in the order in which they were scheduled, so a run depends only on its seed.
  */
 final class Timeline {
-    /** No time at all. */
+    /** A time that is never reached. */
     static final long NEVER = Long.MAX_VALUE;
 
-    /** Something that is due; can be called off. */
+    /** A scheduled action that can be cancelled. */
     static final class Event {
         private final long time;
         private final long order;
@@ -23,12 +22,11 @@ final class Timeline {
             this.action = action;
         }
 
-        /** When it is due. */
         long time() {
             return time;
         }
 
-        /** Calls it off; harmless if it has happened. */
+        /** Cancels the event, unless it has already run. */
         void cancel() {
             action = null;
         }
@@ -39,7 +37,6 @@ final class Timeline {
     private long scheduled;
     private long happened;
 
-    /** The present. */
     long now() {
         return now;
     }
@@ -49,19 +46,19 @@ final class Timeline {
         return happened;
     }
 
-    /** Has {@code action} happen at {@code time}, or now if that has passed. */
+    /** Schedules an action for {@code time}, or for now if that has passed. */
     Event at(long time, Runnable action) {
         Event event = new Event(Math.max(time, now), scheduled++, action);
         due.add(event);
         return event;
     }
 
-    /** Has {@code action} happen in {@code delayNanos}. */
+    /** Schedules an action after a delay. */
     Event in(long delayNanos, Runnable action) {
         return at(now + delayNanos, action);
     }
 
-    /** Lets everything happen that is due up to {@code end}, which is the present afterwards. */
+    /** Runs all events up to {@code end}, and advances the clock to that time. */
     void runUntil(long end) {
         while (!due.isEmpty() && due.peek().time <= end) {
             Event event = due.poll();

@@ -11,17 +11,20 @@ import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 
-/** Schedules about late copies, the switch of formats, and deletions as the way out; played by {@link Script}. */
+/** Scripts about transactions: delayed duplicates, the format upgrade, and deletions that free space. */
 final class TransactionScripts {
     private static final long MILLI = 1_000_000;
     private static final int LARGE = 1200;
 
-    /** Of term 0, and no client's. */
+    /** A session of term 0 that no simulated client uses. */
     private static final long SESSION = (1L << 32) + 1000;
 
     private TransactionScripts() {}
 
-    /** Node 0 is alone when it appends the switch, and has to cut it: its folder is one for older programs again. */
+    /**
+     * Node 0 appends the format upgrade while isolated, and must truncate it. Older versions can then open its data
+     * directory again.
+     */
     static void switchIsCut(World world) {
         Script.startAndMeet0(world);
         Script.await(world, "all have it", () -> Script.committedEverywhere(world));
@@ -40,7 +43,9 @@ final class TransactionScripts {
                         && Script.stores(world, 0, last + 1));
     }
 
-    /** The leader was started again, and has not heard node 2 since: what it has noted counts. */
+    /**
+     * The leader restarts while node 2 is down, and relies on its persisted record of the formats that node 2 allows.
+     */
     static void switchWithoutAMember(World world) {
         Script.startAndMeet0(world);
         world.stop(2, 20_000 * MILLI);
@@ -56,7 +61,10 @@ final class TransactionScripts {
         Script.await(world, "node 0 leads again", () -> Script.leads(world, 0));
     }
 
-    /** A resend is told that the lock is taken. Its first copy comes when the lock is free, and again after a snapshot and a restart. */
+    /**
+     * A retry finds the lock taken. The original request arrives when the lock is free, and again after a snapshot and
+     * a restart.
+     */
     static void lateLock(World world) {
         Script.startAndMeet0(world);
         expect(isDone(world, StepKind.SET, 0, 1), "the lock can't be taken");
@@ -235,13 +243,13 @@ final class TransactionScripts {
         }
     }
 
-    /** Memory is used up, and deletions give it back. */
+    /** Deletions are accepted when memory is full, and free it. */
     static void fullMemory(World world) {
         Script.startAndMeet0(world);
         fillAndEmpty(world);
     }
 
-    /** Deadlines take memory, too: given to all keys of a full store, they would have followers refuse even deletions. */
+    /** TTLs use memory. Adding them to all keys of a full store would make followers refuse even deletions. */
     static void deadlinesInFullMemory(World world) {
         Script.startAndMeet0(world);
         int keys = 0;

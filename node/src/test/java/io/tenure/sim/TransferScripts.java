@@ -8,18 +8,18 @@ import io.tenure.transport.peer.PeerCodec;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Schedules about leadership on the move, played by {@link Script}. */
+/** Scripts about leadership transfers. */
 final class TransferScripts {
     private static final long MILLI = 1_000_000;
     private static final int ROUNDS = 20;
-    /** Three round trips and as many forces, of the slowest that a calm world has. */
+    /** This allows three round trips and three fsyncs. */
     private static final long TAKES_NANOS_MAX = 15 * MILLI;
 
     private TransferScripts() {}
 
     /**
-     * Leadership goes round, on the request of a client, while others write and read. Each time the next leader is there within
-     * three round trips and takes writes at once, though leases are long; and nobody is told of a failure.
+     * A client transfers leadership repeatedly while another reads and writes. Each successor serves within three round
+     * trips despite long leases, and no request fails.
      */
     static void transfer(World world) {
         Script.startAndMeet0(world);
@@ -44,8 +44,8 @@ final class TransferScripts {
     }
 
     /**
-     * Again and again the leader hands over while a read has its value and looks at the clock: the time of the lease is not up, and
-     * still no answer may rest on it.
+     * The leader releases its lease while a read is checking the clock. The lease has not expired, but the read must
+     * not use it.
      */
     static void overtakesARead(World world) {
         Script.startAndMeet0(world);
@@ -54,7 +54,7 @@ final class TransferScripts {
         for (int round = 1; round <= ROUNDS; round++) {
             int target = round % 3;
             SimProcess leader = world.process((round - 1) % 3);
-            // The gateway reads the clock for other ends, too: so every place has its turn.
+            // The gateway also reads the clock for other purposes, so vary which reading is interrupted.
             leader.overtakeGateway(1 + round % 2, new Input.Transfer(Input.NO_TICKET, target, Long.MAX_VALUE));
             reader.read(0);
             reader.read(0);
@@ -66,8 +66,8 @@ final class TransferScripts {
     }
 
     /**
-     * The word to the successor gets stuck. The leader gives up, earns a new lease, and is cut off with its readers; then the word
-     * arrives. The successor is elected at once, and has to wait for the new lease.
+     * TimeoutNow is delayed until the leader has aborted the transfer, acquired a new lease and been isolated with its
+     * reader. The successor is elected at once, and must wait for the new lease.
      */
     static void lateWord(World world) {
         Script.startAndMeet0(world);
@@ -97,7 +97,7 @@ final class TransferScripts {
         long written = writer.done();
         while (writer.done() == written) {
             if (writer.isIdle()) {
-                writer.write(0, 1); // again, once it has run out of patience
+                writer.write(0, 1); // Retries after a timeout.
             }
             reader.read(0);
             world.timeline().runUntil(world.timeline().now() + MILLI);

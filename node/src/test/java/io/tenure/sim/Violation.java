@@ -6,13 +6,12 @@ public final class Violation extends RuntimeException {
 
     private final String invariant;
 
-    /** {@code invariant} is broken, as {@code what} says. */
+    /** Creates a violation with the invariant's name and a description. */
     public Violation(String invariant, String what) {
         super(invariant + ": " + what);
         this.invariant = invariant;
     }
 
-    /** Name of the invariant that is broken. */
     public String invariant() {
         return invariant;
     }

@@ -8,18 +8,18 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A leader commits only when every earlier holder is proven stopped, or its last claim is over or released. A member proves it by a
- * response to this leader. A removed node, which nobody asks any more, must have responded to an earlier leader that then committed.
+ * A leader commits only when every earlier lease has expired or been released, or its holder has stepped down. A member
+ * proves that by replying to this leader. A removed node must have replied to an earlier leader that then committed.
  */
 final class WaitCovers extends Invariant {
     private final Timeline timeline;
     private final int nodes;
     private final KnownReleases releases;
-    /** By holder: the leases that its readers have seen and that may last, each with its own end, as lengths change. */
+    /** By holder: the published leases that may still be valid. Each has its own end, because lease lengths vary. */
     private final List<List<Claim>> claims = new ArrayList<>();
 
     private final long[] commitIndex;
-    /** By leader: the term in which these nodes were heard of. */
+    /** By leader: the term of the replies that {@link #heard} records. */
     private final long[] heardTerm;
 
     private final boolean[][] heard;

@@ -8,7 +8,7 @@ import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 
-/** Schedules about watches; played by {@link Script}. */
+/** Scripts about watches. */
 final class WatchScripts {
     private WatchScripts() {}
 

@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * One watcher is told each change of its keys once and in order, and whole transactions. Whenever it is told that it is complete, after a
- * listing too, its map is the state at that index.
+ * A watcher receives each change of its keys once, in order, and in whole transactions. Whenever an update names an
+ * index, the watcher's map equals the state at that index.
  */
 final class WatchTellsAll extends Invariant {
     private final Committed committed;
@@ -20,7 +20,7 @@ final class WatchTellsAll extends Invariant {
     private final Map<ByteString, ByteString> values = new HashMap<>();
     private long index;
 
-    /** Of one that knows the state at {@code index}. */
+    /** Checks a watcher that starts with the state at {@code index}. */
     WatchTellsAll(Committed committed, KeySpan span, long index) {
         this.committed = committed;
         this.span = span;
@@ -28,7 +28,7 @@ final class WatchTellsAll extends Invariant {
         values.putAll(stateAt(index));
     }
 
-    /** Up to where it was complete last. */
+    /** Returns the index up to which the watcher has all changes. */
     long index() {
         return index;
     }

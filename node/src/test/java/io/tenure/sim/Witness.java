@@ -6,7 +6,7 @@ import io.tenure.raft.Role;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Sees everything and shows it to every invariant. */
+/** Passes every event of a run to all invariants. */
 final class Witness {
     private final List<Invariant> invariants = new ArrayList<>();
     private final Committed committed;
@@ -35,8 +35,8 @@ final class Witness {
     private int holderReads;
 
     /**
-     * Makes it; without {@code clocksKeepBound}, what is said of leases in terms of clocks is not looked at, and if one stops, nor
-     * is whether leases and commits of others exclude each other.
+     * Creates the invariants. Lease timing is checked only if {@code clocksKeepBound}. With {@code clockStops}, a lease
+     * may also overlap the commits of later leaders.
      */
     Witness(Timeline timeline, List<SimNode> nodes, boolean clocksKeepBound, boolean clockStops, double rateMax) {
         int count = nodes.size();
@@ -55,7 +55,7 @@ final class Witness {
         reads = new ClientInvariants.ReadsAreFresh(timeline, committed);
         ages = new ClientInvariants.AgeIsTrue(reads, clocksKeepBound);
         state = new StoreIsReplay(committed);
-        // In an order in which the one that names the cause speaks before the one that sees its effect.
+        // The order makes a run report the cause of a failure rather than its effect.
         votes = new DurabilityInvariants.VoteIsDurable(durable);
         invariants.add(votes);
         invariants.add(elections);
@@ -110,7 +110,7 @@ final class Witness {
         return committed;
     }
 
-    /** Leaderships so far. */
+    /** Returns how many leaders have been elected. */
     int leaderships() {
         return elections.leaderships();
     }
@@ -168,7 +168,10 @@ final class Witness {
         }
     }
 
-    /** The node's folder is lost, or an old copy has taken its place. What it held counts for it until it has caught up. */
+    /**
+     * Records that a node's data directory was lost or replaced. Its old entries count as durable until it has caught
+     * up.
+     */
     void forgot(SimNode node) {
         long had = stored.forget(node);
         if (node.lostLog == null) {
@@ -198,7 +201,7 @@ final class Witness {
         return reached;
     }
 
-    /** A bit is about to turn on the node's disk. */
+    /** Called before a fault corrupts the node's files. */
     void beforeRot(SimNode node) {
         stored.beforeRot(node);
     }
@@ -209,7 +212,7 @@ final class Witness {
         }
     }
 
-    /** The raft agent of a node has had a turn. */
+    /** Called after each turn of a node's Raft agent. */
     void turned(SimNode node) {
         EntryId base = node.raft.log().base();
         if (!base.equals(node.base)) {
@@ -226,7 +229,7 @@ final class Witness {
         }
     }
 
-    /** A node answered a read by its lease alone. */
+    /** Checks a read that a node has served under its lease. */
     void leaseRead(SimNode node, String key) {
         if (node.isAlive() && node.raft.role() != Role.LEADER && node.readLease.get() != null) {
             holderReads++;
@@ -252,7 +255,7 @@ final class Witness {
         return leaseReads;
     }
 
-    /** Those of them that a leader answered before it had committed anything. */
+    /** Returns how many lease reads preceded their leader's first commit. */
     int earlyLeaseReads() {
         return earlyLeaseReads;
     }
@@ -262,12 +265,10 @@ final class Witness {
         return holderReads;
     }
 
-    /** How often a log dropped what its snapshot holds. */
     int compactions() {
         return compactions;
     }
 
-    /** How often a leader's snapshot took the place of a log. */
     int installs() {
         return installs;
     }

@@ -16,14 +16,14 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Everything there is, under one clock and one seed: nodes, network, disks, clients, faults. A run is a time of trouble,
- * then a time in which everything works, in which the cluster must recover; then the history of all clients is judged.
+ * One simulated cluster with its network, disks, clients and faults. A run has a fault phase and a recovery phase, and
+ * ends with a linearizability check of all client operations.
  */
 final class World {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000_000_000;
     private static final long STEP_NANOS = 5 * MILLI;
-    /** Share of unforced sectors that a power loss finds written. */
+    /** The possible fractions of unsynced sectors that survive a power failure. */
     private static final double[] SURVIVALS = {0, 0.3, 0.7, 0.95};
 
     private final Timeline timeline = new Timeline();
@@ -47,7 +47,7 @@ final class World {
     private final EarlyCommits earlyCommits;
     private final PastIsExact past;
 
-    /** Null while a script makes the trouble. */
+    /** The source of random faults, or null in a scripted run. */
     private Nemesis nemesis;
 
     private int crashes;
@@ -121,7 +121,7 @@ final class World {
         return end();
     }
 
-    /** Lets time pass until the condition holds; whether it did in time. */
+    /** Runs until the condition holds, and returns false on a timeout. */
     boolean runUntil(BooleanSupplier condition, long nanosMax) {
         long end = timeline.now() + nanosMax;
         while (!condition.getAsBoolean() && timeline.now() < end) {
@@ -130,7 +130,7 @@ final class World {
         return condition.getAsBoolean();
     }
 
-    /** Has everything work again, sees the cluster recover, and judges. */
+    /** Ends all faults, waits for the cluster to recover, and runs the final checks. */
     Report end() {
         troubleIsOver = true;
         post.filter((from, to, message) -> true);
@@ -148,7 +148,7 @@ final class World {
         for (SimNode node : nodes) {
             node.disk.behave();
             start(node.id);
-            // What a disk or a pause has begun, it ends.
+            // Pauses and disk operations that have already begun run to their end.
             long pausedUntil = processes[node.id] == null ? 0 : processes[node.id].pausedUntil();
             healed = Math.max(healed, Math.max(node.disk.endNanos(), pausedUntil));
         }
@@ -268,7 +268,7 @@ final class World {
         return forgetting;
     }
 
-    /** Whether a node's files are damaged. */
+    /** Whether a node's files are corrupt. */
     boolean isRotten() {
         return !rot.isOver();
     }
@@ -281,12 +281,12 @@ final class World {
         return visibleBeforeAnswer;
     }
 
-    /** Place of a client in the network. */
+    /** Returns the client's endpoint in the network. */
     int placeOf(SimClient client) {
         return scenario.machines + client.id();
     }
 
-    /** Starts a process; it takes part when its disk has done what recovery asked for. */
+    /** Starts a process, which serves once the disk operations of its recovery are complete. */
     void start(int id) {
         SimNode node = nodes.get(id);
         if (processes[id] != null || forgetting.holds(id) || node.presence != SimNode.Presence.IN_SERVICE) {
@@ -344,12 +344,11 @@ final class World {
         crash(id, false, 0);
     }
 
-    /** How often a process has ended at once so far. */
     int crashes() {
         return crashes;
     }
 
-    /** Ends a process at once, and with {@code power} what its disk has not forced; starts another one after a while. */
+    /** Kills a process, and restarts it after {@code downNanos}. With {@code power}, unsynced writes may be lost. */
     void crash(int id, boolean power, long downNanos) {
         SimProcess process = processes[id];
         if (process == null) {
@@ -383,7 +382,7 @@ final class World {
         timeline.in(downNanos, () -> start(id));
     }
 
-    /** A process has repaired its files; the node starts anew with them. */
+    /** A process has repaired its files; the node starts again with them. */
     void onRepaired(SimProcess process) {
         int id = process.node().id;
         if (processes[id] != process) {
@@ -398,7 +397,7 @@ final class World {
         timeline.in(0, () -> start(id));
     }
 
-    /** Stops a process in good order: once it leads no more, or when it has taken too long. */
+    /** Stops a process gracefully, after it has given up leadership or timed out. */
     void stop(int id, long downNanos) {
         SimProcess process = processes[id];
         if (process != null && process.isServing()) {
@@ -426,7 +425,7 @@ final class World {
         }
         story.tell(timeline.now(), process.node() + " stops: " + failure.getMessage());
         int id = process.node().id;
-        // The disk tells of it when the operation is over.
+        // The process sees the error only when the disk operation completes.
         timeline.at(process.node().disk.endNanos(), () -> {
             if (processes[id] == process) {
                 crash(id, random.nextBoolean(), random.nextLong(200 * MILLI));
@@ -434,7 +433,7 @@ final class World {
         });
     }
 
-    /** Only what passes travels from now on. */
+    /** Drops all further peer messages that do not pass the filter. */
     void filter(MessageFilter newFilter) {
         post.filter(newFilter);
     }
@@ -447,7 +446,7 @@ final class World {
         return insidePause;
     }
 
-    /** The world goes on while a process is paused inside a turn. */
+    /** Runs the rest of the simulation while a process is paused within a turn. */
     void passWhilePaused(long nanos) {
         insidePause = true;
         timeline.runUntil(timeline.now() + nanos);
@@ -492,12 +491,11 @@ final class World {
         refusals++;
     }
 
-    /** Times that a write was refused for want of room. */
+    /** Returns how many writes were refused for lack of space. */
     int refusals() {
         return refusals;
     }
 
-    /** Whether this is still the time of trouble. */
     boolean isTroubled() {
         return !troubleIsOver;
     }

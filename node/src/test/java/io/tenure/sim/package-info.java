@@ -1,8 +1,10 @@
 /**
- * A simulated world: nodes that are started through the same wiring as in production, under one seeded virtual clock, on
- * simulated disks and a simulated network, with clients, faults, and invariants that are checked after every step. The
- * same seed tells the same story, bit for bit.
+ * A deterministic simulator of whole clusters. Nodes are wired as in production, but run on a virtual clock, disk and
+ * network. The same seed always gives the same run. Each run uses one thread and shares nothing, so seeds can run in
+ * parallel.
  *
- * <p>Single-threaded; different seeds may run side by side, as worlds share nothing.
+ * <p>Start reading at {@link io.tenure.sim.Simulation}. The subpackage {@code world} simulates the cluster,
+ * {@code faults} disturbs it at random, {@code scripts} disturbs it by hand-written schedules, and {@code invariants}
+ * checks every step.
  */
 package io.tenure.sim;
