@@ -1,28 +1,33 @@
 #!/usr/bin/env bash
-# Explores everything that three nodes can do at a small scope, by running the real core, and checks the invariants in every
-# state. Says "exhausted" only if no state within the scope was left out.
+# Model-checks the real Raft core: explores every state that three nodes can reach within a small scope, and checks the
+# invariants in each. Prints "exhausted" only if it has covered the whole scope.
 #
-#   node/explore.sh                          2 terms, 1 command, 1 crash with restart, any loss, reordering and duplication, while no
-#                                            time passes: exhausted in a minute or two
-#   node/explore.sh --ticks 2                the same while leases run out: more states than fit into an hour
-#   node/explore.sh --commands 2 --terms 3 --skew 1 --ticks 2 --lease-ticks 2 --seconds 3600      as far as an hour goes
-#   node/explore.sh --stepped-reads 1 ...    lease reads step by step, against publishing and applying
+#   node/explore.sh             2 terms, 1 write, 1 crash, any loss, reordering and duplication; takes a minute or two
+#   node/explore.sh --ticks 2   also lets leases expire; does not finish within an hour
 #
-# The scope: --terms N, --elections N (timers that fire), --commands N, --crashes N, --duplicates N (default: any number),
-# --ticks N (steps of time), --lease-ticks N (how many make a lease), --skew 0|1 (clocks as slow or fast as the bound allows),
-# --pre-votes 0|1 (by message, or all given), --slow-disk 0|1 (writes take time), --quorum-reads N (ReadIndex),
-# --conditions 0|1 (those are conditions that do not hold; they need a tick), --deadlines 0|1 (cluster time runs; needs a tick, too),
-# --stepped-reads N, --strict 0|1 (strictLease), --distinct 0|1 (nodes that differ in name alone are told apart).
-# --change 1|2|3 adds one change of members: grow from one voter to three, shrink from three to one, or replace a node.
-# --holder 1 makes node 0 the holder of a read lease. A step of time is then 600 ms, so that a read lease ends after two steps.
-# --pulses 1 delivers the pulses that a leader sends when time has passed without a reply. Otherwise they are lost.
-# --offers 1 has the leader offer each write for early commit. A write then counts as seen once a follower has committed it.
-# --settled 1 begins after the first election: node 1 leads, its first entry is committed, and no message is on its way.
-# The limits: --states N, --seconds N.
+#   --terms N, --elections N, --commands N, --crashes N   bound the terms, election timeouts, writes and crashes
+#   --duplicates N      bounds the duplicated messages (default: unlimited)
+#   --ticks N           lets time advance N times
+#   --lease-ticks N     sets the lease length in ticks
+#   --skew 1            makes clocks as slow or fast as the drift bound allows
+#   --pre-votes 1       sends pre-votes as messages, instead of granting them all
+#   --slow-disk 1       makes disk writes take time
+#   --quorum-reads N    allows N ReadIndex reads
+#   --conditions 1      turns those reads into failed conditions of transactions (needs a tick)
+#   --deadlines 1       gives the first write a TTL (needs a tick)
+#   --stepped-reads N   interleaves the steps of N lease reads with those of the Raft agent and the applier
+#   --strict 1          turns on strictLease
+#   --distinct 1        distinguishes states that differ only in node IDs
+#   --change 1|2|3      changes the voters once: from one to three, from three to one, or by replacing a node
+#   --holder 1          gives node 0 a read lease, which ends after two ticks of 600 ms
+#   --pulses 1          delivers the pulses that a leader sends when replies are late; otherwise they are lost
+#   --offers 1          offers each write for early commit; it counts as seen once a follower has committed it
+#   --settled 1         starts with node 1 as the leader, its first entry committed, and no message in flight
+#   --states N, --seconds N   stop the search early
 #
-# Exit code 0: nothing found; 1: an invariant is broken, with the way there; 2: bad arguments; 3: out of memory, of which it takes
-# two thirds of the machine's at most.
-# TENURE_SIM_CLASSES: a directory of classes that take the place of the product's own.
+# Exit code 0: nothing found; 1: an invariant was violated, and the trace is printed; 2: bad arguments; 3: out of memory
+# (the explorer uses up to two thirds of the machine's).
+# TENURE_SIM_CLASSES: a directory of classes that override the product's.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 cd "$root"

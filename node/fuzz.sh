@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Throws what a fuzzer thinks of at the code that reads frames, files and settings, or at running nodes.
+# Fuzzes the parsers of frames, files and settings, or the ports of running nodes.
 #
-#   node/fuzz.sh [TARGET] [--minutes M] [--keep]   one target, or all in turn, for M (5) minutes, starting from the kept
-#                                                  corpus, node/src/test/resources/fuzz/; --keep: prints the inputs found
-#                                                  that cover more than it does, as lines for it
-#   node/fuzz.sh ports [--frames N] [...]          N (1000000) random and mutated frames at each port of running nodes
-#   node/fuzz.sh --list                            the targets
+#   node/fuzz.sh [TARGET] [--minutes M] [--keep]   fuzzes one target, or each in turn, for M minutes (default 5),
+#                                                  starting from the corpus in node/src/test/resources/fuzz/;
+#                                                  --keep prints the inputs that add coverage, as corpus lines
+#   node/fuzz.sh ports [--frames N] [...]          sends N random and mutated frames (default 1000000) to each port
+#   node/fuzz.sh --list                            lists the targets
 #
-# Exit code 0: nothing found; 1: something is, with the input as a line for the corpus; 2: bad arguments.
+# Exit code 0: nothing found; 1: an input failed, and is printed as a corpus line; 2: bad arguments.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 cd "$root"

@@ -99,7 +99,7 @@ final class CanonicalForm {
         any(node.output);
         any(node.hardState);
         any(node.notedTime);
-        any(node.platter);
+        any(node.durableLog);
         any(node.writes);
         boolean runOut = node.scope.steppedReads == 0 && node.published != null && node.published.endNanos() - now <= 0;
         any(runOut ? null : node.published);
@@ -107,7 +107,7 @@ final class CanonicalForm {
         number(node.firstStamp);
         number(node.applied);
         number(node.value);
-        number(node.judgedValue);
+        number(node.evaluatedValue);
         number(node.batches.size());
         for (NodeRun.Batch batch : node.batches) {
             any(batch.entries());

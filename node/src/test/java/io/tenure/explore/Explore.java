@@ -21,7 +21,7 @@ public final class Explore {
             int value = i + 1 < args.length ? number(args[i + 1]) : -1;
             boolean limit = args[i].equals("--states") || args[i].equals("--seconds");
             if (value < 0 || (!limit && !scope.set(args[i], value))) {
-                System.err.println("can't make sense of " + args[i] + "\n" + USAGE);
+                System.err.println("invalid option or value: " + args[i] + "\n" + USAGE);
                 System.exit(2);
             }
             states = args[i].equals("--states") ? value : states;
@@ -29,7 +29,7 @@ public final class Explore {
         }
         System.out.println("scope: " + scope);
         ExplorerResult result = explore(scope, states, seconds);
-        result.story().forEach(System.out::println);
+        result.trace().forEach(System.out::println);
         System.out.println(result);
         if (result.violation() != null) {
             System.out.println("VIOLATED " + result.violation().getMessage());

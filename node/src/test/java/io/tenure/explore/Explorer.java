@@ -1,6 +1,6 @@
 package io.tenure.explore;
 
-import io.tenure.sim.Violation;
+import io.tenure.sim.invariants.Violation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -86,9 +86,9 @@ final class Explorer {
     /** Explores until the scope is exhausted, an invariant fails, or a limit is reached. */
     ExplorerResult run(int statesMax, long nanosMax, Consumer<String> progress) {
         long begin = System.nanoTime();
-        long toldNanos = 0;
+        long reportedNanos = 0;
         Violation violation = null;
-        List<String> story = List.of();
+        List<String> trace = List.of();
         try {
             offerFirst();
             while (states.size() < statesMax && states.hasNext()) {
@@ -102,8 +102,8 @@ final class Explorer {
                     if (nanos > nanosMax) {
                         break;
                     }
-                    if (nanos - toldNanos > PROGRESS_NANOS) {
-                        toldNanos = nanos;
+                    if (nanos - reportedNanos > PROGRESS_NANOS) {
+                        reportedNanos = nanos;
                         progress.accept(states.size() + " states, " + expanded + " expanded, " + states.waiting()
                                 + " waiting, " + states.configurations() + " configurations");
                     }
@@ -111,11 +111,11 @@ final class Explorer {
             }
         } catch (Violation e) {
             violation = e;
-            story = tell();
+            trace = traceToViolation();
         }
         return new ExplorerResult(
                 violation,
-                story,
+                trace,
                 states.size(),
                 expanded,
                 states.waiting(),
@@ -312,7 +312,7 @@ final class Explorer {
         if (endedTerm >= 0 && deliver.from() == node && deliver.message().term() == endedTerm) {
             kept = locals.withoutNumber(message);
         }
-        if (!isOnItsWay(kept)) {
+        if (!isInFlight(kept)) {
             next[nextLength++] = kept;
         }
     }
@@ -320,12 +320,12 @@ final class Explorer {
     private void send(int message) {
         Event.Deliver deliver = (Event.Deliver) locals.event(message);
         Facts receiver = locals.facts(next[1 + locals.receiver(message)]);
-        if (!LocalStates.isDead(deliver.message(), receiver) && !isOnItsWay(message)) {
+        if (!LocalStates.isDead(deliver.message(), receiver) && !isInFlight(message)) {
             next[nextLength++] = message;
         }
     }
 
-    private boolean isOnItsWay(int message) {
+    private boolean isInFlight(int message) {
         for (int at = FIRST_MESSAGE; at < nextLength; at++) {
             if (next[at] == message) {
                 return true;
@@ -370,12 +370,12 @@ final class Explorer {
     }
 
     /** Returns the steps that led to the violation. */
-    private List<String> tell() {
+    private List<String> traceToViolation() {
         List<String> lines = new ArrayList<>();
         String last = stepText(stepNode, stepEvent);
         Steps steps = states.steps();
-        for (int id : rowId == NOTHING ? List.<Integer>of() : steps.wayTo(rowId)) {
-            row = steps.row(id) == null ? followerOfRow(id) : steps.row(id);
+        for (int id : rowId == NOTHING ? List.<Integer>of() : steps.pathTo(rowId)) {
+            row = steps.row(id) == null ? successorOfRow(id) : steps.row(id);
             lines.add(stepText(steps.node(id), steps.event(id)));
             for (int node = 0; node < NODES; node++) {
                 lines.add("    " + node + ": " + locals.facts(row[1 + node]));
@@ -385,7 +385,7 @@ final class Explorer {
         return List.copyOf(lines);
     }
     /** Recomputes a discarded state from its predecessor. */
-    private int[] followerOfRow(int id) {
+    private int[] successorOfRow(int id) {
         soughtId = id;
         sought = null;
         expand();

@@ -1,6 +1,6 @@
 package io.tenure.explore;
 
-import io.tenure.sim.Violation;
+import io.tenure.sim.invariants.Violation;
 import java.util.List;
 import java.util.Map;
 
@@ -23,7 +23,7 @@ import java.util.Map;
  */
 record ExplorerResult(
         Violation violation,
-        List<String> story,
+        List<String> trace,
         int states,
         int expanded,
         int waiting,
@@ -47,7 +47,7 @@ record ExplorerResult(
         StringBuilder text = new StringBuilder();
         text.append(String.format(
                 "%d states, %d expanded, %d transitions, depth %d, %.1f s, %.0f states/s; %d configurations of nodes (%d with"
-                        + " names told apart), %d states of single nodes, %d runs of the core, %d histories%n",
+                        + " all permutations of node IDs), %d states of single nodes, %d runs of the core, %d histories%n",
                 states,
                 expanded,
                 transitions,

@@ -36,7 +36,7 @@ class ExplorerTest {
     void everyInvariantHoldsInEveryState(String arguments) {
         ExplorerResult result = explore(arguments);
 
-        assertThat(result.violation()).as("%s%n%s", arguments, result.story()).isNull();
+        assertThat(result.violation()).as("%s%n%s", arguments, result.trace()).isNull();
         assertThat(result.isExhausted()).as("%s%n%s", arguments, result).isTrue();
     }
 
@@ -45,7 +45,7 @@ class ExplorerTest {
     void aSteppedReadIsFreshWhateverHappensBetweenItsSteps() {
         ExplorerResult result = explore("--terms 1 --elections 1 --commands 1 --crashes 0 --ticks 0 --stepped-reads 1");
 
-        assertThat(result.violation()).as("%s", result.story()).isNull();
+        assertThat(result.violation()).as("%s", result.trace()).isNull();
         assertThat(result.isExhausted()).isTrue();
     }
 
@@ -55,7 +55,7 @@ class ExplorerTest {
 
         ExplorerResult result = explorer.run(Integer.MAX_VALUE, NANOS_MAX, progress -> {});
 
-        assertThat(result.violation()).as("%s", result.story()).isNull();
+        assertThat(result.violation()).as("%s", result.trace()).isNull();
         assertThat(result.isExhausted()).isTrue();
         assertThat(explorer.hasFound(node -> node.holdsReadLease && node.term == 1 && node.readable >= 0))
                 .as("the holder reads under its read lease in the second term")
@@ -75,7 +75,7 @@ class ExplorerTest {
     void earlyCommitsAreDurableAndReadsRespectThem(String arguments) {
         Explorer explorer = new Explorer(scope("--offers 1 --settled 1 --crashes 0 --ticks 0 " + arguments));
         ExplorerResult result = explorer.run(Integer.MAX_VALUE, NANOS_MAX, progress -> {});
-        assertThat(result.violation()).as("%s", result.story()).isNull();
+        assertThat(result.violation()).as("%s", result.trace()).isNull();
         assertThat(result.isExhausted()).isTrue();
         assertThat(explorer.hasFound(node -> node.term == 0 && node.watched > 0))
                 .as("a follower commits the write")
@@ -93,7 +93,7 @@ class ExplorerTest {
                 "--terms 2 --elections 2 --commands 0 --crashes 0 --ticks 0",
                 "--terms 1 --commands 0 --crashes 0 --ticks 1 --skew 1"
             })
-    void namesOfNodesDoNotMatter(String arguments) {
+    void mergingPermutedNodeIdsLosesNoState(String arguments) {
         ExplorerResult merged = explore(arguments);
         ExplorerResult apart = explore(arguments + " --distinct 1");
 
@@ -103,7 +103,7 @@ class ExplorerTest {
 
     /** A breadth-first search prunes different states, but must find the same configurations. */
     @Test
-    void theOrderDoesNotMatter() {
+    void bothSearchOrdersFindTheSameConfigurations() {
         String arguments = "--terms 2 --elections 2 --commands 0 --crashes 0 --ticks 0";
 
         ExplorerResult deep = explore(arguments);
@@ -113,7 +113,7 @@ class ExplorerTest {
     }
 
     @Test
-    void aLimitThatIsReachedIsNotExhaustion() {
+    void aSearchThatHitsItsLimitIsNotReportedAsExhaustive() {
         ExplorerResult result = new Explorer(scope("--terms 2")).run(100, NANOS_MAX, progress -> {});
 
         assertThat(result.waiting()).isPositive();
@@ -134,7 +134,7 @@ class ExplorerTest {
     }
 
     @Test
-    void aMessageThatMayStillTellOfALaterTermIsNotDead() {
+    void aReplyWithALaterTermIsNotPruned() {
         NodeRun node = new NodeRun(new Scope(), new Event.Boot(0, 0));
         Facts facts = new Facts(node);
         Message reply = new Message.AppendEntryReply(0, 0, false, false, 0, 0, EntryId.NONE, false);
@@ -145,7 +145,7 @@ class ExplorerTest {
     }
 
     @Test
-    void aLogIsANumber() {
+    void aPackedLogKeepsItsTermsAndValues() {
         long log = Entries.pack(List.of(Entries.noOp(0), Entries.write(2, 1)));
 
         assertThat(Entries.length(log)).isEqualTo(2);

@@ -5,7 +5,7 @@ import io.tenure.raft.Persist;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
-import io.tenure.sim.Violation;
+import io.tenure.sim.invariants.Violation;
 
 /** The properties of one node state that the search and the invariants use. */
 final class Facts {
@@ -24,7 +24,7 @@ final class Facts {
     final boolean idle;
     final NodeRun.Phase phase;
     final long log;
-    final long platter;
+    final long durableLog;
     final int commit;
 
     /** In a scope with offers, the last write that a watcher of this follower may have seen; otherwise 0. */
@@ -65,7 +65,7 @@ final class Facts {
         phase = run.phase;
         idle = phase == NodeRun.Phase.IDLE;
         log = Entries.pack(raft.log());
-        platter = Entries.pack(run.platter);
+        durableLog = Entries.pack(run.durableLog);
         commit = (int) raft.commitIndex();
         watched = run.scope.offers && role != Role.LEADER ? lastCommittedWrite(raft) : 0;
         writes = run.writes.size();
@@ -78,7 +78,7 @@ final class Facts {
         boolean readableNow = (leased && covers(lease, run)) || (holdsReadLease && covers(run.publishedReadLease, run));
         readable = readableNow ? run.value : -1;
         claimTerm = run.isClaimed() ? run.claimTerm : -1;
-        Owed owed = run.owed();
+        LeaseTimes owed = run.leaseTimes();
         leaseRealNanos = owed.leaseRealNanos();
         for (int holder = 0; holder < Scope.NODES; holder++) {
             owedRealNanos[holder] = owed.realNanos(holder);
@@ -139,7 +139,7 @@ final class Facts {
     @Override
     public String toString() {
         return role + " in term " + term + ", log " + Entries.toText(log) + " committed to " + commit + ", disk term "
-                + durableTerm + " " + Entries.toText(platter) + (writes > 0 ? " and " + writes + " under way" : "")
+                + durableTerm + " " + Entries.toText(durableLog) + (writes > 0 ? " and " + writes + " in flight" : "")
                 + (leaseTerm >= 0 ? ", leased" : "") + (holdsReadLease ? ", read lease" : "")
                 + (readable >= 0 ? ", reads " + readable : "")
                 + (idle ? "" : ", " + phase);

@@ -9,7 +9,7 @@ import java.util.Map;
 final class Histories {
     private final Map<History, Integer> ids = new HashMap<>();
     private final List<History> histories = new ArrayList<>();
-    private final List<Integer> spared = new ArrayList<>();
+    private final List<Integer> withoutCounters = new ArrayList<>();
     private final List<int[]> renamed = new ArrayList<>();
 
     int id(History history) {
@@ -18,7 +18,7 @@ final class Histories {
             return known;
         }
         histories.add(history);
-        spared.add(0);
+        withoutCounters.add(0);
         renamed.add(new int[LocalStates.RENAMINGS.length]);
         return histories.size() - 1;
     }
@@ -28,11 +28,11 @@ final class Histories {
     }
 
     /** Returns the ID of the history with its counters reset. */
-    int spared(int id) {
-        if (spared.get(id) == 0) {
-            spared.set(id, id(histories.get(id).spared()) + 1);
+    int withoutCounters(int id) {
+        if (withoutCounters.get(id) == 0) {
+            withoutCounters.set(id, id(histories.get(id).withoutCounters()) + 1);
         }
-        return spared.get(id) - 1;
+        return withoutCounters.get(id) - 1;
     }
 
     /** Returns the history with permuted node IDs. */

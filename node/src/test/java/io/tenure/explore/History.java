@@ -1,6 +1,6 @@
 package io.tenure.explore;
 
-import io.tenure.sim.Violation;
+import io.tenure.sim.invariants.Violation;
 
 /**
  * The past events that the invariants need, and counters for the bounds of the scope. It is part of the state, because
@@ -56,22 +56,8 @@ record History(
     }
 
     /** Resets the counters, except those of commands and reads, which affect later steps. */
-    History spared() {
-        return new History(
-                leaders,
-                committed,
-                inTerms,
-                seen,
-                commands,
-                0,
-                0,
-                0,
-                0,
-                quorumReads,
-                quorumFloor,
-                steppedReads,
-                steppedFloor,
-                timeMillisMax);
+    History withoutCounters() {
+        return withCounters(commands, 0, 0, 0, 0, timeMillisMax);
     }
 
     /** Returns whether none of this history's counters exceeds the other's. */
@@ -83,96 +69,37 @@ record History(
     }
 
     History withCommand() {
-        return new History(
-                leaders,
-                committed,
-                inTerms,
-                seen,
-                commands + 1,
-                elections,
-                crashes,
-                duplicates,
-                ticks,
-                quorumReads,
-                quorumFloor,
-                steppedReads,
-                steppedFloor,
-                timeMillisMax);
+        return withCounters(commands + 1, elections, crashes, duplicates, ticks, timeMillisMax);
     }
 
     History withElection() {
-        return new History(
-                leaders,
-                committed,
-                inTerms,
-                seen,
-                commands,
-                elections + 1,
-                crashes,
-                duplicates,
-                ticks,
-                quorumReads,
-                quorumFloor,
-                steppedReads,
-                steppedFloor,
-                timeMillisMax);
+        return withCounters(commands, elections + 1, crashes, duplicates, ticks, timeMillisMax);
     }
 
     History withCrash() {
-        return new History(
-                leaders,
-                committed,
-                inTerms,
-                seen,
-                commands,
-                elections,
-                crashes + 1,
-                duplicates,
-                ticks,
-                quorumReads,
-                quorumFloor,
-                steppedReads,
-                steppedFloor,
-                timeMillisMax);
+        return withCounters(commands, elections, crashes + 1, duplicates, ticks, timeMillisMax);
     }
 
     History withDuplicate() {
-        return new History(
-                leaders,
-                committed,
-                inTerms,
-                seen,
-                commands,
-                elections,
-                crashes,
-                duplicates + 1,
-                ticks,
-                quorumReads,
-                quorumFloor,
-                steppedReads,
-                steppedFloor,
-                timeMillisMax);
+        return withCounters(commands, elections, crashes, duplicates + 1, ticks, timeMillisMax);
     }
 
     History withTick(long millis) {
-        return new History(
-                leaders,
-                committed,
-                inTerms,
-                seen,
+        return withCounters(
                 commands,
                 elections,
                 crashes,
                 duplicates,
                 ticks + 1,
-                quorumReads,
-                quorumFloor,
-                steppedReads,
-                steppedFloor,
                 timeMillisMax < 0 ? timeMillisMax : timeMillisMax + millis);
     }
 
     History withDeadline(long fromMillis) {
+        return withCounters(commands, elections, crashes, duplicates, ticks, fromMillis);
+    }
+
+    private History withCounters(
+            int commands, int elections, int crashes, int duplicates, int ticks, long timeMillisMax) {
         return new History(
                 leaders,
                 committed,
@@ -187,7 +114,7 @@ record History(
                 quorumFloor,
                 steppedReads,
                 steppedFloor,
-                fromMillis);
+                timeMillisMax);
     }
 
     History withQuorumRead() {
@@ -323,7 +250,7 @@ record History(
         }
         int stored = 0;
         for (Facts each : all) {
-            boolean has = Entries.prefix(each.platter, node.commit) == Entries.prefix(node.log, node.commit);
+            boolean has = Entries.prefix(each.durableLog, node.commit) == Entries.prefix(node.log, node.commit);
             stored |= has ? 1 << each.node : 0;
             boolean stopped = each.term >= node.term;
             require(
@@ -411,10 +338,11 @@ record History(
             backing |= owes ? 1 << voter.node : 0;
         }
         require(
-                holder.change.isQuorum(backing, holder.phase == NodeRun.Phase.TO_PUBLISH ? holder.platter : holder.log),
+                holder.change.isQuorum(
+                        backing, holder.phase == NodeRun.Phase.TO_PUBLISH ? holder.durableLog : holder.log),
                 "PromiseBacksClaim",
                 holder,
-                "has a lease for another " + holder.leaseRealNanos / 1e6 + " ms, which no quorum owes");
+                "has a lease for another " + holder.leaseRealNanos / 1e6 + " ms, which no quorum has promised");
     }
 
     private static void checkMatching(Facts node, long other) {

@@ -5,7 +5,7 @@ import io.tenure.raft.Output;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.OldLease;
 import io.tenure.raft.lease.Release;
-import io.tenure.sim.Violation;
+import io.tenure.sim.invariants.Violation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -64,10 +64,6 @@ final class LocalStates {
 
     int outcomes() {
         return outcomes.size();
-    }
-
-    int events() {
-        return events.size();
     }
 
     Facts facts(int state) {
@@ -224,7 +220,7 @@ final class LocalStates {
             renamed = outcome(renamedState(origin[0], renaming), renamedEvent(origin[1], renaming)).state;
         }
         if (renamed < 0) {
-            throw new IllegalStateException("the core behaves otherwise under other names");
+            throw new IllegalStateException("the core behaves differently with permuted node IDs");
         }
         renamedStates.get(state)[renaming] = renamed + 1;
         return renamed;
@@ -247,8 +243,8 @@ final class LocalStates {
     }
 
     private static Message renamed(Message message, int[] names) {
-        if (message instanceof Message.LeaseRelease told) {
-            return new Message.LeaseRelease(told.term(), renamed(told.release(), names));
+        if (message instanceof Message.LeaseRelease released) {
+            return new Message.LeaseRelease(released.term(), renamed(released.release(), names));
         }
         if (message instanceof Message.RequestVote vote && vote.release() != null) {
             return new Message.RequestVote(vote.term(), vote.preVote(), vote.last(), renamed(vote.release(), names));

@@ -16,7 +16,7 @@ import io.tenure.raft.Recovered;
 import io.tenure.raft.Role;
 import io.tenure.raft.TimeReading;
 import io.tenure.raft.lease.Lease;
-import io.tenure.sim.Violation;
+import io.tenure.sim.invariants.Violation;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineEncoder;
 import java.util.ArrayDeque;
@@ -75,7 +75,7 @@ final class NodeRun {
     /** The highest cluster time that the node may persist. A lower one is always safe. */
     TimeReading notedTime = TimeReading.ZERO;
 
-    final List<Entry> platter = new ArrayList<>();
+    final List<Entry> durableLog = new ArrayList<>();
     final ArrayDeque<Persist> writes = new ArrayDeque<>();
 
     // What readers and the applier share.
@@ -87,7 +87,7 @@ final class NodeRun {
     int entriesSet;
 
     /** The value that a failed condition has seen, while it waits for confirmation. */
-    int judgedValue;
+    int evaluatedValue;
 
     LeaseReadSteps read;
 
@@ -119,7 +119,7 @@ final class NodeRun {
         } else if (event instanceof Event.Change) {
             turn(new Input.Reconfigure(scope.change.joint(scope.holder)));
         } else if (event instanceof Event.AskQuorum) {
-            turn(scope.conditions ? judge() : quorumRead());
+            turn(scope.conditions ? evaluateCondition() : quorumRead());
         } else if (event instanceof Event.DiskDone) {
             completeWrite();
         } else if (event instanceof Event.Pass pass) {
@@ -138,12 +138,12 @@ final class NodeRun {
                 : new Input.Read(QUORUM_READ_TICKET, Entry.NO_KEY);
     }
 
-    private Input judge() {
+    private Input evaluateCondition() {
         long index = raft.role() == Role.LEADER ? raft.log().lastIndex() : 0;
         while (index > 0 && !Entries.isWrite(raft.log().entry(index))) {
             index--;
         }
-        judgedValue = index == 0 ? 0 : (int) raft.log().entry(index).number();
+        evaluatedValue = index == 0 ? 0 : (int) raft.log().entry(index).number();
         return new Input.Confirm(QUORUM_READ_TICKET, index);
     }
 
@@ -234,9 +234,9 @@ final class NodeRun {
                     || (send.message() instanceof Message.LeaseRelease release && release.isUrgent())) {
                 continue;
             }
-            Departure.check(this, send.to(), send.message());
+            SendInvariants.check(this, send.to(), send.message());
             effects.sent.add(send);
-            // An outgoing leader has released its lease, and Departure has checked that readers no longer see it.
+            // An outgoing leader has released its lease, and SendInvariants has checked that readers no longer see it.
             claimTerm = send.message() instanceof Message.TimeoutNow ? -1 : claimTerm;
         }
         if (!output.committed().isEmpty() || !output.ready().isEmpty()) {
@@ -270,14 +270,16 @@ final class NodeRun {
 
     private void write(Persist persist, boolean torn) {
         if (persist.truncateFrom() > 0) {
-            platter.subList((int) persist.truncateFrom() - 1, platter.size()).clear();
+            durableLog
+                    .subList((int) persist.truncateFrom() - 1, durableLog.size())
+                    .clear();
         }
-        if (!persist.entries().isEmpty() && platter.size() != persist.firstIndex() - 1) {
+        if (!persist.entries().isEmpty() && durableLog.size() != persist.firstIndex() - 1) {
             throw new Violation(
                     "PersistsFit",
-                    "node " + id + " writes entry " + persist.firstIndex() + " behind " + platter.size());
+                    "node " + id + " writes entry " + persist.firstIndex() + " behind " + durableLog.size());
         }
-        platter.addAll(persist.entries());
+        durableLog.addAll(persist.entries());
         if (persist.hardState() != null && !torn) {
             if (persist.hardState().term() < hardState.term()) {
                 throw new Violation("TermAndCommitMonotone", "node " + id + " goes back to " + persist.hardState());
@@ -303,12 +305,12 @@ final class NodeRun {
         Object stamps = CanonicalForm.get(CanonicalForm.get(raft, "node"), "stamps");
         firstStamp = Math.max(firstStamp, (long) CanonicalForm.get(stamps, "last") + 1);
         phase = Phase.IDLE;
-        start(Math.min(noted, platter.size()));
+        start(Math.min(noted, durableLog.size()));
     }
 
     private void start(long commitIndex) {
         RaftLog log = new RaftLog();
-        platter.forEach(log::append);
+        durableLog.forEach(log::append);
         Configuration committed = null;
         for (long index = 1; index <= commitIndex; index++) {
             Configuration found = log.entry(index).configuration();
@@ -324,10 +326,10 @@ final class NodeRun {
         scope.parametersOf(id).founding().ids().forEach(peer -> raft.step(now, new Input.KnownEmpty(peer)));
         raft.step(now, new Input.Deadlines(scope.deadlines));
         applied = commitIndex;
-        tellApplied();
+        reportApplied();
         value = 0;
         for (int index = 1; index <= commitIndex; index++) {
-            set(platter.get(index - 1));
+            set(durableLog.get(index - 1));
         }
         output = raft.finishTurn();
         handOver();
@@ -341,15 +343,15 @@ final class NodeRun {
 
     private void answer(Batch batch) {
         applied += batch.entries().size();
-        tellApplied();
+        reportApplied();
         for (Output.Ready ready : batch.ready()) {
             if (ready.index() > applied) {
                 throw new Violation(
                         "VisibleBeforeAnswer", "node " + id + " answers for " + ready.index() + " at " + applied);
             }
             if (ready.ticket() == QUORUM_READ_TICKET) {
-                effects.quorumAnswers.add(scope.conditions ? judgedValue : value);
-                judgedValue = 0;
+                effects.quorumAnswers.add(scope.conditions ? evaluatedValue : value);
+                evaluatedValue = 0;
             } else {
                 effects.acknowledged.add(ready.index());
             }
@@ -360,7 +362,7 @@ final class NodeRun {
      * Reports the applied index, which makes the core send stamps. Stamps of nodes other than the holder would only add
      * states.
      */
-    private void tellApplied() {
+    private void reportApplied() {
         // With offers, reads at followers count, so a leader must know when its applier lags.
         if ((scope.holder && id == Scope.HOLDER) || (scope.offers && scope.steppedReads > 0)) {
             raft.step(now, new Input.Applied(applied));
@@ -389,7 +391,7 @@ final class NodeRun {
         }
     }
 
-    Owed owed() {
-        return new Owed(this, scope.clockDriftMax);
+    LeaseTimes leaseTimes() {
+        return new LeaseTimes(this, scope.clockDriftMax);
     }
 }

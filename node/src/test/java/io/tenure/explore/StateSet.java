@@ -123,7 +123,7 @@ final class StateSet {
 
     private void rename(int[] row, int renaming, int[] into) {
         int[] names = LocalStates.RENAMINGS[renaming];
-        into[0] = histories.renamed(histories.spared(row[0]), renaming);
+        into[0] = histories.renamed(histories.withoutCounters(row[0]), renaming);
         for (int node = 0; node < Scope.NODES; node++) {
             into[1 + names[node]] = locals.renamedState(row[1 + node], renaming);
         }

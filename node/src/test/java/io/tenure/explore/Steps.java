@@ -80,12 +80,12 @@ final class Steps {
     }
 
     /** Returns the states from an initial state up to this one. */
-    List<Integer> wayTo(int id) {
-        Deque<Integer> way = new ArrayDeque<>();
+    List<Integer> pathTo(int id) {
+        Deque<Integer> path = new ArrayDeque<>();
         for (int at = id; at >= 0; at = parents[at]) {
-            way.push(at);
+            path.push(at);
         }
-        return new ArrayList<>(way);
+        return new ArrayList<>(path);
     }
 
     /** Returns the length of the longest path found. */

@@ -28,7 +28,7 @@ record Killer(String testClass, String method, String constant, String invariant
         }
         Matcher script = SCRIPT.matcher(text);
         if (script.matches()) {
-            return new Killer("ScriptTest", "holds", script.group(1), script.group(2));
+            return new Killer("ScriptTest", "violatesNoInvariant", script.group(1), script.group(2));
         }
         throw new IllegalArgumentException(
                 "expected Class#method, Class#method[CONSTANT] or \"Script.NAME Invariant\", but found: " + text);

@@ -28,7 +28,8 @@ final class AdaptiveTimingTest {
         "155, 77, 620, 697, 1046",
         "1000, 500, 4000, 4500, 6750"
     })
-    void fitsTheFormula(long roundTrip, long heartbeat, long lease, long electionMin, long electionMax) {
+    void timeoutsAreDerivedFromTheRoundTrip(
+            long roundTrip, long heartbeat, long lease, long electionMin, long electionMax) {
         Timing timing = Timing.fitting(roundTrip * MILLI);
 
         assertThat(timing.heartbeatNanos() / MILLI).isEqualTo(heartbeat);
@@ -74,7 +75,7 @@ final class AdaptiveTimingTest {
     }
 
     @Test
-    void withoutTheSettingNothingChanges() {
+    void timingStaysFixedWithoutAdaptiveTiming() {
         TestNode leader = leaderWith(Tuning.of(3));
         Timing before = leader.raft().timing();
 
@@ -93,7 +94,7 @@ final class AdaptiveTimingTest {
 
     /** The p99 ignores one late reply in a hundred. */
     @Test
-    void oneLateAnswerChangesNothing() {
+    void oneLateReplyDoesNotChangeTheTiming() {
         TestNode leader = leaderWith(Tuning.of(3).adaptive());
         answer(leader, 150, 20, 93);
         Timing before = leader.raft().timing();
@@ -177,7 +178,7 @@ final class AdaptiveTimingTest {
 
         follower.receive(0, Peers.heartbeat(0, 500, 3));
         assertThat(follower.sentOf(Message.AppendEntryReply.class))
-                .as("no longer one")
+                .as("a shorter promise needs no fsync")
                 .hasSize(2);
     }
 
@@ -249,7 +250,7 @@ final class AdaptiveTimingTest {
             boolean leads = node.isLeader() && node.isLeased();
             ledSince = leads ? Math.min(ledSince, node.now) : Long.MAX_VALUE;
         }
-        assertThat(node.now).as("leads for 5 s on end").isLessThan(end);
+        assertThat(node.now).as("leads for 5 s without a gap").isLessThan(end);
     }
 
     /** The loser of an election adopts the winner's timing. Unless the winner lengthens it, neither leads long enough to measure. */

@@ -66,7 +66,7 @@ final class BootstrapTest {
 
     /** Entries prove that the cluster has had a leader, so a majority is enough to elect the next. */
     @Test
-    void aNodeWithEntriesWaitsForNobody() {
+    void aNodeWithEntriesCampaignsWithoutHearingFromAllMembers() {
         node.with(new HardState(0, -1, 0), 0, Lines.noOp(0));
         node.wake();
         node.receive(1, Peers.preVote(1, true));

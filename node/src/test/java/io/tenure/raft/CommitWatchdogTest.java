@@ -90,7 +90,7 @@ final class CommitWatchdogTest {
 
     @ParameterizedTest
     @CsvSource({"true, false", "false, true"})
-    void aVoterThatDiedWhileFullOrLaggingIsNoExcuse(boolean full, boolean lagging) {
+    void aVoterThatDiedWhileFullOrLaggingDoesNotPreventAStepDown(boolean full, boolean lagging) {
         leader.propose("x", "1");
         long seq = Peers.lastAppend(leader, 2).seq();
         leader.receive(
@@ -125,7 +125,7 @@ final class CommitWatchdogTest {
     }
 
     @Test
-    void anOldReportOfLoadingIsNoExcuse() {
+    void anOldReportOfSnapshotLoadingDoesNotPreventAStepDown() {
         leader.propose("x", "1");
         leader.receive(
                 1,

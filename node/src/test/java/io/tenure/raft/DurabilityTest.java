@@ -35,7 +35,7 @@ final class DurabilityTest {
 
     /** Here the write of the replacement entries has not even started. */
     @Test
-    void entriesWrittenAgainBeforeTheNextWriteAreNotDurableEither() {
+    void replacementEntriesAreNotDurableBeforeTheirOwnWrite() {
         append(3, 1);
         Persist old = durability.take();
         durability.truncateFrom(0, 3);

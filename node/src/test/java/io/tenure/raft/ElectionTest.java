@@ -86,7 +86,7 @@ final class ElectionTest {
      * of its last entry without a vote, which is safe because votes are persisted before they are sent.
      */
     @Test
-    void aTermThatOnlyTheLogKnowsIsEnteredAtStart() {
+    void aRestartAdoptsTheLogsTermIfThePersistedTermIsOlder() {
         TestNode node = TestNode.of(0, Tuning.of(3));
         node.with(new HardState(1, 2, 350), 0, Lines.noOp(1), Lines.noOp(2));
         assertThat(node.raft().currentTerm()).isEqualTo(2);

@@ -72,7 +72,7 @@ final class FullDisksTest {
     }
 
     @Test
-    void aFullLeaderStaysIfNoMajorityCouldDoWithoutIt() {
+    void aLeaderWithAFullDiskStaysIfNoMajorityHasFreeSpace() {
         TestNode leader = leaderWithWrite();
         report(cluster.node(1), true);
         cluster.advanceMillis(100);
@@ -183,7 +183,7 @@ final class FullDisksTest {
     }
 
     @Test
-    void aFullFollowerSaysSoAndIsSentNothingMore() {
+    void aFollowerReportsItsFullDiskAndGetsNoMoreEntries() {
         TestNode leader = leaderWithWrite();
         TestNode full = cluster.node(2);
         report(full, true);
@@ -251,7 +251,9 @@ final class FullDisksTest {
                 node.sentOf(Message.AppendEntryReply.class).get(0);
         assertThat(reply.capacity().full()).isTrue();
         assertThat(reply.receivedIndex()).isEqualTo(3);
-        assertThat(node.raft().commitIndex()).as("of what it has").isEqualTo(3);
+        assertThat(node.raft().commitIndex())
+                .as("only received entries are committed")
+                .isEqualTo(3);
         assertThat(node.lines()).isEqualTo(List.of("NO-OP 0", "SET a 1 0", "NO-OP 1"));
     }
 

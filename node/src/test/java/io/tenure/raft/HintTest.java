@@ -78,7 +78,7 @@ final class HintTest {
 
     /** Votes need an fsync, and campaigning again would only queue more of them. */
     @Test
-    void aSlowDiskIsWaitedFor() {
+    void aCandidateWaitsForSlowDisksBeforeItCampaignsAgain() {
         cluster.advanceMillis(10);
         cluster.crash(0);
         cluster.node(2).diskIsFast = false;
@@ -130,7 +130,7 @@ final class HintTest {
 
     /** One node's hint is not enough for an election. */
     @Test
-    void aHintThatIsWrongDisturbsNobody() {
+    void aFalseReportOfADeadLeaderDoesNotReplaceIt() {
         cluster.advanceMillis(10);
         hint(1);
         cluster.advanceMillis(1_000);
@@ -154,7 +154,7 @@ final class HintTest {
     }
 
     @Test
-    void aHintAboutAFollowerIsIgnored() {
+    void aReportOfADeadFollowerIsIgnored() {
         cluster.node(1).turn(new Input.PeerGone(2));
         assertThat(cluster.node(1).raft().leader()).isZero();
         dead.turn(new Input.PeerGone(1));

@@ -57,7 +57,7 @@ final class LeadershipTransferTest {
     }
 
     @Test
-    void withoutAFitTargetTheRefusalDescribesAResponsiveOne() {
+    void aTransferWithoutASuitableTargetNamesAResponsiveNodeInItsError() {
         cluster.isolate(2);
         cluster.node(1).turn(new Input.DiskSpace(true, 0));
         cluster.advanceMillis(500);
@@ -159,7 +159,9 @@ final class LeadershipTransferTest {
         cluster.holdIf(packet -> packet.message() instanceof Message.TimeoutNow);
         transferTo(leader, 1);
         leader.turn(new Input.LinkLost(1));
-        assertThat(leader.outcomeOf(TICKET)).as("its word can't arrive").isEqualTo("TRANSFER_ABORTED");
+        assertThat(leader.outcomeOf(TICKET))
+                .as("the link to the target is lost")
+                .isEqualTo("TRANSFER_ABORTED");
         cluster.inFlight(1, 0).forEach(cluster::deliver);
         cluster.inFlight(2, 0).forEach(cluster::deliver);
         assertThat(leader.isLeased()).isFalse();

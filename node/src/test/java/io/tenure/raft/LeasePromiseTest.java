@@ -140,7 +140,7 @@ final class LeasePromiseTest {
         voter.receive(0, Peers.heartbeat(1, 350, 2));
         voter.receive(0, Peers.heartbeat(1, 100, 3));
         assertThat(voter.takeSent(Message.AppendEntryReply.class))
-                .as("no longer ones")
+                .as("promises within the persisted length need no fsync")
                 .hasSize(2);
         assertThat(voter.takeWrite()).isFalse();
         voter.receive(0, Peers.heartbeat(1, 351, 4));
@@ -151,7 +151,7 @@ final class LeasePromiseTest {
 
     /** A restarted voter assumes that it made the longest promise to an unknown leader, but still votes. */
     @Test
-    void aRestartedVoterOwesTheLongestPromiseToAnUnknownHolder() {
+    void aRestartedVoterReportsItsLongestPromiseForAnUnknownLeader() {
         voter.receive(0, Peers.heartbeat(1, 350, 1));
         voter.receive(1, Peers.heartbeat(2, 100, 1));
         voter.crash();
@@ -171,7 +171,7 @@ final class LeasePromiseTest {
 
     /** Nothing was promised before the first start, so nothing is unknown. */
     @Test
-    void aNodeThatNeverPromisedOwesNothingAfterItsStart() {
+    void aNodeThatNeverPromisedALeaseReportsNoneAfterItsStart() {
         voter.receive(3, Peers.requestVote(1, LONG_LOG));
         assertThat(oldLeases()).isEmpty();
         voter.crash();
@@ -193,7 +193,7 @@ final class LeasePromiseTest {
         assertThat(reply().leaseGranted()).as("at the deadline").isTrue();
         voter.now += 1;
         voter.receive(0, Peers.heartbeat(1, 350, 3));
-        assertThat(reply().leaseGranted()).as("past it").isFalse();
+        assertThat(reply().leaseGranted()).as("past the disk deadline").isFalse();
         voter.sync();
         voter.sent.clear();
         voter.receive(0, Peers.heartbeat(1, 350, 4));

@@ -96,7 +96,7 @@ final class LeaseRulesTest {
 
     /** A pre-vote changes no term, so its sender may still be the leader. */
     @Test
-    void aPreVoteReplyProvesNothing() {
+    void aPreVoteReplyDoesNotEndTheWaitForAnOldLease() {
         TestNode leader = three();
         Peers.campaign(leader, 2);
         leader.receive(2, Peers.preVote(0, true));
@@ -124,7 +124,7 @@ final class LeaseRulesTest {
      * A lease with an unknown holder is awaited too, including one that the candidate assumes after its own restart.
      */
     @Test
-    void theUnknownHolderIsWaitedFor() {
+    void aNewLeaderWaitsForALeaseWithAnUnknownHolder() {
         TestNode leader = TestNode.of(0, Tuning.of(5).leaseMillis(900)).with(new HardState(-1, -1, 900), 0);
         Peers.elect(leader, 1, 2);
         assertCommitsAfter(leader, 500);
@@ -277,9 +277,11 @@ final class LeaseRulesTest {
         TestNode leader = Peers.elect(three(), 1);
         Peers.ackLast(leader, 1);
         leader.advanceMillis(345);
-        assertThat(leader.isLeased()).as("l has passed").isFalse();
+        assertThat(leader.isLeased()).as("the lease has expired").isFalse();
         leader.advanceMillis(5);
-        assertThat(leader.isLeader()).as("L has not").isTrue();
+        assertThat(leader.isLeader())
+                .as("the deadline for stepping down has not passed")
+                .isTrue();
         leader.now += 1;
         leader.tick();
         assertThat(leader.isLeader()).isFalse();
@@ -322,7 +324,9 @@ final class LeaseRulesTest {
         assertThat(leader.isLeased()).as("at the deadline").isTrue();
         leader.now += 1;
         Peers.ackLast(leader, 1);
-        assertThat(leader.isLeased()).as("past it, even before the tick").isFalse();
+        assertThat(leader.isLeased())
+                .as("past the disk deadline, even before the tick")
+                .isFalse();
         leader.tick();
         assertThat(leader.isLeader()).isFalse();
         assertThat(leader.isLeased()).isFalse();

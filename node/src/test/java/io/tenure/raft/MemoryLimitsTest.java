@@ -33,7 +33,7 @@ final class MemoryLimitsTest {
         assertThat(leader.raft().memoryUse()).isEqualTo(new MemoryUse(MIB, 3 * MIB, 1));
         assertThat(leader.raft().memoryLeftBytes()).isEqualTo(2 * MIB);
         assertThat(cluster.node(2).raft().memoryUse())
-                .as("a follower speaks of itself")
+                .as("a follower reports its own memory")
                 .isEqualTo(new MemoryUse(MIB, 5 * MIB, 2));
     }
 

@@ -62,7 +62,7 @@ final class OldLeaseScenarioTest {
      * comes later and ends sooner; B must wait for A.
      */
     @Test
-    void aShortLeaseHidesNoLongerOneBeforeIt() {
+    void aShortLeaseDoesNotHideAnEarlierLongerOne() {
         Tuning tuning = Tuning.of(5).leaseMillis(LEASE_MILLIS).leaseMillisOf(3, 120);
         Cluster cluster = new Cluster(tuning);
         TestNode a = cluster.elect(0);
@@ -100,7 +100,7 @@ final class OldLeaseScenarioTest {
 
     /** An idle leader keeps its lease for ten lease lengths, and regains it after it has expired. */
     @Test
-    void anIdleLeaderIsLeasedAndBecomesLeasedAgain() {
+    void anIdleLeaderKeepsItsLeaseAndRegainsAnExpiredOne() {
         Cluster cluster = Cluster.of(3);
         TestNode leader = cluster.elect(0);
         for (int i = 0; i < 3_500; i++) {

@@ -110,7 +110,7 @@ final class PaperSafetyTest {
         cluster.isolate(0);
         cluster.favour(4);
         cluster.advanceUntil(c -> c.others(0).stream().anyMatch(TestNode::isLeader), 20_000);
-        assertThat(cluster.leader().id).as("one that has it").isIn(1, 2);
+        assertThat(cluster.leader().id).as("the new leader has the entry").isIn(1, 2);
         assertThat(cluster.leader().lines()).contains("SET x 1 0");
     }
 

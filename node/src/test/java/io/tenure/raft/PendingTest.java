@@ -93,7 +93,9 @@ final class PendingTest {
         Peers.ackLast(leader, 1);
         assertThat(leader.outcomeOf(first)).isEqualTo("READY");
         assertThat(leader.outcomeOf(second)).isEqualTo("READY");
-        assertThat(leader.outcomeOf(leader.propose("d", "4"))).as("room again").isEqualTo("WAITING");
+        assertThat(leader.outcomeOf(leader.propose("d", "4")))
+                .as("space is free again")
+                .isEqualTo("WAITING");
     }
 
     /** The limit counts what is known uncommitted, also of earlier terms and after a truncation. */
@@ -155,7 +157,7 @@ final class PendingTest {
      * ones are not.
      */
     @Property(tries = 60)
-    void everyTicketIsAnsweredExactlyOnce(@ForAll long seed) {
+    void everyRequestIsAnsweredExactlyOnce(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         Cluster cluster = new Cluster(random.nextBoolean() ? Tuning.of(3).strict() : Tuning.of(3), random.split());
         List<Runnable> checks = new ArrayList<>();

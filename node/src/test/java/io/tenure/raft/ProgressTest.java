@@ -87,7 +87,7 @@ final class ProgressTest {
         progress.onSuccess(4, 4, 0);
         progress.onFetch(5);
         assertThat(progress.maySend()).isFalse();
-        assertThat(progress.onFetched(4, true)).as("another's answer").isFalse();
+        assertThat(progress.onFetched(4, true)).as("a reply from another node").isFalse();
         assertThat(progress.maySend()).isFalse();
         assertThat(progress.onFetched(5, true)).isTrue();
         assertThat(progress.maySend()).isTrue();
@@ -100,7 +100,7 @@ final class ProgressTest {
         progress.onReject(1);
         assertThat(progress.onFetched(5, true)).isFalse();
         assertThat(progress.nextIndex()).isEqualTo(2);
-        assertThat(progress.maySend()).as("they are asked for anew").isTrue();
+        assertThat(progress.maySend()).as("they are requested again").isTrue();
     }
 
     // The following tests use a whole leader.
@@ -111,7 +111,7 @@ final class ProgressTest {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
         leader.propose("a", "1");
         assertThat(leader.sentTo(1, Message.AppendEntry.class))
-                .as("the probe is under way")
+                .as("the probe is in flight")
                 .hasSize(1);
         Peers.ackLast(leader, 1);
         leader.propose("b", "2");

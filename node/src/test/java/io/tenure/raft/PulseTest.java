@@ -89,7 +89,7 @@ final class PulseTest {
     }
 
     @Test
-    void aReplyToAnEarlierTermHasNeitherPromiseNorNumber() {
+    void aReplyToAnEarlierTermHasNoPromiseOrSequenceNumber() {
         follower.receive(2, Peers.requestVote(4, EntryId.NONE));
         follower.receive(0, new Message.Pulse(3, 350, 0, 9, 0));
         assertThat(follower.sentOf(Message.PulseReply.class)).containsExactly(new Message.PulseReply(4, 0, false, 0));
@@ -103,7 +103,7 @@ final class PulseTest {
     }
 
     @Test
-    void aReleaseOvertakesOnlyOnCongestedLinks() {
+    void aLeaseReleaseBypassesTheQueueOnlyOnCongestedLinks() {
         leader.advanceMillis(200);
         Peers.ackLast(leader, 1);
         leader.turn(new Input.Resign());

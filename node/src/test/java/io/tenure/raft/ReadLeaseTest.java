@@ -101,7 +101,7 @@ final class ReadLeaseTest {
     }
 
     @Test
-    void aReadThroughTheCoreNeedsALaterClockReadingAndNothingUncommittedInItsWay() {
+    void aReadThroughTheCoreNeedsAFreshClockReadingAndNoConflictingWrite() {
         append(grant(stamp), 2);
         turn(read(1, Entry.NO_KEY));
         assertThat(output.ready()).isEmpty();

@@ -68,7 +68,7 @@ final class RejoiningTest {
         node.receive(1, answer(5));
         node.receive(0, append(3, 0));
         assertThat(node.sentOf(Message.AppendEntryReply.class))
-                .as("the leader of term 3 is over for a forgotten vote in term 5")
+                .as("the leader of term 3 is ignored because of a possible vote in term 5")
                 .allMatch(reply -> reply.term() == 5 && !reply.success() && !reply.leaseGranted());
         node.receive(1, append(5, 0));
         assertThat(node.sentTo(1, Message.AppendEntryReply.class)).anyMatch(Message.AppendEntryReply::success);
@@ -88,7 +88,7 @@ final class RejoiningTest {
     }
 
     @Test
-    void itVotesAgainOnceItHasCaughtUpAndAllPromisesAreOver() {
+    void aRejoiningNodeVotesOnceItHasCaughtUpAndItsPromisesHaveExpired() {
         answerAll(3);
         node.receive(0, append(3, 2));
         assertThat(node.raft().isRejoining()).as("a promise may still last").isTrue();
@@ -99,7 +99,7 @@ final class RejoiningTest {
         node.receive(0, heartbeat(2));
         assertThat(node.raft().isRejoining()).isFalse();
         assertThat(node.durableHardState())
-                .as("its promises since are shorter; and who got a vote of this term, nobody knows")
+                .as("later promises are shorter, and the vote of this term is unknown")
                 .isEqualTo(new HardState(3, HardState.FORGOTTEN_VOTE, 350));
         assertThat(node.events).contains(new Event(Event.Kind.REJOINED, 2, 3));
 
@@ -112,7 +112,7 @@ final class RejoiningTest {
     }
 
     @Test
-    void anOldLeadersCommitIndexIsNotEnough() {
+    void reachingAnOldLeadersCommitIndexDoesNotEndARejoin() {
         answerAll(3);
         node.advanceMillis(LEASE_MILLIS_MAX);
         node.receive(0, append(3, 0));
@@ -131,7 +131,9 @@ final class RejoiningTest {
         answerAll(3);
         node.advanceMillis(LEASE_MILLIS_MAX);
         node.receive(0, new Message.AppendEntry(3, EntryId.NONE, List.of(TERM_3), 2, 350, 0, 3, null));
-        assertThat(node.raft().isRejoining()).as("nobody says how far it goes").isTrue();
+        assertThat(node.raft().isRejoining())
+                .as("the leader has not confirmed its commit index")
+                .isTrue();
         node.receive(0, new Message.AppendEntry(3, new EntryId(2, 3), List.of(), 2, 350, 0, 4, new Message.Echo(1, 6)));
         assertThat(node.raft().isRejoining())
                 .as("6 entries are committed, 2 are here")
@@ -162,13 +164,13 @@ final class RejoiningTest {
         node.advanceMillis(1);
         node.receive(0, heartbeat(1));
         assertThat(node.sentOf(Message.AppendEntryReply.class))
-                .as("nobody has told its term since")
+                .as("nobody has reported its term since")
                 .isEmpty();
         preVoteTerm = 4;
         answerAll(3);
         node.receive(0, heartbeat(1));
         assertThat(node.raft().isRejoining())
-                .as("it promised in the life before, and remembers none of it")
+                .as("promises from before the restart may still be valid")
                 .isTrue();
         node.advanceMillis(LEASE_MILLIS_MAX);
         node.receive(0, heartbeat(1));
@@ -207,7 +209,7 @@ final class RejoiningTest {
         leader.propose("b", "2");
         leader.receive(1, Peers.ack(Peers.append(leader.raft().currentTerm(), EntryId.NONE, 0), 0, 0));
         assertThat(leader.raft().commitIndex())
-                .as("it counts from nothing again")
+                .as("the follower's lost entries no longer count")
                 .isEqualTo(2);
         Message.AppendEntry again = Peers.lastAppend(leader, 1);
         assertThat(again.prev()).isEqualTo(EntryId.NONE);

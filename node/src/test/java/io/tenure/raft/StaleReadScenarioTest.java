@@ -32,7 +32,7 @@ final class StaleReadScenarioTest {
         cluster.cut(0, 2);
         cluster.advanceMillis(LEASE_MILLIS * 9 / 10);
         cluster.deliver(answer);
-        assertThat(ClientRead.at(old, "x")).as("rightly").isEqualTo("old");
+        assertThat(ClientRead.at(old, "x")).as("the lease is still valid").isEqualTo("old");
 
         TestNode next = successor();
         write(next, "new");

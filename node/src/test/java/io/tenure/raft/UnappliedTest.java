@@ -39,7 +39,9 @@ final class UnappliedTest {
 
         node.turn(new Input.Applied(received - 1));
         node.receive(1, Peers.append(0, new EntryId(received, 0), received));
-        assertThat(acknowledged()).as("the next heartbeat's answer says all").isEqualTo(received);
+        assertThat(acknowledged())
+                .as("the next heartbeat's reply acknowledges all entries")
+                .isEqualTo(received);
     }
 
     /** The timeout resets the follower role within the same term. A lower index would look like data loss to the leader. */

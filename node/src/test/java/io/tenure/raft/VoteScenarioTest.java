@@ -20,7 +20,7 @@ final class VoteScenarioTest {
             voter.receive(1, Peers.requestVote(7, EntryId.NONE));
             assertThat(voter.takeWrite()).isTrue();
             assertThat(voter.sentOf(Message.RequestVoteReply.class))
-                    .as("nothing is told before it is durable")
+                    .as("nothing is sent before it is durable")
                     .isEmpty();
             if (durable) {
                 voter.sync();

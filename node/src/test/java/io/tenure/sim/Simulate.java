@@ -1,5 +1,13 @@
 package io.tenure.sim;
 
+import io.tenure.sim.faults.CopyFaults;
+import io.tenure.sim.faults.EarlyCommitFaults;
+import io.tenure.sim.faults.Operators;
+import io.tenure.sim.faults.StateLossFaults;
+import io.tenure.sim.invariants.PastIsExact;
+import io.tenure.sim.scripts.Script;
+import io.tenure.sim.world.Report;
+import io.tenure.sim.world.Trace;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -11,13 +19,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
 
 /** The program behind {@code node/sim.sh}, which documents its arguments and exit codes. */
 public final class Simulate {
     private static final String USAGE =
             "usage: sim.sh [--seeds N] [--from SEED] [--nodes N] [--threads N] [--keep-going 1] [--copies 1 | --geo-writes 1] | --seed SEED [--nodes N] [--lines N] [--messages 1] [--beyond-bound 1 | --copies 1 | --geo-writes 1]"
                     + " | --script NAME [--lines N] [--messages 1]";
-    private static final int STORY_LINES = 120;
+    private static final int TRACE_LINES = 120;
     /** Progress is printed after this many seeds, in case the run is interrupted. */
     private static final int PROGRESS_SEEDS = 500;
 
@@ -27,7 +36,7 @@ public final class Simulate {
     private Script script;
     private int nodes;
     private int threads = Runtime.getRuntime().availableProcessors();
-    private int lines = STORY_LINES;
+    private int lines = TRACE_LINES;
     private boolean messages;
     private boolean beyondBound;
     private boolean keepsGoing;
@@ -93,24 +102,24 @@ public final class Simulate {
         throw new IllegalArgumentException("unknown script " + name);
     }
 
-    private Story story() {
-        return new Story(lines, messages);
+    private Trace trace() {
+        return new Trace(lines, messages);
     }
 
-    private Simulation.Result run(long seed, Story story) {
+    private Simulation.Result run(long seed, Trace trace) {
         if (withGeoWrites) {
-            return Simulation.runWithGeoWrites(seed, nodes, story);
+            return Simulation.runWithGeoWrites(seed, nodes, trace);
         }
         if (withCopies) {
-            return Simulation.runWithCopies(seed, nodes, story);
+            return Simulation.runWithCopies(seed, nodes, trace);
         }
-        return beyondBound ? Simulation.runBeyondClockBound(seed, nodes, story) : Simulation.run(seed, nodes, story);
+        return beyondBound ? Simulation.runBeyondClockBound(seed, nodes, trace) : Simulation.run(seed, nodes, trace);
     }
 
     private int replay(PrintStream out) {
-        Simulation.Result result = script != null ? Simulation.run(script, story()) : run(only, story());
+        Simulation.Result result = script != null ? Simulation.run(script, trace()) : run(only, trace());
         String name = script != null ? "script " + script : "seed " + only;
-        out.println(result.story());
+        out.println(result.trace());
         out.println(result.isGood() ? name + ": " + result.report() : name + ": " + result.failure());
         return result.isGood() ? 0 : 1;
     }
@@ -139,7 +148,7 @@ public final class Simulate {
                 + (withGeoWrites ? " --geo-writes 1" : "")
                 + (withCopies ? " --copies 1" : "");
         if (lines > 0) {
-            out.println(run(bad.seed(), story()).story());
+            out.println(run(bad.seed(), trace()).trace());
         }
         out.println("seed " + bad.seed() + ": " + bad.failure());
         out.println("replay: node/sim.sh --seed " + bad.seed() + option);
@@ -153,7 +162,7 @@ public final class Simulate {
             if (seed >= from + seeds) {
                 break;
             }
-            Simulation.Result result = run(seed, new Story(0, false));
+            Simulation.Result result = run(seed, new Trace(0, false));
             if (!result.isGood()) {
                 stop.compareAndSet(false, !keepsGoing);
                 firstBad = firstBad == null ? result : firstBad;
@@ -171,122 +180,82 @@ public final class Simulate {
     /** Sums over all runs. */
     private static final class Summary {
         private final long begin = System.nanoTime();
-        private long runs;
-        private long writes;
-        private long transactions;
-        private long expired;
-        private long checks;
-        private long watched;
-        private long reads;
-        private long leaseReads;
+        private final List<Report> reports = new ArrayList<>();
         private long writesMin = Long.MAX_VALUE;
         private long leaseReadsMin = Long.MAX_VALUE;
-        private long earlyLeaseReads;
-        private long holderReads;
-        private long batchedWrites;
-        private long earlyConfirmations;
-        private long leaderships;
-        private long crashes;
-        private long compactions;
-        private long installs;
-        private long refusals;
-        private long bitsTurned;
-        private long repairs;
-        private long foundRunning;
-        private Forgetting.Tally forgotten = new Forgetting.Tally(0, 0, 0);
-        private final Map<Operators.Deed, Long> changes = new EnumMap<>(Operators.Deed.class);
-        private Copies.Tally copies = new Copies.Tally(0, 0, 0);
+        private StateLossFaults.Tally stateLosses = new StateLossFaults.Tally(0, 0, 0);
+        private final Map<Operators.Action, Long> changes = new EnumMap<>(Operators.Action.class);
+        private CopyFaults.Tally copies = new CopyFaults.Tally(0, 0, 0);
         private PastIsExact.Tally past = new PastIsExact.Tally(0, 0);
-        private EarlyCommits.Tally earlyCommits = EarlyCommits.Tally.NONE;
+        private EarlyCommitFaults.Tally earlyCommits = EarlyCommitFaults.Tally.NONE;
         private long runsWithChanges;
-        private long bytesLost;
-        private long events;
         private long ledNanosMax;
         private long recoveredNanosMax;
-        private long digest;
 
         synchronized void add(Report report) {
-            runs++;
-            writes += report.writes();
-            transactions += report.transactions();
-            expired += report.expired();
-            checks += report.checks();
-            watched += report.watched();
-            reads += report.reads();
-            leaseReads += report.leaseReads();
+            reports.add(report);
             writesMin = Math.min(writesMin, report.writes());
             leaseReadsMin = Math.min(leaseReadsMin, report.leaseReads());
-            earlyLeaseReads += report.earlyLeaseReads();
-            holderReads += report.holderReads();
-            batchedWrites += report.batchedWrites();
-            earlyConfirmations += report.earlyConfirmations();
-            leaderships += report.leaderships();
-            crashes += report.crashes();
-            compactions += report.compactions();
-            installs += report.installs();
-            refusals += report.refusals();
-            bitsTurned += report.bitsTurned();
-            repairs += report.repairs();
-            foundRunning += report.foundRunning();
-            forgotten = forgotten.plus(report.forgotten());
+            stateLosses = stateLosses.plus(report.stateLosses());
             copies = copies.plus(report.copies());
             earlyCommits = earlyCommits.plus(report.earlyCommits());
             past = past.plus(report.past());
-            report.changes().forEach((deed, count) -> changes.merge(deed, count, Long::sum));
-            runsWithChanges += report.changes().containsKey(Operators.Deed.FROM_FORMAT_1)
-                            || report.changes().containsKey(Operators.Deed.FROM_FORMAT_2)
+            report.changes().forEach((action, count) -> changes.merge(action, count, Long::sum));
+            runsWithChanges += report.changes().containsKey(Operators.Action.FROM_FORMAT_1)
+                            || report.changes().containsKey(Operators.Action.FROM_FORMAT_2)
                     ? 1
                     : 0;
-            bytesLost += report.bytesLost();
-            events += report.events();
             ledNanosMax = Math.max(ledNanosMax, report.ledNanos());
             recoveredNanosMax = Math.max(recoveredNanosMax, report.recoveredNanos());
-            digest += report.digest();
+        }
+
+        private long sum(ToLongFunction<Report> count) {
+            return reports.stream().mapToLong(count).sum();
         }
 
         @Override
         public synchronized String toString() {
             return String.format(
-                    "%d seeds: %d writes acknowledged, %d sent in batches, %d early confirmations, %d transactions judged, %d keys expired, %d changes watched, %d nodes compared by checks, %d reads answered (%d by lease, %d of"
+                    "%d seeds: %d writes acknowledged, %d sent in batches, %d early confirmations, %d transactions checked, %d keys expired, %d changes watched, %d nodes compared by checks, %d reads answered (%d by lease, %d of"
                             + " those before the leader's first commit; %d by read lease), %d leaders elected, %d crashes, %d compactions, %d snapshots installed,"
                             + " in each seed %d writes and %d reads by lease at least,"
-                            + " %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, %s, %s, %s, %d bytes lost,"
+                            + " %d writes refused for full disks, %d corruptions, %d repairs, %d corruptions found while running, %s, %s, %s, %s, %d bytes lost,"
                             + " members changed in %d seeds %s,"
-                            + " led again after %d ms at the latest, slowest recovery %d ms, %d events, %.1f s, stories %016x",
-                    runs,
-                    writes,
-                    batchedWrites,
-                    earlyConfirmations,
-                    transactions,
-                    expired,
-                    watched,
-                    checks,
-                    reads,
-                    leaseReads,
-                    earlyLeaseReads,
-                    holderReads,
-                    leaderships,
-                    crashes,
-                    compactions,
-                    installs,
+                            + " had a leader after %d ms at the latest, slowest recovery %d ms, %d events, %.1f s, fingerprint %016x",
+                    reports.size(),
+                    sum(Report::writes),
+                    sum(Report::batchedWrites),
+                    sum(Report::earlyConfirmations),
+                    sum(Report::transactions),
+                    sum(Report::expired),
+                    sum(Report::watched),
+                    sum(Report::checks),
+                    sum(Report::reads),
+                    sum(Report::leaseReads),
+                    sum(Report::earlyLeaseReads),
+                    sum(Report::holderReads),
+                    sum(Report::leaderships),
+                    sum(Report::crashes),
+                    sum(Report::compactions),
+                    sum(Report::installs),
                     writesMin,
                     leaseReadsMin,
-                    refusals,
-                    bitsTurned,
-                    repairs,
-                    foundRunning,
-                    forgotten,
+                    sum(Report::refusals),
+                    sum(Report::corruptions),
+                    sum(Report::repairs),
+                    sum(Report::foundRunning),
+                    stateLosses,
                     copies,
                     earlyCommits,
                     past,
-                    bytesLost,
+                    sum(Report::bytesLost),
                     runsWithChanges,
                     changes,
                     ledNanosMax / 1_000_000,
                     recoveredNanosMax / 1_000_000,
-                    events,
+                    sum(Report::events),
                     (System.nanoTime() - begin) / 1e9,
-                    digest);
+                    sum(Report::digest));
         }
     }
 }

@@ -3,6 +3,10 @@ package io.tenure.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.util.ResourceLeakDetector;
+import io.tenure.sim.faults.CopyFaults;
+import io.tenure.sim.faults.EarlyCommitFaults;
+import io.tenure.sim.faults.Operators;
+import io.tenure.sim.world.Trace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -50,23 +54,23 @@ class SimulationTest {
     }
 
     @Test
-    void nothingIsFoundAndNoRunIsIdle() {
+    void theFirstSeedsMakeProgressAndViolateNoInvariant() {
         check(LongStream.range(0, FIRST_SEEDS));
     }
 
     @Test
     @Tag("full")
     @Timeout(1200) // These seeds take minutes, so the default timeout is too short on a busy machine.
-    void nothingIsFoundInManyRuns() {
+    void furtherSeedsAndPastFailuresViolateNoInvariant() {
         check(LongStream.concat(LongStream.range(FIRST_SEEDS, SEEDS), LongStream.of(REGRESSIONS)));
     }
 
     @Test
     @Tag("full")
     void oldCopiesAndClonesDoNoHarm() {
-        Copies.Tally tally = new Copies.Tally(0, 0, 0);
+        CopyFaults.Tally tally = new CopyFaults.Tally(0, 0, 0);
         for (long seed = 0; seed < SEEDS_WITH_COPIES; seed++) {
-            Simulation.Result result = Simulation.runWithCopies(seed, 5, new Story(0, false));
+            Simulation.Result result = Simulation.runWithCopies(seed, 5, new Trace(0, false));
             assertThat(result.failure()).as("seed %d", seed).isEmpty();
             tally = tally.plus(result.report().copies());
         }
@@ -77,9 +81,9 @@ class SimulationTest {
     @Test
     @Tag("full")
     void followersCommitEarlyUnderAllFaults() {
-        EarlyCommits.Tally tally = EarlyCommits.Tally.NONE;
+        EarlyCommitFaults.Tally tally = EarlyCommitFaults.Tally.NONE;
         for (int voters : List.of(3, 5)) {
-            Simulation.Result result = Simulation.runWithGeoWrites(voters, voters, new Story(0, false));
+            Simulation.Result result = Simulation.runWithGeoWrites(voters, voters, new Trace(0, false));
             assertThat(result.failure()).as("%d voters", voters).isEmpty();
             tally = tally.plus(result.report().earlyCommits());
         }
@@ -93,26 +97,26 @@ class SimulationTest {
                 .as("reads by lease before a leader's first commit")
                 .isGreaterThan(1.0 / 3);
         assertThat(TRANSACTIONS.sumThenReset() / early.getCount())
-                .as("transactions a seed")
+                .as("transactions per seed")
                 .isGreaterThan(50);
         assertThat(EXPIRED.sumThenReset() / early.getCount())
-                .as("keys expired a seed")
+                .as("keys expired per seed")
                 .isGreaterThan(5);
         assertThat(WATCHED.sumThenReset() / early.getCount())
-                .as("changes watched a seed")
+                .as("changes watched per seed")
                 .isGreaterThan(100);
         assertThat(CHECKS.sumThenReset() / early.getCount())
-                .as("nodes compared a seed")
+                .as("nodes compared per seed")
                 .isGreaterThan(10);
         assertThat(JOINED.sumThenReset()).as("nodes that joined").isGreaterThan(early.getCount());
     }
 
     private static long earlyLeaseReads(long seed) {
-        Simulation.Result result = Simulation.run(seed, 0, new Story(0, false));
+        Simulation.Result result = Simulation.run(seed, 0, new Trace(0, false));
         if (!result.isGood()) {
-            Story story = new Story(200, false);
-            Simulation.run(seed, 0, story);
-            assertThat(result.failure()).as(story.text()).isEmpty();
+            Trace trace = new Trace(200, false);
+            Simulation.run(seed, 0, trace);
+            assertThat(result.failure()).as(trace.text()).isEmpty();
         }
         assertThat(result.report().writes()).as("seed %d", seed).isGreaterThan(20);
         assertThat(result.report().leaseReads()).as("seed %d", seed).isGreaterThan(20);
@@ -120,7 +124,7 @@ class SimulationTest {
         EXPIRED.add(result.report().expired());
         WATCHED.add(result.report().watched());
         CHECKS.add(result.report().checks());
-        JOINED.add(result.report().changes().getOrDefault(Operators.Deed.JOIN, 0L));
+        JOINED.add(result.report().changes().getOrDefault(Operators.Action.JOIN, 0L));
         return result.report().earlyLeaseReads();
     }
 
@@ -131,37 +135,37 @@ class SimulationTest {
         String failure = "";
         for (long seed = 0; seed < 30 && failure.isEmpty(); seed++) {
             failure =
-                    Simulation.runBeyondClockBound(seed, 0, new Story(0, false)).failure();
+                    Simulation.runBeyondClockBound(seed, 0, new Trace(0, false)).failure();
         }
         assertThat(failure).startsWith("VIOLATED LeaseDisjointFromCommit");
     }
 
     /** A negative control: a stopped clock makes a lease last forever. */
     @Test
-    void aClockThatStopsHasTheOldLeaderTellThePast() {
-        assertThat(Simulation.runWithStoppedClock(new Story(200, true)).failure())
+    void aLeaderWhoseClockStopsServesAStaleRead() {
+        assertThat(Simulation.runWithStoppedClock(new Trace(200, true)).failure())
                 .startsWith("VIOLATED ReadsAreFresh");
     }
 
-    /** The negative control of read leases. With clocks at the bound, {@link Script#HOLDERS_ARE_CUT_OFF} finds no violation. */
+    /** The negative control of read leases. With clocks at the bound, {@code Script#HOLDERS_ARE_CUT_OFF} finds no violation. */
     @Test
     void aHolderWhoseClockIsFarTooSlowServesAStaleRead() {
-        assertThat(Simulation.runWithSlowHolderClock(new Story(200, true)).failure())
+        assertThat(Simulation.runWithSlowHolderClock(new Trace(200, true)).failure())
                 .startsWith("VIOLATED ReadsAreFresh");
     }
 
     @Test
     @Tag("full")
-    void theSameSeedTellsTheSameStory() {
+    void theSameSeedGivesTheSameRun() {
         List<Long> digests = new ArrayList<>();
         for (long seed = 100; seed < 104; seed++) {
-            Story first = new Story(1_000_000, true);
-            Story second = new Story(1_000_000, true);
+            Trace first = new Trace(1_000_000, true);
+            Trace second = new Trace(1_000_000, true);
             Simulation.Result once = Simulation.run(seed, 0, first);
             Simulation.Result again = Simulation.run(seed, 0, second);
             assertThat(again.report()).isEqualTo(once.report());
             assertThat(second.text()).isEqualTo(first.text());
-            assertThat(Simulation.run(seed, 0, new Story(0, false)).report()).isEqualTo(once.report());
+            assertThat(Simulation.run(seed, 0, new Trace(0, false)).report()).isEqualTo(once.report());
             digests.add(once.report().digest());
         }
         assertThat(digests).as("the digests of different seeds").doesNotHaveDuplicates();

@@ -1,0 +1,310 @@
+package io.tenure.sim.invariants;
+
+import io.tenure.raft.Entry;
+import io.tenure.raft.Message;
+import io.tenure.raft.Role;
+import io.tenure.raft.lease.Lease;
+import io.tenure.sim.world.PeerMessages;
+import io.tenure.sim.world.Scenario;
+import io.tenure.sim.world.SimNode;
+import io.tenure.storage.entry.KeyHash;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The obligations of a leader (docs/internals/lease.md, 13). */
+final class LeaderInvariants {
+    private static final double NANOS_PER_MILLI = 1e6;
+
+    private LeaderInvariants() {}
+
+    /**
+     * Until a leader has committed an entry of its term, its lease covers no key written by an inherited entry that may
+     * be committed. Later lease reads see all inherited entries.
+     */
+    static final class LimboGuard extends Invariant {
+        private final long[] ledTerm;
+        private final long[] commitIndex;
+        private final long[] firstOwnIndex;
+        private final List<Set<Long>> limbo;
+        /** By node: whether lease reads see all entries inherited at the election. */
+        private final boolean[] settled;
+
+        LimboGuard(int nodes) {
+            ledTerm = new long[nodes];
+            commitIndex = new long[nodes];
+            firstOwnIndex = new long[nodes];
+            settled = new boolean[nodes];
+            Arrays.fill(ledTerm, -1);
+            limbo = new ArrayList<>();
+            for (int i = 0; i < nodes; i++) {
+                limbo.add(new TreeSet<>());
+            }
+        }
+
+        @Override
+        void onStart(SimNode node) {
+            commitIndex[node.id] = node.raft.commitIndex();
+            ledTerm[node.id] = -1;
+        }
+
+        @Override
+        void onTurn(SimNode node, long firstChanged) {
+            if (node.raft.role() == Role.LEADER) {
+                if (ledTerm[node.id] != node.raft.currentTerm()) {
+                    onElection(node);
+                }
+                Lease lease = settled[node.id] ? null : node.validLease();
+                if (lease != null) {
+                    check(node, lease);
+                }
+            }
+            commitIndex[node.id] = node.raft.commitIndex();
+        }
+
+        private void check(SimNode node, Lease lease) {
+            long lastUnknown = firstOwnIndex[node.id] - 1;
+            settled[node.id] = lease.readIndexFloor() >= lastUnknown;
+            if (!settled[node.id]) {
+                for (long keyHash : limbo.get(node.id)) {
+                    require(
+                            lease.limbo().contains(keyHash),
+                            "{} leads term {}, and its lease covers a key (hash {}) written at or before entry {} for readers"
+                                    + " who see entry {} at least",
+                            node,
+                            lease.term(),
+                            Long.toHexString(keyHash),
+                            lastUnknown,
+                            lease.readIndexFloor());
+                }
+            }
+        }
+
+        /** Checks a lease read, and returns whether it preceded the leader's first commit. */
+        boolean onLeaseRead(SimNode node, String key) {
+            boolean early = node.raft.role() == Role.LEADER
+                    && node.raft.currentTerm() == ledTerm[node.id]
+                    && node.raft.commitIndex() < firstOwnIndex[node.id];
+            require(
+                    !early || !limbo.get(node.id).contains(KeyHash.of(key)),
+                    "{} leads term {} without an own commit, and answered a read of {}, which is in limbo",
+                    node,
+                    ledTerm[node.id],
+                    key);
+            return early;
+        }
+
+        private void onElection(SimNode node) {
+            long term = node.raft.currentTerm();
+            ledTerm[node.id] = term;
+            settled[node.id] = false;
+            limbo.get(node.id).clear();
+            long last = node.log.lastIndex();
+            while (last > 0 && node.log.term(last) == term) {
+                last--;
+            }
+            firstOwnIndex[node.id] = last + 1;
+            for (long index = commitIndex[node.id] + 1; index <= last; index++) {
+                Entry entry = node.log.entry(index);
+                if (entry != null && entry.kind() == Entry.Kind.WRITE) {
+                    KeyModel.keysOf(entry).forEach(key -> limbo.get(node.id).add(KeyHash.of(key.toByteArray())));
+                }
+            }
+        }
+    }
+
+    /** A leader steps down if no majority has replied for one lease length plus one heartbeat, on its own clock. */
+    static final class LeaderStepsDown extends Invariant {
+        private static final long SLACK_NANOS = 10_000_000;
+
+        private final long[] ledTerm;
+        private final long[] askedSince;
+        private final long[][] answered;
+
+        LeaderStepsDown(int nodes) {
+            this.ledTerm = new long[nodes];
+            this.askedSince = new long[nodes];
+            this.answered = new long[nodes][nodes];
+            Arrays.fill(ledTerm, -1);
+        }
+
+        @Override
+        void onDeath(SimNode node) {
+            ledTerm[node.id] = -1;
+        }
+
+        @Override
+        void onSend(SimNode from, int to, Message message) {
+            PeerMessages.LeaseRequest ask = PeerMessages.leaseRequestIn(message);
+            if (ask != null && ask.leaseMillis() > 0 && ask.term() != ledTerm[from.id]) {
+                ledTerm[from.id] = ask.term();
+                askedSince[from.id] = from.clock.nanoTime();
+                Arrays.fill(answered[from.id], askedSince[from.id]);
+            }
+        }
+
+        @Override
+        void onArrival(int from, SimNode to, Message message) {
+            if (PeerMessages.leaseReplyIn(message) != null && message.term() == ledTerm[to.id]) {
+                answered[to.id][from] = to.clock.nanoTime();
+            }
+        }
+
+        @Override
+        void onTurn(SimNode node, long firstChanged) {
+            boolean leads = node.raft.role() == Role.LEADER && node.raft.currentTerm() == ledTerm[node.id];
+            if (!leads || node.pausedInTurn) {
+                return;
+            }
+            long now = node.clock.nanoTime();
+            answered[node.id][node.id] = now;
+
+            long allowed = (long) (node.raft.timing().leaseMillis() * NANOS_PER_MILLI)
+                    + node.raft.timing().heartbeatNanos()
+                    + SLACK_NANOS;
+            if (!node.rosterBeforeTurn.isQuorum(voter -> now - answered[node.id][voter] <= allowed)) {
+                throw broken(node + " still leads term " + ledTerm[node.id] + ", though no majority of "
+                        + node.rosterBeforeTurn + " has answered for " + millis((double) allowed));
+            }
+        }
+    }
+
+    /** A new cluster elects no leader until every member has started, because a missing member might have data. */
+    static final class NewClusterIsWhole extends Invariant {
+        private final List<SimNode> nodes;
+        private boolean isLed;
+
+        NewClusterIsWhole(List<SimNode> nodes) {
+            this.nodes = nodes;
+        }
+
+        @Override
+        void onTurn(SimNode node, long firstChanged) {
+            if (isLed || node.raft.role() != Role.LEADER) {
+                return;
+            }
+            isLed = true;
+            for (SimNode each : nodes) {
+                require(each.boots > 0, "{} leads a new cluster, and {} has never started", node, each);
+            }
+        }
+    }
+
+    /** A leader that cannot commit its entries steps down within a bounded time. */
+    static final class LeaderCommits extends Invariant {
+        private static final int TIMEOUTS_MAX = 10;
+
+        private final List<SimNode> nodes;
+        private final long[] term;
+        private final long[] commitIndex;
+        private final long[] since;
+        private final long[] reportedTerm;
+        private final long[] reportedLeaseMillis;
+
+        /** The longest recorded promise during this wait. A restarted leader lowers that record before its wait for it ends. */
+        private final long[] promisedMillis;
+
+        LeaderCommits(List<SimNode> nodes) {
+            this.nodes = nodes;
+            this.term = new long[nodes.size()];
+            this.commitIndex = new long[nodes.size()];
+            this.since = new long[nodes.size()];
+            this.promisedMillis = new long[nodes.size()];
+            this.reportedTerm = new long[nodes.size()];
+            this.reportedLeaseMillis = new long[nodes.size()];
+        }
+
+        /** A voter may report a longer old lease than any that the candidate has promised itself. */
+        @Override
+        void onArrival(int from, SimNode to, Message message) {
+            if (message instanceof Message.RequestVoteReply reply
+                    && !reply.preVote()
+                    && reply.term() >= reportedTerm[to.id]) {
+                reportedLeaseMillis[to.id] = reply.term() == reportedTerm[to.id] ? reportedLeaseMillis[to.id] : 0;
+                reportedTerm[to.id] = reply.term();
+                reply.oldLeases()
+                        .forEach(old -> reportedLeaseMillis[to.id] =
+                                Math.max(reportedLeaseMillis[to.id], old.remainingMillis()));
+            }
+        }
+
+        @Override
+        void onTurn(SimNode node, long firstChanged) {
+            long now = node.clock.nanoTime();
+            long committed = node.raft.commitIndex();
+            boolean waits = node.raft.role() == Role.LEADER
+                    && committed < node.raft.log().lastIndex()
+                    && committed == commitIndex[node.id]
+                    && node.raft.currentTerm() == term[node.id]
+                    && nodes.stream().noneMatch(each -> each.disk.usableBytes() < Scenario.DISK_RESERVE_BYTES);
+            // Time in which the process was paused does not count, because the leader could neither commit nor step
+            // down.
+            if (!waits || node.pausedInTurn) {
+                since[node.id] = now;
+            }
+            // Waiting for the holder of a read lease has a bound of its own.
+            if (node.raft.awaitedHolder() >= 0) {
+                since[node.id] = now;
+            }
+            term[node.id] = node.raft.currentTerm();
+            commitIndex[node.id] = committed;
+            promisedMillis[node.id] = Math.max(waits ? promisedMillis[node.id] : 0, node.raft.leasePromisedMillisMax());
+            // Before the first commit, an old lease may have to run out.
+            long allowed = TIMEOUTS_MAX * node.raft.timing().electionTimeoutMaxNanos()
+                    + (long) (Math.max(promisedMillis[node.id], reportedLeaseMillis[node.id]) * NANOS_PER_MILLI);
+            require(
+                    now - since[node.id] <= allowed,
+                    "{} leads term {}, and has committed nothing for {}, though entries wait",
+                    node,
+                    node.raft.currentTerm(),
+                    lazily(() -> millis((double) (now - since[node.id]))));
+        }
+    }
+
+    /** A leader steps down if its disk takes longer than the disk deadline to sync an entry. */
+    static final class LeaderHasDisk extends Invariant {
+        private static final long SLACK_NANOS = 10_000_000;
+        /** A disk that was full a moment ago may still count as such. */
+        private static final long NOTICED_WITHIN_NANOS = 250_000_000;
+
+        private final long[] owedIndex;
+        private final long[] owedSince;
+        private final long[] countsAsFullUntil;
+
+        LeaderHasDisk(int nodes) {
+            owedIndex = new long[nodes];
+            owedSince = new long[nodes];
+            countsAsFullUntil = new long[nodes];
+        }
+
+        @Override
+        void onStart(SimNode node) {
+            owedIndex[node.id] = 0;
+            countsAsFullUntil[node.id] = node.clock.nanoTime();
+        }
+
+        @Override
+        void onTurn(SimNode node, long firstChanged) {
+            long now = node.clock.nanoTime();
+            long durable = node.raft.durableIndex();
+            // The deadline does not apply to a full disk. The journal may have seen the disk full between two turns of
+            // the core.
+            boolean full = node.disk.takeLeastUsableBytes() < Scenario.DISK_RESERVE_BYTES;
+            if (full) {
+                countsAsFullUntil[node.id] = now + NOTICED_WITHIN_NANOS;
+            }
+            if (full || durable >= owedIndex[node.id] || firstChanged <= owedIndex[node.id]) {
+                owedIndex[node.id] = node.log.lastIndex();
+                owedSince[node.id] = Math.max(now, countsAsFullUntil[node.id]);
+            }
+            long owed = durable < owedIndex[node.id] ? now - owedSince[node.id] : 0;
+            boolean leads = node.raft.role() == Role.LEADER && !node.pausedInTurn;
+            if (leads && owed > node.parameters.diskDeadlineNanos() + SLACK_NANOS) {
+                throw broken(node + " leads term " + node.raft.currentTerm() + " though its disk has not synced entry "
+                        + owedIndex[node.id] + " for " + millis((double) owed));
+            }
+        }
+    }
+}

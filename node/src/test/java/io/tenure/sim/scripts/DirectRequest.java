@@ -1,0 +1,63 @@
+package io.tenure.sim.scripts;
+
+import com.google.protobuf.ByteString;
+import io.tenure.gateway.ClientConnection;
+import io.tenure.gateway.GatewayClient;
+import io.tenure.gateway.GatewayFixture;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.SetRequest;
+import io.tenure.raft.Entry;
+import io.tenure.sim.world.SimProcess;
+import io.tenure.storage.entry.LineParser;
+
+/** Sends one request straight to a node's gateway, bypassing the SDK and the network, and keeps the response. */
+final class DirectRequest implements ClientConnection {
+    private ClientReply answer;
+
+    /** Delivers a duplicate of the request that created {@code entry}. */
+    void deliver(SimProcess node, Entry entry, long birthIndex) {
+        LineParser parser = new LineParser();
+        parser.parse(entry.bytes(), entry.offset(), entry.length());
+        ClientRequest request = ClientRequest.newBuilder()
+                .setId(1)
+                .setSet(SetRequest.newBuilder()
+                        .setSession(entry.session())
+                        .setBirthIndex(birthIndex)
+                        .setNumber(entry.number())
+                        .setKey(ByteString.copyFromUtf8(parser.key()))
+                        .setValue(ByteString.copyFromUtf8(parser.value())))
+                .build();
+        deliver(node, request);
+    }
+
+    void deliver(SimProcess node, ClientRequest request) {
+        node.gatewayThread().submit(() -> {
+            GatewayClient client = node.gateway().connect(GatewayFixture.CALLER, this);
+            node.gateway().onRequest(client, request);
+            node.gateway().onReadComplete(client);
+        });
+    }
+
+    boolean isAnswered() {
+        return answer != null;
+    }
+
+    ClientReply answer() {
+        return answer;
+    }
+
+    @Override
+    public void send(ClientReply reply) {
+        answer = reply;
+    }
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void pauseReading() {}
+
+    @Override
+    public void resumeReading() {}
+}

@@ -1,0 +1,597 @@
+package io.tenure.sim.world;
+
+import io.tenure.config.Settings;
+import io.tenure.kv.store.MemoryBounds;
+import io.tenure.raft.Parameters;
+import io.tenure.replica.Dependencies;
+import io.tenure.storage.entry.Format;
+import java.util.Arrays;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+
+/**
+ * The parameters that a seed picks before a run: cluster size, clock rates, timeouts, limits and network quality.
+ * Leases may be shorter or longer than election timeouts, and may differ between nodes. Limits are small enough to be
+ * reached.
+ */
+public final class Scenario {
+    /** An upper bound on the memory that an empty store uses. */
+    private static final long EMPTY_TABLE_BYTES = 16 << 10;
+
+    /** The default limits for scripts. */
+    public static final String SMALL = "keyBytesMax: 64, valueBytesMax: 2048";
+
+    /** A disk counts as full if it has less free space than this. */
+    public static final int DISK_RESERVE_BYTES = 64 << 10;
+
+    /** The cluster sizes to pick from, weighted towards three. */
+    private static final int[] NODES = {1, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 7};
+
+    /** The longest lease that adaptive timing chooses. */
+    private static final long ADAPTIVE_LEASE_MILLIS_MAX = 4000;
+
+    private static final int SPARES = 6;
+
+    private static final long MILLI = 1_000_000;
+
+    /** The fastest rate at which chrony slews a clock by default. */
+    private static final double SLEWED = 0.0834;
+
+    public final long seed;
+    /** The founding members. */
+    public final int nodes;
+
+    /** The founding members and the spare machines that may join. A machine's number is its node ID. */
+    public final int machines;
+
+    /** When the operators begin to change members; {@link Timeline#NEVER} if they never do. */
+    public long changesFromNanos = Timeline.NEVER;
+
+    /** The mean time between two commands that change members. */
+    public long changeNanosMean;
+
+    /** The founding member that is never upgraded, and cannot read newer formats; -1 if there is none. */
+    public int oldRelease = -1;
+
+    /** The highest format that {@link #oldRelease} and {@link #lateUpgrade} allow. */
+    private int oldFormat = Format.FIRST;
+
+    /** Whether a joiner's settings list all nodes before it, or only itself. */
+    private boolean hasAddressBook;
+
+    public final int clients;
+    public final int keys;
+    /** The drift bound in the nodes' settings. */
+    double clockDrift;
+    /** Whether every clock runs as fast or as slowly as it may. */
+    private final boolean usesWholeDrift;
+    /** The actual drift bound. It exceeds {@link #clockDrift} only in runs that break the bound on purpose. */
+    public double clockDriftReal;
+
+    final double[] clockRates;
+    public int heartbeatMillis;
+    public int electionMillisMin;
+    public int electionMillisMax;
+    public final int[] leaseMillis;
+    /** Which nodes use adaptive timing. */
+    final boolean[] adaptive;
+
+    /** The leader priority of each node. */
+    public final int[] priorities;
+
+    private String placement;
+    /** The extra one-way latency of node 0, until the network is healed. */
+    long remoteNanos;
+
+    boolean strictLease;
+
+    /** Whether the nodes have the setting {@code earlyCommit}, as far as their version and {@code strictLease} allow it. */
+    public boolean earlyCommit;
+
+    /** Whether early commit and read leases for prefixes are used for certain, rather than by chance. */
+    public boolean geoWrites;
+
+    /** Whether leaders skip the prediction of the gain, which seldom reaches its threshold on the simulated network. */
+    private boolean offersAtAnyDistance;
+
+    /** The nodes that know no offers, like version 0.2.0, as a bit mask. */
+    private int withoutOffers;
+
+    boolean sharedThread;
+    SimNetwork.Weather conditions;
+    public long syncNanosMedian;
+    double slowSyncShare;
+    final long thinkNanos;
+    final int pipelineMax;
+    public final long faultNanosMean;
+    public long attemptNanos;
+    private final int scrubMillis;
+    /** The time between two consistency checks; 0 in scripts. */
+    private int checkMillis = 100;
+
+    /** Scripts keep no history, so that their order of events does not depend on it. */
+    boolean hasHistory = true;
+
+    /** Mean time between two fillings of disks; 0 if no disk is ever full. */
+    public final long fillNanosMean;
+
+    /** How long the first start of the last founding member is delayed. */
+    private int lateMillis;
+
+    /** The mean time between two faults that drop large frames, or 0 for none. */
+    public long largeFrameLossNanosMean;
+
+    public int valueBytesMax = 2048;
+
+    /** Each node's memory limit for keys and values, or 0 for no limit. */
+    public final long[] memoryBytes;
+    /** The size of the leader's ring of send times. With a small ring, late replies find their slot reused. */
+    public int sentMax = Parameters.SENT_MAX;
+
+    /** When clients start to send transactions, which triggers the format upgrade. It may be {@link Timeline#NEVER}. */
+    public final long transactionsFromNanos;
+
+    /** The node that allows no format upgrade until it has restarted, or -1. */
+    private int lateUpgrade;
+
+    private String limits;
+    private String snapshots;
+    /** The settings that each node cycles through from boot to boot, or null if they never vary. */
+    private Habits[][] nodeSettings;
+
+    /** Picks a random scenario. If {@code nodes} is 0, the cluster size is random too. */
+    public Scenario(long seed, int nodes, RandomGenerator random) {
+        this(seed, nodes, new SplittableRandom(seed ^ 0x5350_4152).nextInt(6) == 0 ? 0 : SPARES, random);
+        if (machines > this.nodes) {
+            drawChanges(new SplittableRandom(seed ^ 0x4348_414e));
+        }
+        drawEarlyCommit(new SplittableRandom(seed ^ 0x4541_524c));
+    }
+
+    private Scenario(long seed, int nodes, int spares, RandomGenerator random) {
+        this.seed = seed;
+        this.nodes = nodes > 0 ? nodes : NODES[random.nextInt(NODES.length)];
+        machines = this.nodes + spares;
+        clients = 3 + random.nextInt(4);
+        keys = 2 + random.nextInt(4);
+        clockDrift = drawDrift(random);
+        usesWholeDrift = random.nextInt(4) == 0;
+        clockDriftReal = clockDrift;
+        clockRates = new double[machines];
+        electionMillisMin = 60 + random.nextInt(120);
+        electionMillisMax = electionMillisMin + 40 + random.nextInt(electionMillisMin);
+        heartbeatMillis = Math.max(5, electionMillisMin / (4 + random.nextInt(6)));
+        leaseMillis = new int[machines];
+        boolean mixed = random.nextInt(3) > 0;
+        int common = Habits.drawLease(random, heartbeatMillis, electionMillisMin, clockDrift);
+        for (int i = 0; i < machines; i++) {
+            clockRates[i] = drawRate(random, clockDrift);
+            leaseMillis[i] = mixed ? Habits.drawLease(random, heartbeatMillis, electionMillisMin, clockDrift) : common;
+        }
+        strictLease = random.nextInt(6) == 0;
+        sharedThread = random.nextInt(2) == 0;
+        conditions = drawConditions(random);
+        syncNanosMedian = 100_000 + random.nextLong(2 * MILLI);
+        slowSyncShare = random.nextInt(2) == 0 ? 0 : 0.03;
+        thinkNanos = MILLI + random.nextLong(12 * MILLI);
+        pipelineMax = 1 + random.nextInt(5);
+        faultNanosMean = (long) (MILLI * electionMillisMax * (0.4 + 2.5 * random.nextDouble()));
+        attemptNanos = MILLI * (electionMillisMin + random.nextInt(4 * electionMillisMin));
+        // A separate generator keeps these choices from changing the other choices of existing seeds.
+        RandomGenerator apart = new SplittableRandom(~seed);
+        fillNanosMean = apart.nextInt(3) == 0 ? MILLI * (400 + apart.nextInt(3000)) : 0;
+        adaptive = new boolean[machines];
+        boolean anyAdaptive = apart.nextInt(3) == 0;
+        boolean allAdaptive = apart.nextBoolean();
+        for (int i = 0; i < machines; i++) {
+            adaptive[i] = anyAdaptive && (allAdaptive || apart.nextBoolean());
+        }
+        memoryBytes = new long[machines];
+        drawMemory(new SplittableRandom(seed ^ 0x4d45_4d4f));
+        priorities = new int[machines];
+        transactionsFromNanos = apart.nextInt(5) == 0 ? Timeline.NEVER : MILLI * apart.nextInt(6000);
+        lateUpgrade = apart.nextInt(4) == 0 ? apart.nextInt(this.nodes) : -1;
+        limits = Habits.drawLimits(random, clients);
+        snapshots = drawSnapshots(random);
+        scrubMillis = 50 + random.nextInt(400);
+        lateMillis = random.nextInt(3) == 0 ? random.nextInt(10 * electionMillisMax) : 0;
+        largeFrameLossNanosMean = random.nextInt(3) == 0 ? MILLI * electionMillisMax * (5 + random.nextInt(20)) : 0;
+        sentMax = new int[] {64, 256, Parameters.SENT_MAX}[random.nextInt(3)];
+        if (random.nextBoolean()) {
+            drawNodeSettings(random);
+        }
+        placement = drawPlacement(new SplittableRandom(seed ^ 0x504c_4143)) + ", byHealth: "
+                + new SplittableRandom(seed ^ 0x4845_414c).nextBoolean();
+    }
+
+    /** Draws a scenario in which nothing prevents early commit or read leases for prefixes. */
+    public static Scenario withGeoWrites(long seed, int nodes, RandomGenerator random) {
+        Scenario geo = new Scenario(
+                seed, nodes > 0 ? nodes : Math.max(3, NODES[random.nextInt(NODES.length)]), SPARES, random);
+        geo.lateUpgrade = -1;
+        geo.drawChanges(random);
+        geo.drawEarlyCommit(random);
+        geo.earlyCommit = true;
+        geo.strictLease = false;
+        geo.geoWrites = true;
+        return geo;
+    }
+
+    private void drawChanges(RandomGenerator random) {
+        changesFromNanos = MILLI * random.nextInt(4000);
+        changeNanosMean = MILLI * (60 + random.nextInt(300));
+        oldFormat = random.nextBoolean() ? Format.FIRST : Format.SECOND;
+        hasAddressBook = random.nextInt(3) == 0 || placement.contains("preferredRegion");
+        if (lateUpgrade >= 0 && nodes >= 3 && random.nextBoolean()) {
+            oldRelease = lateUpgrade;
+        }
+    }
+
+    private void drawEarlyCommit(RandomGenerator random) {
+        earlyCommit = random.nextBoolean();
+        if (random.nextInt(4) == 0) {
+            withoutOffers = (1 << random.nextInt(nodes)) | (1 << random.nextInt(machines));
+        }
+        offersAtAnyDistance = random.nextInt(8) > 0;
+    }
+
+    /** Makes a node behave like a version without early commit. */
+    public Scenario withoutOffers(int node) {
+        withoutOffers |= 1 << node;
+        return this;
+    }
+
+    boolean knowsOffers(int node) {
+        return (withoutOffers >> node & 1) == 0 && node != oldRelease;
+    }
+
+    /** Whether operators change the members by chance. */
+    public boolean changesMembers() {
+        return changesFromNanos != Timeline.NEVER;
+    }
+
+    /** Picks different settings for each node and each boot. */
+    private void drawNodeSettings(RandomGenerator random) {
+        Habits[][] drawn = new Habits[machines][];
+        for (int node = 0; node < machines; node++) {
+            drawn[node] = new Habits[1 + random.nextInt(3)];
+            for (int boot = 0; boot < drawn[node].length; boot++) {
+                String ownLimits = Habits.drawLimits(random, clients);
+                double ownDrift = drawDrift(random);
+                Habits own = nodeSettings(node, 0).changed(random, ownDrift, ownLimits);
+                drawn[node][boot] = own;
+            }
+        }
+        nodeSettings = drawn;
+        for (Habits[] each : drawn) {
+            for (Habits own : each) {
+                electionMillisMax = Math.max(electionMillisMax, own.electionMillisMax());
+                clockDriftReal = Math.max(clockDriftReal, own.clockDriftMax());
+                clockDrift = clockDriftReal;
+            }
+        }
+    }
+
+    /** How long after the others a node is first started. */
+    long lateNanos(int node) {
+        return node == nodes - 1 ? MILLI * lateMillis : 0;
+    }
+
+    /** Keeps a node's clock rate within the drift bound of its next boot. */
+    void keepClock(SimNode node, RandomGenerator random) {
+        double drift = clockDriftReal(node.id, node.boots);
+        if (Math.abs(node.clock.rate() - 1) > drift && !isClockStopping()) {
+            node.clock.changeRate(drawRate(random, drift));
+        }
+    }
+
+    private static double drawDrift(RandomGenerator random) {
+        return new double[] {0.001, 0.01, SLEWED, 0.1}[random.nextInt(4)];
+    }
+
+    /** Picks a clock rate within the drift bound, often at its limit. */
+    public double drawRate(RandomGenerator random, double drift) {
+        if (usesWholeDrift) {
+            return 1 + (random.nextBoolean() ? drift : -drift);
+        }
+        return 1 + drift * (random.nextInt(4) == 0 ? random.nextInt(3) - 1 : 2 * random.nextDouble() - 1);
+    }
+
+    /** Returns the actual drift bound for a node that has been started {@code boots} times. */
+    public double clockDriftReal(int node, int boots) {
+        return isBeyondClockBound() || isClockStopping()
+                ? clockDriftReal
+                : Math.min(clockDriftReal, nodeSettings(node, boots).clockDriftMax());
+    }
+
+    /** Returns a scenario without random faults, for a script that injects its own. */
+    public static Scenario faultFree(int nodes, int leaseMillis, String limits) {
+        return faultFree(nodes, 0, leaseMillis, limits);
+    }
+
+    /** Returns a scenario without random faults, and with spare machines that can join. */
+    public static Scenario faultFree(int nodes, int spares, int leaseMillis, String limits) {
+        Scenario faultFree = new Scenario(0, nodes, spares, new SplittableRandom(nodes));
+        Arrays.fill(faultFree.clockRates, 1);
+        Arrays.fill(faultFree.leaseMillis, leaseMillis);
+        Arrays.fill(faultFree.adaptive, false);
+        Arrays.fill(faultFree.memoryBytes, 0);
+        faultFree.clockDrift = 0.01;
+        faultFree.clockDriftReal = 0;
+        faultFree.heartbeatMillis = 20;
+        faultFree.electionMillisMin = 100;
+        faultFree.electionMillisMax = 200;
+        faultFree.attemptNanos = 200 * MILLI;
+        faultFree.strictLease = false;
+        faultFree.conditions = SimNetwork.Weather.HEALTHY;
+        faultFree.syncNanosMedian = 200_000;
+        faultFree.slowSyncShare = 0;
+        Arrays.fill(faultFree.priorities, 0);
+        faultFree.placement = "byLatency: false";
+        faultFree.remoteNanos = 0;
+        faultFree.limits = limits;
+        faultFree.lateMillis = 0;
+        faultFree.checkMillis = 0;
+        faultFree.hasHistory = false;
+        faultFree.lateUpgrade = -1;
+        faultFree.largeFrameLossNanosMean = 0;
+        faultFree.sentMax = Parameters.SENT_MAX;
+        faultFree.nodeSettings = null;
+        faultFree.snapshots = "everyLogBytes: 1GiB";
+        return faultFree;
+    }
+
+    /** Makes clients wait for a response for longer than the holder of a read lease can delay it. */
+    public Scenario withLongClientTimeout() {
+        attemptNanos = 2000 * MILLI;
+        return this;
+    }
+
+    /** Gives each stage a thread of its own. */
+    public Scenario dedicated() {
+        sharedThread = false;
+        return this;
+    }
+
+    /** Sets a node's memory limit for keys and values. */
+    public Scenario memory(int node, long bytes) {
+        memoryBytes[node] = bytes;
+        return this;
+    }
+
+    MemoryBounds memory(int node) {
+        return memoryBytes[node] == 0
+                ? MemoryBounds.NONE
+                : new MemoryBounds(memoryBytes[node], 2 * memoryBytes[node] + EMPTY_TABLE_BYTES, 0);
+    }
+
+    /** Sets a node's configured drift bound and its actual clock rate. */
+    public Scenario clock(int node, double drift, double rate) {
+        if (nodeSettings == null) {
+            Habits[][] plain = new Habits[machines][];
+            for (int each = 0; each < machines; each++) {
+                plain[each] = new Habits[] {nodeSettings(each, 0)};
+            }
+            nodeSettings = plain;
+        }
+        nodeSettings[node][0] = nodeSettings[node][0].withClockDriftMax(drift);
+        clockRates[node] = rate;
+        clockDrift = Math.max(clockDrift, drift);
+        clockDriftReal = clockDrift;
+        return this;
+    }
+
+    /** Gives all nodes other limits from their second start on. */
+    public Scenario withLimitsAfterRestart(String otherLimits) {
+        Habits first = nodeSettings(0, 0);
+        limits = otherLimits;
+        Habits[] boots = {first, nodeSettings(0, 0)};
+        nodeSettings = new Habits[machines][];
+        Arrays.fill(nodeSettings, boots);
+        return this;
+    }
+
+    /** Keeps a node on an old version for the whole run. */
+    public Scenario withOldRelease(int node) {
+        oldRelease = node;
+        return this;
+    }
+
+    /** Makes snapshots frequent. */
+    public Scenario withSnapshots() {
+        snapshots = "everyLogBytes: 1KiB";
+        return this;
+    }
+
+    /** Sets the size of the leader's ring of send times. */
+    public Scenario withSendTimeSlots(int messages) {
+        sentMax = messages;
+        return this;
+    }
+
+    /** Makes a node the preferred leader once it has been healthy for {@code settleMillis}. */
+    public Scenario prefer(int node, int settleMillis) {
+        priorities[node] = 1;
+        placement = "settleMillis: " + settleMillis;
+        return this;
+    }
+
+    /** Moves leadership away from a node with bad links or a slow disk. */
+    public Scenario byHealth() {
+        placement += ", byHealth: true";
+        return this;
+    }
+
+    /** Places the leader by client latency, and adds {@code nanos} to the latency of node 0. */
+    public Scenario byLatency(long nanos, int settleMillis) {
+        remoteNanos = nanos;
+        placement = "byLatency: true, settleMillis: " + settleMillis;
+        return this;
+    }
+
+    /** Sets the election timeout and the snapshot settings, and allows large values. */
+    public Scenario slow(int electionMillis, String snapshotSettings) {
+        valueBytesMax = 256 << 10;
+        electionMillisMin = electionMillis;
+        electionMillisMax = electionMillis + electionMillis / 3;
+        heartbeatMillis = electionMillis / 8;
+        snapshots = snapshotSettings;
+        return this;
+    }
+
+    /** Makes clocks run 30% fast or slow, although the configured bound is 0.1%. */
+    public Scenario beyondClockBound(RandomGenerator random) {
+        clockDrift = 0.001;
+        clockDriftReal = 0.3;
+        nodeSettings = null;
+        for (int i = 0; i < machines; i++) {
+            clockRates[i] = 1 + clockDriftReal * (random.nextBoolean() ? 1 : -1);
+        }
+        return this;
+    }
+
+    /** Allows a clock to stop. Overlapping leases are then expected, so only their effect on reads is checked. */
+    public Scenario clockStops() {
+        clockDriftReal = 1;
+        return this;
+    }
+
+    boolean isClockStopping() {
+        return clockDriftReal >= 1;
+    }
+
+    /** Whether any node's timing changes by itself. */
+    public boolean isAdaptive() {
+        boolean any = false;
+        for (boolean each : adaptive) {
+            any |= each;
+        }
+        return any;
+    }
+
+    boolean isBeyondClockBound() {
+        return clockDriftReal > clockDrift;
+    }
+
+    /** Returns the bounds that the settings file cannot express. */
+    Dependencies.Bounds bounds(MemoryBounds memory) {
+        return new Dependencies.Bounds(leaseMillisMax(), sentMax, memory, offersAtAnyDistance);
+    }
+
+    /** No node ever asks for a longer lease. */
+    public long leaseMillisMax() {
+        long max = isAdaptive() ? ADAPTIVE_LEASE_MILLIS_MAX : 0;
+        for (int node = 0; node < machines; node++) {
+            for (int boot = 0; boot < (nodeSettings == null ? 1 : nodeSettings[node].length); boot++) {
+                max = Math.max(max, nodeSettings(node, boot).leaseMillis());
+            }
+        }
+        return max;
+    }
+
+    /** Returns the settings for a node that has been started {@code boots} times. */
+    Habits nodeSettings(int node, int boots) {
+        return nodeSettings != null
+                ? nodeSettings[node][boots % nodeSettings[node].length]
+                : new Habits(
+                        heartbeatMillis,
+                        electionMillisMin,
+                        electionMillisMax,
+                        leaseMillis[node],
+                        clockDrift,
+                        strictLease,
+                        sharedThread,
+                        limits);
+    }
+
+    /** Returns the settings for a node that has been started {@code boots} times. */
+    public Settings settings(int node, int boots) {
+        Habits own = nodeSettings(node, boots);
+        boolean isOld = node == oldRelease || (node == lateUpgrade && boots == 0);
+        StringBuilder text = new StringBuilder();
+        text.append("nodeId: ").append(node).append("\nclusterId: simulated\nmembers:\n");
+        for (int i = node < nodes || hasAddressBook ? 0 : node; i < Math.max(nodes, node + 1); i++) {
+            text.append("  - {id: " + i + ", peer: 'node" + i + ":7100', client: 'node" + i + ":7200', region: r"
+                    + i % 2 + ", priority: " + priorities[i] + "}\n");
+        }
+        text.append("dataDir: data\nheartbeatMillis: ").append(own.heartbeatMillis());
+        text.append("\nleaseMillis: ").append(own.leaseMillis());
+        text.append("\nelectionTimeoutMillis: {min: " + own.electionMillisMin() + ", max: " + own.electionMillisMax()
+                + "}");
+        text.append("\nadaptiveTiming: ").append(adaptive[node]);
+        text.append("\nformatMax: ").append(isOld ? oldFormat : Format.LATEST);
+        boolean isStrict = own.strictLease() && !geoWrites;
+        text.append("\nstrictLease: ").append(isStrict);
+        text.append("\nearlyCommit: ").append(earlyCommit && knowsOffers(node) && !isStrict);
+        text.append("\nclockDriftMax: ").append(own.clockDriftMax());
+        text.append("\nlimits: {").append(own.limits()).append("}");
+        text.append("\nsnapshots: {").append(snapshots).append("}");
+        text.append("\nplacement: {").append(placement).append("}");
+        text.append("\ncheck: {everyMillis: ").append(checkMillis).append("}");
+        text.append("\nhistory: {bytesMax: ")
+                .append(hasHistory ? 16 << (2 * ((seed + node) & 3)) : 0)
+                .append("KiB}");
+        text.append("\nscrub: {everyMillis: ").append(scrubMillis).append("}\n");
+        return Settings.parse("node" + node + ".yaml", text.toString());
+    }
+
+    @Override
+    public String toString() {
+        return nodes + " nodes, " + (changesMembers() ? "changing members, " : "")
+                + (oldRelease >= 0 ? "node " + oldRelease + " is never upgraded, " : "") + clients + " clients on "
+                + keys + " keys, drift " + clockDrift + " with rates "
+                + Arrays.toString(clockRates) + ", heartbeat " + heartbeatMillis + ", election "
+                + electionMillisMin + ".." + electionMillisMax + ", leases " + Arrays.toString(leaseMillis)
+                + " ms" + (isAdaptive() ? ", adaptive " + Arrays.toString(adaptive) : "")
+                + (earlyCommit ? ", earlyCommit" : "")
+                + (strictLease ? ", strictLease" : "") + (sharedThread ? ", shared" : ", dedicated") + ", "
+                + conditions + (fillNanosMean > 0 ? ", full disks" : "")
+                + (largeFrameLossNanosMean > 0 ? ", chokes" : "")
+                + (memoryBytes[0] > 0 ? ", memory " + Arrays.toString(memoryBytes) : "")
+                + (lateMillis > 0 ? ", one " + lateMillis + " ms late" : "") + ", force " + syncNanosMedian
+                + " ns, limits {"
+                + limits + "}, snapshots {"
+                + snapshots + "}" + (nodeSettings == null ? "" : ", habits " + Arrays.deepToString(nodeSettings)) + ", "
+                + sentMax
+                + " messages remembered, priorities " + Arrays.toString(priorities) + ", placement {" + placement + "}";
+    }
+
+    /** In a quarter of the seeds, limits each node's memory to a few large values. */
+    private void drawMemory(RandomGenerator random) {
+        if (random.nextInt(4) == 0) {
+            Arrays.setAll(memoryBytes, node -> 3000 + random.nextInt(6000));
+        }
+    }
+
+    private static SimNetwork.Weather drawConditions(RandomGenerator random) {
+        boolean ordered = random.nextInt(2) == 0;
+        long min = 50_000 + random.nextLong(MILLI);
+        long max = min + 100_000 + random.nextLong(4 * MILLI);
+        double slow = random.nextInt(3) == 0 ? 0 : 0.07 * random.nextDouble();
+        double loss = random.nextInt(3) == 0 ? 0 : 0.04 * random.nextDouble();
+        double repeat = ordered ? 0 : 0.03 * random.nextDouble();
+        return new SimNetwork.Weather(min, max, slow, 150 * MILLI, loss, repeat, ordered);
+    }
+
+    private static String drawSnapshots(RandomGenerator random) {
+        if (random.nextInt(3) == 0) {
+            return "everyLogBytes: 1GiB";
+        }
+        return "everyLogBytes: " + (1 + random.nextInt(16)) + "KiB, keepLogBytes: " + random.nextInt(12)
+                + "KiB, bytesPerSecondMax: " + (8 << random.nextInt(12)) + "KiB";
+    }
+
+    /** In half of the seeds, enables leader placement with delays so short that transfers overlap with faults. */
+    private String drawPlacement(RandomGenerator random) {
+        if (random.nextBoolean()) {
+            return "byLatency: false";
+        }
+        for (int i = 0; i < machines; i++) {
+            priorities[i] = random.nextInt(3);
+        }
+        boolean byLatency = random.nextBoolean();
+        remoteNanos = byLatency ? random.nextLong(5 * MILLI) : 0;
+        return "settleMillis: " + (electionMillisMax + random.nextInt(4 * electionMillisMax)) + ", byLatency: "
+                + byLatency + (random.nextInt(4) == 0 ? ", preferredRegion: r" + Math.min(1, nodes - 1) : "");
+    }
+}

@@ -1,0 +1,472 @@
+package io.tenure.sim.world;
+
+import com.google.protobuf.ByteString;
+import io.tenure.client.logic.Action;
+import io.tenure.client.logic.RequestLogic;
+import io.tenure.client.logic.Result;
+import io.tenure.client.logic.WriteId;
+import io.tenure.history.History;
+import io.tenure.history.Operation;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest.OperationCase;
+import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.sim.invariants.ClientInvariants;
+import io.tenure.sim.invariants.Violation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * A client that uses the SDK's request logic. It reads and writes unique values concurrently, retries writes with an
+ * unknown outcome, and records all results for the linearizability check.
+ */
+public final class SimClient {
+    private static final long MILLI = 1_000_000;
+    private static final int RETRIES_MAX = 3;
+    /** This is long enough for a hung connection to time out (3.1 s) and be reopened (1 s). */
+    private static final long TIMEOUT_NANOS = 5000 * MILLI;
+
+    private static final long RETRY_DELAY_NANOS_MAX = 300 * MILLI;
+
+    /** After this time, every operation has used up its timeouts and retries, whatever the nodes do. */
+    public static final long IDLE_NANOS_MAX =
+            (1 + RETRIES_MAX) * TIMEOUT_NANOS + RETRIES_MAX * RETRY_DELAY_NANOS_MAX + 200 * MILLI;
+
+    private static final class Pending {
+        private final String key;
+        private final String value;
+        private final boolean isWrite;
+        private final long invoke;
+        private final long floor;
+        private ReadMode mode = ReadMode.LEASE;
+        private long ageMillisMax;
+        private int retries;
+
+        private Pending(String key, String value, boolean isWrite, long invoke, long floor) {
+            this.key = key;
+            this.value = value;
+            this.isWrite = isWrite;
+            this.invoke = invoke;
+            this.floor = floor;
+        }
+    }
+
+    private final World world;
+    private final int id;
+    private final RandomGenerator random;
+    private final RequestLogic logic;
+    private final SimTransactions transactions;
+    private final SimWatcher watcher;
+    private final Map<Integer, SimLink> links = new TreeMap<>();
+    private final Map<Long, Pending> open = new TreeMap<>();
+    private final List<Pending> awaitingRetry = new ArrayList<>();
+    private final List<Operation> results = new ArrayList<>();
+    /** The newest version of each key that this client has seen. */
+    private final Map<String, Long> seen = new TreeMap<>();
+
+    private final Map<Long, Consumer<Result>> memberRequests = new TreeMap<>();
+
+    private Timeline.Event wake;
+    private int writes;
+    private int found;
+    private long batchedWrites;
+    private long lastResultAtNanos;
+    private long earlyConfirmations;
+    private long provisionalResponses;
+    private boolean finished;
+    private long finishedAt = Timeline.NEVER;
+
+    SimClient(World world, int id, RandomGenerator random) {
+        this.world = world;
+        this.id = id;
+        this.random = random;
+        List<String> addresses = new ArrayList<>();
+        for (SimNode node : world.nodes()) {
+            addresses.add("node" + node.id + ":7200");
+        }
+        logic = new RequestLogic(world.scenario().attemptNanos, addresses, random);
+        if (world.scenario().machines > world.scenario().nodes) {
+            logic.refreshMembers(now());
+        }
+        transactions = new SimTransactions(world, this);
+        watcher = new SimWatcher(world, this);
+        if (world.scenario().earlyCommit) {
+            // Most clients know their node, like a forwarder. The others find it by measuring, like the SDK.
+            int home = id % world.scenario().nodes;
+            world.network().moveTo(world.endpointOf(this), home);
+            if (id % 4 != 3) {
+                logic.confirmAt(home);
+            }
+        }
+    }
+
+    SimWatcher watcher() {
+        return watcher;
+    }
+
+    public SimTransactions transactions() {
+        return transactions;
+    }
+
+    int id() {
+        return id;
+    }
+
+    RequestLogic logic() {
+        return logic;
+    }
+
+    public long now() {
+        return world.timeline().now();
+    }
+
+    /** Starts the random workload. */
+    public void begin() {
+        if (finished) {
+            return;
+        }
+        if (open.size() < world.scenario().pipelineMax) {
+            if (random.nextInt(100) < 45) {
+                write();
+            } else {
+                read();
+            }
+        }
+        world.timeline().in(1 + (long) (-Math.log(1 - random.nextDouble()) * world.scenario().thinkNanos), this::begin);
+    }
+
+    /** Stops the workload, and reads every key one last time. */
+    void finish() {
+        finished = true;
+        transactions.finish();
+        watcher.finish();
+        finishedAt = now();
+        for (int key = 0; key < world.scenario().keys; key++) {
+            submitRead(key(key), ReadMode.LEASE);
+        }
+    }
+
+    /** Returns how many operations have succeeded. */
+    public long done() {
+        return results.stream()
+                .filter(each -> each.outcome() == Operation.Outcome.OK)
+                .count();
+    }
+
+    /** How many attempts to write have shared their frame. */
+    public long batchedWrites() {
+        return batchedWrites;
+    }
+
+    /** How many writes a follower has confirmed before the leader's response arrived. */
+    public long earlyConfirmations() {
+        return earlyConfirmations;
+    }
+
+    public long provisionalResponses() {
+        return provisionalResponses;
+    }
+
+    public long lastResultAtNanos() {
+        return lastResultAtNanos;
+    }
+
+    /** How many reads were answered. */
+    public int found() {
+        return found;
+    }
+
+    /** Returns whether no request is pending. */
+    public boolean isIdle() {
+        return open.isEmpty() && awaitingRetry.isEmpty() && transactions.isIdle() && watcher.isIdle();
+    }
+
+    /** Adds this client's results to the history. Pending writes count as unknown. */
+    void addResultsTo(History history) {
+        results.forEach(history::add);
+        awaitingRetry.forEach(each -> history.add(unknown(each)));
+        for (Pending each : open.values()) {
+            if (each.isWrite) {
+                history.add(unknown(each));
+            }
+        }
+    }
+
+    /** Breaks the connections to a process that has died. */
+    void onDeath(SimProcess process) {
+        for (SimLink link : List.copyOf(links.values())) {
+            if (link.leadsTo(process)) {
+                link.breakOff("connection reset");
+            }
+        }
+    }
+
+    /** Performs the actions of the request logic, and schedules its next timer. */
+    public void act() {
+        for (Action action : logic.takeActions()) {
+            if (action instanceof Action.Connect connect) {
+                int node = Integer.parseInt(connect.address()
+                        .substring("node".length(), connect.address().indexOf(':')));
+                SimLink link = new SimLink(world, this, connect.connection(), node, random);
+                links.put(connect.connection(), link);
+                link.connect();
+            } else if (action instanceof Action.Send send) {
+                batchedWrites += send.request().getSetBatch().getKeysAndValuesCount() / 2;
+                links.get(send.connection()).request(send.request());
+            } else if (action instanceof Action.Close close) {
+                links.remove(close.connection()).close();
+            } else if (action instanceof Action.Complete complete) {
+                complete(complete.operation(), complete.result());
+            }
+        }
+        links.values().forEach(SimLink::flushRequests);
+        long due = logic.wakeAt();
+        if (due == RequestLogic.NEVER || (wake != null && wake.time() <= due)) {
+            return;
+        }
+        if (wake != null) {
+            wake.cancel();
+        }
+        wake = world.timeline().at(due, () -> {
+            wake = null;
+            logic.tick(now());
+            act();
+        });
+    }
+
+    /** Processes messages that have arrived together on a connection. */
+    void receive(int connection, List<Object> messages) {
+        for (Object message : messages) {
+            if (message instanceof HelloReply hello) {
+                logic.connected(now(), connection, hello);
+            } else {
+                ClientReply reply = (ClientReply) message;
+                provisionalResponses += reply.getOutcome() == Outcome.PROVISIONAL ? 1 + reply.getFollowing() : 0;
+                logic.reply(now(), connection, reply);
+                earlyConfirmations += logic.takeEarlyConfirmationCount();
+            }
+        }
+        act();
+    }
+
+    /** Removes a closed connection. */
+    void forget(int connection) {
+        links.remove(connection);
+    }
+
+    private static String key(int number) {
+        // The keys include an empty one and some that need escapes.
+        return switch (number) {
+            case 0 -> "k0";
+            case 1 -> "";
+            case 2 -> "key two\n";
+            case 3 -> "sch\u00fcssel";
+            default -> "k" + number;
+        };
+    }
+
+    private void write() {
+        // Writes that start together share a frame.
+        for (int left = random.nextInt(4) == 0 ? 2 + random.nextInt(3) : 1; left > 0; left--) {
+            startWrite(random.nextInt(world.scenario().keys), random.nextInt(12) == 0 ? random.nextInt(1500) : 0);
+        }
+        act();
+    }
+
+    /** Writes a value of at least {@code length} characters to a random key. */
+    public void write(int length) {
+        write(random.nextInt(world.scenario().keys), length);
+    }
+
+    /** Reads that key, by lease if there is one. */
+    public void read(int key) {
+        submitRead(key(key), ReadMode.LEASE);
+    }
+
+    /** Writes a value of at least {@code length} characters. */
+    public void write(int key, int length) {
+        startWrite(key, length);
+        act();
+    }
+
+    /** Like {@link #write(int, int)}, but the write leaves only at the next {@link #act}. */
+    public void startWrite(int key, int length) {
+        String value = "c" + id + "-" + ++writes;
+        if (length > 0) {
+            value += " " + "x".repeat(length);
+        }
+        Pending write = new Pending(key(key), value, true, now(), 0);
+        long number = logic.write(
+                now(),
+                OperationCase.SET,
+                ByteString.copyFromUtf8(write.key),
+                ByteString.copyFromUtf8(value),
+                now() + drawTimeoutNanos(),
+                null);
+        open.put(number, write);
+    }
+
+    /** Sends one request about the members after a pause. */
+    public void askAboutMembers(MembersRequest request, long pauseNanos, Consumer<Result> onResult) {
+        memberRequests.put(logic.members(now(), request, pauseNanos, now() + pauseNanos + 1000 * MILLI), onResult);
+        world.timeline().in(0, this::act);
+    }
+
+    /** Requests a leadership transfer. */
+    public void transfer(int target) {
+        long number = logic.transfer(now(), target, now() + drawTimeoutNanos());
+        open.put(number, new Pending("", null, false, now(), 0));
+        act();
+    }
+
+    private void read() {
+        ReadMode mode = switch (random.nextInt(12)) {
+            case 0 -> ReadMode.QUORUM;
+            case 1, 2 -> ReadMode.FOLLOWER;
+            case 3, 4 -> ReadMode.SESSION;
+            case 5, 6 -> ReadMode.BOUNDED;
+            default -> ReadMode.LEASE;
+        };
+        submitRead(key(random.nextInt(world.scenario().keys)), mode);
+    }
+
+    /** Reads a key. {@code ageMillisMax} applies only to bounded reads. */
+    public void read(int key, ReadMode mode, long ageMillisMax) {
+        submitRead(key(key), mode, ageMillisMax);
+    }
+
+    private void submitRead(String key, ReadMode mode) {
+        submitRead(key, mode, mode == ReadMode.BOUNDED ? 1 + random.nextInt(400) : 0);
+    }
+
+    private void submitRead(String key, ReadMode mode, long ageMillisMax) {
+        long floor = mode == ReadMode.SESSION
+                ? seen.getOrDefault(key, 0L)
+                : world.checker().reads().floor(key);
+        Pending read = new Pending(key, null, false, now(), floor);
+        read.mode = mode;
+        read.ageMillisMax = ageMillisMax;
+        ByteString bytes = ByteString.copyFromUtf8(key);
+        open.put(logic.get(now(), bytes, mode, read.ageMillisMax, now() + drawTimeoutNanos()), read);
+        act();
+    }
+
+    private long drawTimeoutNanos() {
+        return world.isInFaultPhase() ? MILLI * (200 + random.nextInt(3000)) : TIMEOUT_NANOS;
+    }
+
+    private void complete(long number, Result result) {
+        lastResultAtNanos = now();
+        Pending done = open.remove(number);
+        world.trace().mix(now(), number, id);
+        if (memberRequests.containsKey(number)) {
+            memberRequests.remove(number).accept(result);
+            return;
+        }
+        if (transactions.complete(number, result) || watcher.complete(number, result)) {
+            return;
+        }
+        world.trace().addIfKept(now(), () -> "client " + id + ": " + what(done) + " -> " + what(result));
+        String client = "c" + id;
+        if (result instanceof Result.Written written) {
+            seen.merge(
+                    done.key, world.checker().reads().acknowledged(done.key, done.value, written.index()), Math::max);
+            world.onProgress();
+            results.add(Operation.write(client, done.key, done.value, done.invoke, now()));
+        } else if (result instanceof Result.Found found) {
+            String value = found.value() == null ? null : found.value().toStringUtf8();
+            found(done, value, found);
+            if (done.mode != ReadMode.SESSION && done.mode != ReadMode.BOUNDED) {
+                results.add(Operation.read(client, done.key, value, done.invoke, now()));
+            }
+        } else if (result instanceof Result.Failed failed) {
+            failed(done, failed);
+        }
+    }
+
+    private void found(Pending done, String value, Result.Found found) {
+        this.found++;
+        ClientInvariants.ReadsAreFresh reads = world.checker().reads();
+        long version = reads.versionRead(done.key, value, found.node());
+        switch (done.mode) {
+            case SESSION -> world.checker().sessions().answered(id, done.key, version, done.floor, found.node());
+            case BOUNDED ->
+                world.checker()
+                        .ages()
+                        .answered(done.key, version, done.invoke, found.ageMillis(), done.ageMillisMax, found.node());
+            default -> reads.answered(done.key, value, done.floor, found.node());
+        }
+        reads.seen(done.key, version);
+        seen.merge(done.key, version, Math::max);
+    }
+
+    private void failed(Pending done, Result.Failed failed) {
+        boolean isTargetGone =
+                world.scenario().changesMembers() && failed.reason().startsWith("no such member");
+        if (failed.failure() == Result.Failure.INVALID && !isTargetGone) {
+            throw new Violation("RequestsAreValid", failed.reason());
+        }
+        if (!done.isWrite) {
+            if (done.invoke >= finishedAt) {
+                throw new Violation(
+                        "AllRecover",
+                        "client " + id + " gets no answer to its last " + what(done) + ": " + failed.reason());
+            }
+            return;
+        }
+        if (failed.failure() == Result.Failure.NOT_DONE) {
+            results.add(Operation.failedWrite("c" + id, done.key, done.value, done.invoke, now()));
+        } else if (failed.writeId() != null && done.retries < RETRIES_MAX && random.nextInt(4) > 0) {
+            done.retries++;
+            long timeoutNanos = drawTimeoutNanos();
+            awaitingRetry.add(done);
+            world.timeline()
+                    .in(random.nextLong(RETRY_DELAY_NANOS_MAX), () -> retry(done, failed.writeId(), timeoutNanos));
+        } else {
+            results.add(unknown(done));
+        }
+    }
+
+    private void retry(Pending write, WriteId writeId, long timeoutNanos) {
+        awaitingRetry.remove(write);
+        long number = logic.ask(
+                now(),
+                writeId,
+                OperationCase.SET,
+                ByteString.copyFromUtf8(write.key),
+                ByteString.copyFromUtf8(write.value),
+                now() + timeoutNanos);
+        open.put(number, write);
+        act();
+    }
+
+    private Operation unknown(Pending write) {
+        return Operation.unknownWrite("c" + id, write.key, write.value, write.invoke);
+    }
+
+    @Override
+    public String toString() {
+        List<String> waiting = new ArrayList<>();
+        open.values().forEach(each -> waiting.add(what(each)));
+        awaitingRetry.forEach(each -> waiting.add(what(each) + ", to be asked again"));
+        return "client " + id + " waits for " + waiting;
+    }
+
+    private static String what(Result result) {
+        if (result instanceof Result.Found found) {
+            String value = found.value() == null ? "nothing" : found.value().toStringUtf8();
+            return value + " by node " + found.node() + " in term " + found.term();
+        }
+        return result.toString();
+    }
+
+    private static String what(Pending each) {
+        return (each.isWrite ? "write " + each.value : "read") + " of " + each.key.strip();
+    }
+}

@@ -1,0 +1,58 @@
+package io.tenure.sim.world;
+
+import io.tenure.stage.Clock;
+
+/**
+ * A node's monotonic clock, with an arbitrary offset and a drift that may change during a run (docs/internals/lease.md,
+ * 1.1).
+ */
+public final class SimClock implements Clock {
+    private final Timeline timeline;
+    private double rate;
+    private long sinceReal;
+    private long sinceLocal;
+
+    /** A clock that shows {@code offsetNanos} now. */
+    SimClock(Timeline timeline, double rate, long offsetNanos) {
+        this.timeline = timeline;
+        this.rate = rate;
+        this.sinceReal = timeline.now();
+        this.sinceLocal = offsetNanos;
+    }
+
+    @Override
+    public long nanoTime() {
+        return sinceLocal + (long) ((timeline.now() - sinceReal) * rate);
+    }
+
+    /** Seconds on this clock per real second. */
+    double rate() {
+        return rate;
+    }
+
+    /** Changes the rate without a jump in time. A rate of 0 stops the clock. */
+    public void changeRate(double newRate) {
+        sinceLocal = nanoTime();
+        sinceReal = timeline.now();
+        rate = newRate;
+    }
+
+    /** First real time at which this clock shows at least {@code localNanos}, if its rate stays as it is. */
+    long realTimeOf(long localNanos) {
+        if (localNanos <= nanoTime()) {
+            return timeline.now();
+        }
+        if (rate <= 0 || localNanos == Long.MAX_VALUE) {
+            return Timeline.NEVER;
+        }
+        double after = (localNanos - sinceLocal) / rate;
+        if (after >= Long.MAX_VALUE / 4.0) {
+            return Timeline.NEVER;
+        }
+        long real = sinceReal + (long) Math.ceil(after);
+        while (sinceLocal + (long) ((real - sinceReal) * rate) < localNanos) {
+            real++;
+        }
+        return real;
+    }
+}

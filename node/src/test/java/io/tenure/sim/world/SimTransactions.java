@@ -1,0 +1,326 @@
+package io.tenure.sim.world;
+
+import com.google.protobuf.ByteString;
+import io.tenure.client.logic.Caller;
+import io.tenure.client.logic.Result;
+import io.tenure.client.logic.WriteId;
+import io.tenure.protocol.Transactions;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.ClientRequest.OperationCase;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.sim.invariants.KeyModel;
+import io.tenure.sim.invariants.ResponsesMatchTheLog;
+import io.tenure.sim.invariants.Violation;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/** The part of a {@link SimClient} that sends every kind of condition and step, reads of many keys, scans, and plain SETs between them. */
+public final class SimTransactions {
+    /** Longer than any run. */
+    public static final long LONG_MILLIS = 1L << 40;
+
+    /** The remaining TTLs that conditions compare with. Steps set the same TTLs, to hit the boundaries. */
+    private static final List<Integer> LEFT_MILLIS = List.of(1, 8, 30, 100);
+
+    private static final long MILLI = 1_000_000;
+    private static final int RETRIES_MAX = 3;
+    private static final int OPEN_MAX = 3;
+
+    /** Lower seeds send no compare-and-sets, because another random choice would change their runs. */
+    private static final long COMPARE_AND_SET_SEED_MIN = 2000;
+
+    /**
+     * These keys differ from the plain client's, because their values repeat. The last two sort differently in UTF-16
+     * and as bytes.
+     */
+    private static final List<ByteString> KEYS =
+            List.of(text("t0"), text("UNTIL"), text("t\uff21"), ByteString.fromHex("74f00020"));
+
+    private static final List<ByteString> VALUES = List.of(
+            text("1"), text("-7"), text("9223372036854775806"), text(""), text("UNTIL"), ByteString.fromHex("ff20c3"));
+
+    private static final List<StepKind> KINDS = List.of(
+            StepKind.SET,
+            StepKind.SET,
+            StepKind.DELETE,
+            StepKind.DELETE,
+            StepKind.ADD,
+            StepKind.ADD,
+            StepKind.ADD,
+            StepKind.GET,
+            StepKind.APPEND,
+            StepKind.ADD_DECIMAL,
+            StepKind.EXPIRE);
+
+    /** A transaction in flight, over all its attempts. */
+    public final class Pending implements Caller {
+        private final TransactionRequest request;
+        private final long floor = answers.floor();
+        private final double askedMillis = world.checker().expiry().fastestMillis();
+        private WriteId name;
+        private int retries;
+
+        /** The result, or null while the transaction is pending. */
+        public Result result;
+
+        private Pending(TransactionRequest request) {
+            this.request = request;
+        }
+
+        @Override
+        public boolean named(WriteId newName) {
+            name = newName;
+            return true;
+        }
+    }
+
+    private final World world;
+    private final SimClient client;
+    private final RandomGenerator random;
+    private final ResponsesMatchTheLog answers;
+    private final KeyModel model;
+    private final Map<Long, Consumer<Result>> open = new HashMap<>();
+    private boolean finished;
+
+    SimTransactions(World world, SimClient client) {
+        this.world = world;
+        this.client = client;
+        random = new SplittableRandom(31 * world.scenario().seed + client.id());
+        answers = world.checker().answers();
+        model = world.checker().committed().model();
+    }
+
+    public static ByteString text(String text) {
+        return ByteString.copyFromUtf8(text);
+    }
+
+    /** Starts the random workload. */
+    void begin() {
+        if (finished) {
+            return;
+        }
+        for (int burst = 1 + random.nextInt(2); burst > 0 && open.size() < OPEN_MAX; burst--) {
+            switch (random.nextInt(11)) {
+                case 0 -> set();
+                case 1 -> read();
+                case 2 -> scan();
+                case 3 -> start(new Pending(drawExpiring()), null);
+                case 4 -> start(new Pending(TransactionRequest.getDefaultInstance()), null);
+                default -> start(new Pending(drawsCompareAndSet() ? drawCompareAndSet() : draw()), null);
+            }
+        }
+        client.act();
+        world.timeline().in(MILLI + random.nextLong(16 * world.scenario().thinkNanos), this::begin);
+    }
+
+    void finish() {
+        finished = true;
+    }
+
+    boolean isIdle() {
+        return open.isEmpty();
+    }
+
+    /** Sends a transaction for a script. */
+    public Pending send(TransactionRequest request) {
+        Pending sent = new Pending(request);
+        start(sent, null);
+        client.act();
+        return sent;
+    }
+
+    /** Handles a result, and returns false if the operation belongs to another part of the client. */
+    boolean complete(long number, Result result) {
+        Consumer<Result> waiting = open.remove(number);
+        if (waiting != null) {
+            waiting.accept(result);
+        }
+        return waiting != null;
+    }
+
+    private void start(Pending sent, WriteId asked) {
+        open.put(
+                client.logic().transact(client.now(), sent.request, asked, deadline(), sent),
+                result -> end(sent, result));
+    }
+
+    private void end(Pending sent, Result result) {
+        world.trace()
+                .addIfKept(
+                        client.now(),
+                        () -> ("client " + client.id() + ": " + sent.name + " " + sent.request + " -> " + result)
+                                .replaceAll("\\s+", " "));
+        if (result instanceof Result.Evaluated evaluated) {
+            answers.onEvaluated(sent.request, sent.name, sent.floor, evaluated.index(), evaluated.reply());
+            if (evaluated.reply().getChanged() && sent.request.getStepsCount() == 1) {
+                KeyStep first = sent.request.getSteps(0);
+                world.checker()
+                        .expiry()
+                        .onPromised(first.getKey(), evaluated.index(), sent.askedMillis + first.getMillisFromNow());
+            }
+        } else if (result instanceof Result.Failed failed) {
+            if (failed.failure() == Result.Failure.INVALID && !failed.reason().contains("upgraded")) {
+                throw new Violation("RequestsAreValid", failed.reason());
+            }
+            if (failed.writeId() != null && sent.retries++ < RETRIES_MAX) {
+                start(sent, failed.writeId());
+                world.timeline().in(0, client::act);
+                return;
+            }
+            if (failed.writeId() == null && sent.name != null) {
+                answers.onNotDone(sent.name);
+            }
+        }
+        sent.result = result;
+    }
+
+    private void set() {
+        ByteString key = KEYS.get(random.nextInt(KEYS.size() - 1));
+        ByteString value = text(Integer.toString(random.nextInt(100)));
+        long floor = answers.floor();
+        open.put(client.logic().write(client.now(), OperationCase.SET, key, value, deadline(), null), result -> {
+            if (result instanceof Result.Written written) {
+                boolean hasRevision = model.upgradeIndex() > 0 && model.upgradeIndex() < written.index();
+                answers.onWritten(
+                        floor,
+                        written.index(),
+                        Map.of(key, KeyModel.version(value, hasRevision ? written.index() : 0, 0)));
+            }
+        });
+    }
+
+    private void read() {
+        ReadMode mode =
+                pick(List.of(ReadMode.LEASE, ReadMode.QUORUM, ReadMode.FOLLOWER, ReadMode.BOUNDED, ReadMode.SESSION));
+        long floor = mode == ReadMode.SESSION ? client.logic().seenIndex() : answers.floor();
+        open.put(client.logic().getMany(client.now(), KEYS, mode, deadline()), result -> {
+            if (result instanceof Result.FoundMany found) {
+                answers.onRead(KEYS, floor, found.index(), found.versions());
+            }
+        });
+    }
+
+    private void scan() {
+        ReadMode mode =
+                pick(List.of(ReadMode.LEASE, ReadMode.QUORUM, ReadMode.FOLLOWER, ReadMode.BOUNDED, ReadMode.SESSION));
+        long floor = mode == ReadMode.BOUNDED
+                ? 0
+                : mode == ReadMode.SESSION ? client.logic().seenIndex() : answers.floor();
+        ScanRequest scan = ScanRequest.newBuilder()
+                .setSpan(SimWatcher.drawSpan(random))
+                .setLimit(random.nextInt(6))
+                .setReverse(random.nextBoolean())
+                .setKeysOnly(random.nextBoolean())
+                .setMode(mode)
+                .setStalenessMillisMax(50)
+                .build();
+        open.put(
+                client.logic()
+                        .readSpan(
+                                client.now(),
+                                ClientRequest.newBuilder().setScan(scan).build(),
+                                deadline()),
+                result -> {
+                    if (result instanceof Result.RangeRead page) {
+                        answers.onScanned(
+                                scan,
+                                floor,
+                                page.reply().getIndex(),
+                                page.reply().getScan());
+                    }
+                });
+    }
+
+    /** Takes or renews a key that nothing else overwrites, so that it lives to its deadline through faults. */
+    private TransactionRequest drawExpiring() {
+        int which = random.nextInt(3);
+        KeyStep.Builder step = KeyStep.newBuilder()
+                .setKey(text("e" + which))
+                .setMillisFromNow(1 + random.nextLong(40L << (3 * which)));
+        return TransactionRequest.newBuilder()
+                .addSteps(
+                        random.nextInt(4) == 0
+                                ? step.setKind(StepKind.EXPIRE)
+                                : step.setKind(StepKind.SET)
+                                        .addConditions(KeyCondition.newBuilder()
+                                                .setKey(step.getKey())
+                                                .setPresent(false)))
+                .build();
+    }
+
+    private long deadline() {
+        return client.now() + MILLI * (200 + random.nextInt(3000));
+    }
+
+    private boolean drawsCompareAndSet() {
+        return world.scenario().seed >= COMPARE_AND_SET_SEED_MIN && random.nextInt(3) == 0;
+    }
+
+    /** Picks a compare-and-set that is likely to succeed. It uses ASCII, so that it takes the fast path. */
+    private TransactionRequest drawCompareAndSet() {
+        ByteString key = KEYS.get(random.nextInt(2));
+        long revision =
+                random.nextInt(8) == 0 ? 0 : model.at(key, answers.floor()).getRevision();
+        return Transactions.compareAndSet(key, revision, VALUES.get(random.nextInt(5)))
+                .build();
+    }
+
+    private TransactionRequest draw() {
+        TransactionRequest.Builder request = TransactionRequest.newBuilder();
+        while (random.nextInt(3) == 0) {
+            request.addConditions(drawCondition());
+        }
+        do {
+            request.addSteps(drawStep());
+        } while (random.nextInt(3) == 0);
+        return request.build();
+    }
+
+    private KeyStep drawStep() {
+        KeyStep.Builder step = KeyStep.newBuilder()
+                .setKind(pick(KINDS))
+                .setKey(pick(KEYS))
+                .setReturnPrevious(random.nextInt(5) == 0)
+                .setSkipIfNoSum(random.nextInt(4) == 0)
+                .setAmount(random.nextInt(-3, 9));
+        step.setValue(step.getKind() == StepKind.ADD_DECIMAL ? text("0.5") : pick(VALUES));
+        if (step.getKind() == StepKind.SET || step.getKind() == StepKind.EXPIRE) {
+            switch (random.nextInt(4)) {
+                case 0 -> step.setMillisFromNow(pick(List.of(-1, 0, 1, 8, 30, 100, 300)));
+                case 1 -> step.setMillisLater(pick(List.of(-LONG_MILLIS, 0L, 1L, 2L)));
+                default -> {}
+            }
+        }
+        return (random.nextInt(6) == 0 ? step.addConditions(drawCondition()) : step).build();
+    }
+
+    /** Picks a condition that is likely to succeed. */
+    private KeyCondition.Builder drawCondition() {
+        KeyCondition.Builder condition = KeyCondition.newBuilder().setKey(pick(KEYS));
+        KeyVersion seen = model.at(condition.getKey(), answers.floor());
+        return switch (random.nextInt(9)) {
+            case 0 -> condition.setValue(seen.getValue());
+            case 1 -> condition.setRevision(seen.getRevision());
+            case 2 -> condition.setRevisionAtMost(answers.floor());
+            case 3 -> condition.setDeadlineMillis(seen.getDeadlineMillis());
+            case 4 -> condition.setRevisionNot(seen.getRevision());
+            case 5 -> condition.setExpiresWithinMillis(pick(LEFT_MILLIS));
+            case 6 -> condition.setOutlastsMillis(pick(LEFT_MILLIS));
+            default -> condition.setPresent(random.nextBoolean());
+        };
+    }
+
+    private <T> T pick(List<T> all) {
+        return all.get(random.nextInt(all.size()));
+    }
+}
