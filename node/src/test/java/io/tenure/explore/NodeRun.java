@@ -32,7 +32,7 @@ final class NodeRun {
     /** What an event did to the world outside the node. */
     static final class Effects {
         final List<Output.Send> sent = new ArrayList<>();
-        /** Indexes of writes that clients were told are done. */
+        /** The indexes of acknowledged writes. */
         final List<Long> acknowledged = new ArrayList<>();
         /** Values that reads by quorum were answered with. */
         final List<Integer> quorumAnswers = new ArrayList<>();

@@ -11,7 +11,7 @@ import java.util.Arrays;
 final class SettledStart {
     private static final int LEADER = 1;
 
-    /** Long enough for the leader to tell its followers of the commit. That message carries the first grant. */
+    /** This lets the leader announce its commit, in the message that also grants the first read lease. */
     private static final long PAUSE_MILLIS = 10;
 
     private final LocalStates locals;
@@ -44,7 +44,7 @@ final class SettledStart {
         }
     }
 
-    /** The node takes the event, and then does all that it can do by itself. */
+    /** Applies an event to a node, and then completes the node's internal steps and disk writes. */
     private void take(int node, int event) {
         Facts before = locals.facts(states[node]);
         LocalStates.Outcome outcome = locals.outcome(states[node], event);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Edge cases of elections that the paper leaves open. {@link PaperTest} covers the paper's own rules. */
 final class ElectionTest {
 
-    /** A vote that comes after its election was given up says nothing about whether a new one would have a chance. */
+    /** A vote from an abandoned election must not count as a pre-vote for the next one. */
     @Test
     void aLateVoteIsNotCountedAsPreVote() {
         TestNode node = Peers.campaign(TestNode.of(0, Tuning.of(5)), 1);

@@ -31,7 +31,7 @@ final class HintTest {
                 .isEqualTo(1);
     }
 
-    /** A hint is no proof: the commit waits for the lease. */
+    /** A closed connection does not prove that the leader is dead, so commits still wait for its lease. */
     @Test
     void theLeaseOfALeaderThatSeemsDeadIsStillAwaited() {
         cluster.advanceMillis(10);
@@ -128,7 +128,7 @@ final class HintTest {
         assertThat(cluster.leader().raft().currentTerm()).isEqualTo(1);
     }
 
-    /** One node's hint is not enough for an election. */
+    /** One node's suspicion that the leader is dead is not enough for an election. */
     @Test
     void aFalseReportOfADeadLeaderDoesNotReplaceIt() {
         cluster.advanceMillis(10);

@@ -300,7 +300,7 @@ final class LeaseRulesTest {
         assertThat(leader.isLeader()).isFalse();
     }
 
-    /** Readers lose the lease before any step that lets another node lead: in the same turn as the later term comes. */
+    /** A leader withdraws its lease from readers in the same turn in which it sees a later term. */
     @Test
     void aLaterTermRevokesTheLeaseInTheSameTurn() {
         TestNode leader = Peers.elect(three(), 1);

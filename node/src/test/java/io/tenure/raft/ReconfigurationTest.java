@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** When a leader of three voters begins and completes a removal. Node 0 leads. */
+/** Tests when node 0, the leader of three voters, begins and completes the removal of a member. */
 final class ReconfigurationTest {
     private final Cluster cluster = Cluster.of(3);
     private final TestNode leader = cluster.elect(0);

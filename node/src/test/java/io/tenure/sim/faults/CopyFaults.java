@@ -51,7 +51,7 @@ public final class CopyFaults {
             return;
         }
         world.timeline().in(random.nextLong(400 * MILLI), this::injectFault);
-        SimNode node = world.nodes().get(world.anyInService(random));
+        SimNode node = world.node(world.anyInService(random));
         boolean isIntact = node.isAlive()
                 && !node.raft.isRejoining()
                 && !world.hasCorruption()

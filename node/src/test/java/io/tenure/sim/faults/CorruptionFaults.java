@@ -69,7 +69,7 @@ public final class CorruptionFaults {
             throw new Violation("RepairEnds", process.node() + " gives up: " + damage.getMessage());
         }
         failedRepairs.add(damage.getMessage());
-        world.trace().add(world.timeline().now(), process.node() + " stops: " + damage.getMessage());
+        world.trace(process.node() + " stops: " + damage.getMessage());
         world.crash(process.node().id, false, FOR_EVER_NANOS);
     }
 
@@ -116,7 +116,7 @@ public final class CorruptionFaults {
         }
         requireInjected(process.node(), damage);
         foundRunning++;
-        world.trace().add(world.timeline().now(), process.node() + " found " + damage.getMessage());
+        world.trace(process.node() + " found " + damage.getMessage());
         if (process.inTurn(process::closeJournal)) {
             world.crash(process.node().id, false, random.nextLong(RESTART_NANOS_MAX));
         }
@@ -154,14 +154,14 @@ public final class CorruptionFaults {
     }
 
     private boolean corrupt(int id, boolean isDown) {
-        world.checker().beforeCorruption(world.nodes().get(id));
-        corruption = new FileCorruptor(world.nodes().get(id), random).corrupt(isDown);
+        world.checker().beforeCorruption(world.node(id));
+        corruption = new FileCorruptor(world.node(id), random).corrupt(isDown);
         if (corruption == null) {
             return false;
         }
         node = id;
         corruptions++;
-        world.trace().add(world.timeline().now(), "on node " + id + " rots " + corruption);
+        world.trace("on node " + id + " rots " + corruption);
         return true;
     }
 

@@ -51,11 +51,8 @@ public final class LargeFrameLoss {
         // A heartbeat has about 50 bytes, and each entry adds about 50 more.
         int bytesMax = 60 + random.nextInt(random.nextBoolean() ? 60 : 1000);
         long nanos = MILLI * scenario.electionMillisMax * (1 + random.nextInt(10));
-        world.trace()
-                .add(
-                        world.timeline().now(),
-                        "frames of more than " + bytesMax + " bytes are lost " + (out ? "from" : "to") + " node " + node
-                                + (all ? "" : " on some ways") + " for " + nanos / MILLI + " ms");
+        world.trace("frames of more than " + bytesMax + " bytes are lost " + (out ? "from" : "to") + " node " + node
+                + (all ? "" : " on some ways") + " for " + nanos / MILLI + " ms");
         for (int other = 0; other < scenario.machines; other++) {
             if (other != node && (all || random.nextBoolean())) {
                 int from = out ? node : other;

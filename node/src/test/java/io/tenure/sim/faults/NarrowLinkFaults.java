@@ -60,11 +60,8 @@ public final class NarrowLinkFaults {
     }
 
     private void narrow(int from, int to, long bytesPerSecond, long nanos) {
-        world.trace()
-                .add(
-                        world.timeline().now(),
-                        "the link from " + from + " to " + to + " carries " + bytesPerSecond + " bytes a second for "
-                                + nanos / MILLI + " ms");
+        world.trace("the link from " + from + " to " + to + " carries " + bytesPerSecond + " bytes a second for "
+                + nanos / MILLI + " ms");
         SendQueue queue = world.network().queue(from, to);
         queue.limit(bytesPerSecond);
         world.timeline().in(nanos, () -> queue.limit(SendQueue.UNLIMITED));

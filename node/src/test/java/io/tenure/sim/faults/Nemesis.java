@@ -61,7 +61,7 @@ public final class Nemesis {
             case 3 -> withholdPromises();
             case 4, 5 -> after(random.nextInt(3) * delay, () -> damage(world.anyInService(random)));
             default -> {
-                trace("the new configuration reaches only some members");
+                world.trace("the new configuration reaches only some members");
                 othersInRandomOrder(leader).stream()
                         .filter(other -> random.nextInt(3) > 0)
                         .forEach(other -> network.cut(leader, other));
@@ -89,7 +89,7 @@ public final class Nemesis {
     private void withholdPromises() {
         int nodes = random.nextBoolean() ? (1 << scenario.machines) - 1 : random.nextInt(1 << scenario.machines);
         long nanos = MILLI * (1 + random.nextInt(3 * scenario.electionMillisMax));
-        trace("nodes " + Roster.ids(nodes) + " promise nothing for " + nanos / MILLI + " ms");
+        world.trace("nodes " + Roster.ids(nodes) + " promise nothing for " + nanos / MILLI + " ms");
         world.transport().askNoPromisesOf(nodes);
         after(nanos, () -> world.transport().askNoPromisesOf(0));
     }
@@ -140,7 +140,7 @@ public final class Nemesis {
             default -> (1 << ids.size()) - 1;
         };
         for (int position : Roster.ids(sides)) {
-            fillDisk(world.nodes().get(ids.get(position)).disk, ids.get(position));
+            fillDisk(world.node(ids.get(position)).disk, ids.get(position));
         }
     }
 
@@ -152,7 +152,7 @@ public final class Nemesis {
             default -> Scenario.DISK_RESERVE_BYTES + fills.nextLong(4_000);
         };
         long nanos = MILLI * (1 + fills.nextInt(12 * scenario.electionMillisMax));
-        trace("the disk of node " + id + " has " + left + " bytes left for " + nanos / MILLI + " ms");
+        world.trace("the disk of node " + id + " has " + left + " bytes left for " + nanos / MILLI + " ms");
         disk.fill(left);
         world.timeline().in(nanos, disk::freeSpace);
     }
@@ -167,9 +167,9 @@ public final class Nemesis {
             return;
         }
         // Leave the leader a bare majority. Then isolate it, or restart the voters that promised its lease.
-        trace("node " + leader + " keeps only the bare majority");
+        world.trace("node " + leader + " keeps only the bare majority");
         List<Integer> kept = new ArrayList<>(others);
-        Roster roster = world.nodes().get(leader).roster();
+        Roster roster = world.node(leader).roster();
         for (int other : others) {
             if (roster.isQuorum(id -> id == leader || (id != other && kept.contains(id)))) {
                 kept.remove((Integer) other);
@@ -190,7 +190,7 @@ public final class Nemesis {
         }
     }
 
-    /** Isolates whoever leads, several times in a row, so that leases of several leaders overlap. */
+    /** Isolates several successive leaders, so that their leases overlap. */
     private void chaseLeaders(int leader) {
         isolate(leader);
         for (int i = 1; i <= 2 + random.nextInt(3); i++) {
@@ -209,19 +209,19 @@ public final class Nemesis {
     }
 
     private void heal() {
-        trace("the network is mended");
+        world.trace("the network is mended");
         network.healAll();
     }
 
     private void isolate(int node) {
-        trace("node " + node + " is isolated");
+        world.trace("node " + node + " is isolated");
         network.isolate(node, withClients());
     }
 
     private void isolateOneWay(int node) {
         network.healAll();
         boolean out = random.nextBoolean();
-        trace("node " + node + (out ? " is not heard" : " hears nothing"));
+        world.trace("node " + node + (out ? " is not heard" : " hears nothing"));
         for (int other = 0; other < scenario.machines; other++) {
             if (other != node && random.nextInt(10) > 0) {
                 network.cut(out ? node : other, out ? other : node);
@@ -230,7 +230,7 @@ public final class Nemesis {
     }
 
     private void cutSome() {
-        trace("some ways are cut");
+        world.trace("some ways are cut");
         for (int from = 0; from < scenario.machines; from++) {
             for (int to = 0; to < scenario.machines; to++) {
                 if (from != to && random.nextInt(10) < 3) {
@@ -243,7 +243,7 @@ public final class Nemesis {
     private void split() {
         network.healAll();
         int sides = 1 + random.nextInt(Math.max(1, (1 << scenario.machines) - 2));
-        trace("the network is split: " + Integer.toBinaryString(sides));
+        world.trace("the network is split: " + Integer.toBinaryString(sides));
         for (int a = 0; a < scenario.machines; a++) {
             for (int b = 0; b < a; b++) {
                 if ((sides >> a & 1) != (sides >> b & 1)) {
@@ -261,10 +261,9 @@ public final class Nemesis {
         int k = 1 + random.nextInt(20);
         boolean power = random.nextInt(3) > 0;
         long down = drawDowntime();
-        trace("node " + node + " will crash at its disk's operation " + k + " from now");
+        world.trace("node " + node + " will crash at its disk's operation " + k + " from now");
         SimProcess process = world.process(node);
-        world.nodes()
-                .get(node)
+        world.node(node)
                 .disk
                 .crashAtOperation(
                         k,
@@ -278,22 +277,22 @@ public final class Nemesis {
 
     private void failSync(int node) {
         if (random.nextInt(3) == 0) {
-            trace("a force of node " + node + " will fail");
-            world.nodes().get(node).disk.failSync(1 + random.nextInt(5));
+            world.trace("a force of node " + node + " will fail");
+            world.node(node).disk.failSync(1 + random.nextInt(5));
         }
     }
 
     private void stallDisk(int node) {
         long nanos = MILLI * (1 + random.nextInt(10 * scenario.electionMillisMin));
-        trace("the disk of node " + node + " stalls for " + nanos / MILLI + " ms");
-        world.nodes().get(node).disk.latency().stallUntil(world.timeline().now() + nanos);
+        world.trace("the disk of node " + node + " stalls for " + nanos / MILLI + " ms");
+        world.node(node).disk.latency().stallUntil(world.now() + nanos);
     }
 
     private void pause(int node) {
         SimProcess process = world.process(node);
         if (process != null) {
             long nanos = drawPause(node);
-            trace("node " + node + " is paused for " + nanos / MILLI + " ms");
+            world.trace("node " + node + " is paused for " + nanos / MILLI + " ms");
             process.pause(nanos);
         }
     }
@@ -302,19 +301,19 @@ public final class Nemesis {
         SimProcess process = world.process(node);
         if (process != null) {
             long nanos = drawPause(node);
-            trace("node " + node + " will be paused inside a turn for " + nanos / MILLI + " ms");
+            world.trace("node " + node + " will be paused inside a turn for " + nanos / MILLI + " ms");
             process.pauseAtNextClock(nanos);
         }
     }
 
     private void changeClockOrSlowDisk(int id) {
-        SimNode node = world.nodes().get(id);
+        SimNode node = world.node(id);
         if (random.nextBoolean()) {
             node.disk.latency().slowDown(random.nextBoolean() ? 1 : 1 + random.nextInt(20));
             return;
         }
         double rate = scenario.drawRate(random, scenario.clockDriftReal(id, Math.max(0, node.boots - 1)));
-        trace("the clock of node " + id + " runs at " + rate);
+        world.trace("the clock of node " + id + " runs at " + rate);
         node.clock.changeRate(rate);
         if (world.process(id) != null && world.process(id).isServing()) {
             world.process(id).wakeAllThreads();
@@ -324,7 +323,7 @@ public final class Nemesis {
     private void rarely(int target) {
         switch (random.nextInt(10)) {
             case 0 -> {
-                trace("everything loses power");
+                world.trace("everything loses power");
                 for (int id = 0; id < scenario.machines; id++) {
                     world.crash(id, true, random.nextLong(100 * MILLI));
                 }
@@ -384,9 +383,5 @@ public final class Nemesis {
                 action.run();
             }
         });
-    }
-
-    private void trace(String action) {
-        world.trace().add(world.timeline().now(), action);
     }
 }

@@ -141,7 +141,7 @@ public final class Operators {
     }
 
     private Roster roster() {
-        return world.checker().committed().roster();
+        return world.committed().roster();
     }
 
     private void act() {
@@ -227,7 +227,7 @@ public final class Operators {
 
     /** Returns whether the format can be upgraded, which removing a dead member requires. */
     private boolean mayUpgrade() {
-        return world.checker().committed().lastIndex() > 0
+        return world.committed().lastIndex() > 0
                 && world.nodes().stream().allMatch(node -> node.settings.formatMax() >= Format.THIRD);
     }
 
@@ -243,7 +243,7 @@ public final class Operators {
 
     private List<Integer> learners() {
         return roster().learners().stream()
-                .filter(id -> world.nodes().get(id).presence == SimNode.Presence.IN_SERVICE)
+                .filter(id -> world.node(id).presence == SimNode.Presence.IN_SERVICE)
                 .toList();
     }
 
@@ -262,12 +262,12 @@ public final class Operators {
     }
 
     private void join(List<Integer> replaced) {
-        if (!maySpareJoin() || world.nodes().get(nextSpare).disk.isMounted()) {
+        if (!maySpareJoin() || world.node(nextSpare).disk.isMounted()) {
             goal = Math.min(goal, 1 + random.nextInt(Integer.bitCount(roster().members())));
             return;
         }
         isJoining = true;
-        SimJoin join = new SimJoin(world, world.nodes().get(nextSpare), random);
+        SimJoin join = new SimJoin(world, world.node(nextSpare), random);
         run(join.request(random.nextBoolean()).addAllRemove(replaced), List.of(Action.JOIN), change -> {
             if (change.isDone()) {
                 nextSpare++;
@@ -292,7 +292,7 @@ public final class Operators {
         }
         MembersRequest request =
                 MembersRequest.newBuilder().setUpgradeFormat(Format.FOURTH).build();
-        running.add(new SimChange(world, world.clients().get(0), request, change -> {
+        running.add(new SimChange(world, world.client(0), request, change -> {
             running.remove(change);
             if (change.isDone()) {
                 count(Action.TO_FORMAT_4);
@@ -313,7 +313,7 @@ public final class Operators {
                     .setNodeId(anyOf(Roster.ids(roster().members())))
                     .setReadLease(isOn);
             List<Action> actions = new ArrayList<>(List.of(isOn ? Action.READ_LEASE_ON : Action.READ_LEASE_OFF));
-            if (isOn && world.checker().committed().isFourthFormat() && forFormat.nextInt(4) > 0) {
+            if (isOn && world.committed().isFourthFormat() && forFormat.nextInt(4) > 0) {
                 update.clearReadLease();
                 anyOf(PREFIXES).forEach(prefix -> update.addReadLeasePrefixes(SimTransactions.text(prefix)));
                 actions.add(Action.READ_LEASE_FOR_PREFIXES);
@@ -367,7 +367,7 @@ public final class Operators {
     }
 
     private void countUpgrade() {
-        CommittedLog committed = world.checker().committed();
+        CommittedLog committed = world.committed();
         if (past.isEmpty() && roster().index() > 0) {
             long second = committed.model().upgradeIndex();
             boolean isAtOnce = Format.upgradeOf(committed.get(second + 1).entry()) == Format.THIRD;

@@ -38,7 +38,7 @@ public final class StateLossFaults {
 
         @Override
         public String toString() {
-            return times + "  losses of state, " + refusals + " times refused, " + rejoined + " times rejoined";
+            return times + " losses of state, " + refusals + " times refused, " + rejoined + " times rejoined";
         }
     }
 
@@ -121,7 +121,7 @@ public final class StateLossFaults {
         if (isInProgress() || world.hasCorruption() || process == null || !process.isServing()) {
             return;
         }
-        SimNode node = world.nodes().get(id);
+        SimNode node = world.node(id);
         Map<String, byte[]> copy = copies.get(id);
         switch (random.nextInt(5)) {
             case 0 -> loseDirectory(id, downNanos);
@@ -158,14 +158,14 @@ public final class StateLossFaults {
 
     /** A node loses power, and both copies of its metadata are corrupt. */
     public void loseMetadata(int id, long downNanos) {
-        SimNode node = world.nodes().get(id);
+        SimNode node = world.node(id);
         lose(node, node.disk.copyDirectory(node.directory), Stage.REJOINING, downNanos, "loses its metadata");
         new FileCorruptor(node, random).corruptMetadata();
     }
 
     /** A node loses power, and its logs.txt is emptied. */
     public void emptyLog(int id, long downNanos) {
-        SimNode node = world.nodes().get(id);
+        SimNode node = world.node(id);
         lose(node, null, Stage.REJOINING, downNanos, "loses the text of its log");
         world.checker().onStateLost(node);
         node.disk.inode(node.directory + "/logs.txt").cutShort(0);
@@ -173,32 +173,27 @@ public final class StateLossFaults {
 
     /** Nobody could refuse a node that goes back to a time when it was the only voter. */
     private boolean mayLeadAlone(SimNode node) {
-        return world.checker().committed().rosters().all().stream()
-                .anyMatch(roster -> roster.isQuorum(id -> id == node.id));
+        return world.committed().rosters().all().stream().anyMatch(roster -> roster.isQuorum(id -> id == node.id));
     }
 
     /** A node loses power and its data directory, and rejoins at once. */
     public void loseDirectory(int id, long downNanos) {
-        lose(world.nodes().get(id), null, Stage.IN_REPAIR, downNanos, "loses its folder");
+        lose(world.node(id), null, Stage.IN_REPAIR, downNanos, "loses its folder");
         world.timeline().in(downNanos, this::rejoin);
     }
 
     /** Cuts a node's power and restores a copy from its latest boot, so its boot count looks normal to its peers. */
     public void putBackUnnoticed(int id, Map<String, byte[]> copy, long downNanos) {
-        lose(world.nodes().get(id), copy, Stage.UNAWARE, downNanos, "gets a copy of its folder back");
+        lose(world.node(id), copy, Stage.UNAWARE, downNanos, "gets a copy of its folder back");
         isUnnoticed = true;
     }
 
-    /**
-     * A node loses power and gets an old copy back, if at least one peer can tell. Its operator is slow, and restarts it as it is.
-     *
-     * @return whether that has happened
-     */
+    /** Restores an old copy of a node's data directory, and delays the rejoin. Returns false if no peer could detect that. */
     public boolean putBack(int id, Map<String, byte[]> copy, long downNanos) {
-        SimNode node = world.nodes().get(id);
+        SimNode node = world.node(id);
         List<Integer> knowing = world.inService().stream()
                 .filter(other ->
-                        knows(world.nodes().get(other), node, number(INCARNATION, copy), number(BOOT_COUNT, copy) + 1))
+                        knows(world.node(other), node, number(INCARNATION, copy), number(BOOT_COUNT, copy) + 1))
                 .toList();
         if (knowing.isEmpty() || mayLeadAlone(node)) {
             return false;
@@ -220,7 +215,7 @@ public final class StateLossFaults {
     }
 
     public boolean hasRecordedRefusal(int id) {
-        SimNode node = world.nodes().get(id);
+        SimNode node = world.node(id);
         return node.disk.durableContent(node.directory + '/' + RefusalFile.NAME) != null;
     }
 
@@ -243,7 +238,7 @@ public final class StateLossFaults {
         }
         stage = next;
         copies.remove(node.id);
-        trace(node + " " + what);
+        world.trace(node + " " + what);
     }
 
     /** Returns whether every other node has persisted at least this boot count for the node. */
@@ -296,7 +291,7 @@ public final class StateLossFaults {
                             + " refuse to connect, though neither has lost state: " + reason);
         }
         refusals++;
-        trace("refused: " + reason);
+        world.trace("refused: " + reason);
         if (!operatorIsCalled) {
             operatorIsCalled = true;
             world.timeline()
@@ -340,7 +335,7 @@ public final class StateLossFaults {
         if (stage != Stage.IN_REPAIR || isPreparingRejoin) {
             return;
         }
-        SimNode node = world.nodes().get(victim);
+        SimNode node = world.node(victim);
         try {
             RejoinCommand.begin(
                     node.disk.mount(), node.settings, random, world.scenario().leaseMillisMax());
@@ -361,7 +356,7 @@ public final class StateLossFaults {
             }
             world.checker().onStateLost(node);
             stage = Stage.REJOINING;
-            trace(node + " rejoins");
+            world.trace(node + " rejoins");
             world.start(node.id);
         });
     }
@@ -376,7 +371,7 @@ public final class StateLossFaults {
             victim = NOBODY;
             node.lostLog = null;
             rejoined++;
-            trace(node + " has rejoined");
+            world.trace(node + " has rejoined");
         }
     }
 
@@ -389,9 +384,5 @@ public final class StateLossFaults {
     @Override
     public String toString() {
         return "node " + victim + " has lost its state, and is " + stage;
-    }
-
-    private void trace(String action) {
-        world.trace().add(world.timeline().now(), action);
     }
 }

@@ -50,8 +50,8 @@ public final class TransferFaults {
         switch (random.nextInt(9)) {
             case 0 -> {
                 int client = random.nextInt(scenario.clients);
-                trace("client " + client + " wants leadership moved to " + target);
-                world.clients().get(client).transfer(target);
+                world.trace("client " + client + " wants leadership moved to " + target);
+                world.client(client).transfer(target);
             }
             case 1, 2 -> transfer(leader, target);
             case 3, 4 -> {
@@ -63,7 +63,7 @@ public final class TransferFaults {
                 }
             }
             case 5 -> {
-                trace("node " + leader + " is told to move leadership twice");
+                world.trace("node " + leader + " is told to move leadership twice");
                 transfer(leader, target);
                 transfer(leader, Input.Transfer.ANY);
             }
@@ -76,25 +76,21 @@ public final class TransferFaults {
     private void hint(int leader) {
         for (int id = 0; id < scenario.machines; id++) {
             if (id != leader && world.process(id) != null && random.nextInt(4) > 0) {
-                trace("node " + id + " takes node " + leader + " for dead");
+                world.trace("node " + id + " takes node " + leader + " for dead");
                 world.process(id).offer(new Input.PeerGone(leader));
             }
         }
     }
 
     private void transfer(int leader, int target) {
-        trace("node " + leader + " is told to move leadership to " + (target < 0 ? "anybody" : "node " + target));
+        world.trace("node " + leader + " is told to move leadership to " + (target < 0 ? "anybody" : "node " + target));
         world.process(leader).offer(new Input.Transfer(Input.NO_TICKET, target, Long.MAX_VALUE));
     }
 
     private void cut(int leader, int target) {
         if (!ended) {
-            trace("nodes " + leader + " and " + target + " are cut off from each other");
+            world.trace("nodes " + leader + " and " + target + " are cut off from each other");
             world.network().partition(leader, target);
         }
-    }
-
-    private void trace(String action) {
-        world.trace().add(world.timeline().now(), action);
     }
 }

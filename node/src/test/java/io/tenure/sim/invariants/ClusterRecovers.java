@@ -34,7 +34,7 @@ public final class ClusterRecovers {
 
     /** The voters and learners of the committed configuration. */
     private List<SimNode> members() {
-        return Roster.ids(world.checker().committed().roster().members()).stream()
+        return Roster.ids(world.committed().roster().members()).stream()
                 .map(world.nodes()::get)
                 .toList();
     }
@@ -46,7 +46,7 @@ public final class ClusterRecovers {
      * @return how long it took to get the leader
      */
     public long awaitProgress(BooleanSupplier isWritten) {
-        long healed = world.timeline().now();
+        long healed = world.now();
         long leaderNanos = leaderNanosMax();
         if (!world.runUntil(this::isLed, leaderNanos)) {
             throw new Violation(
@@ -54,7 +54,7 @@ public final class ClusterRecovers {
                     "no leader had a lease and an own entry committed " + leaderNanos / MILLI
                             + " ms after all faults were over");
         }
-        long ledNanos = world.timeline().now() - healed;
+        long ledNanos = world.now() - healed;
         // Allow for two attempts, or for a hung connection to time out and be reopened.
         long clientNanos = Math.max(2 * world.scenario().attemptNanos, MILLI * CLIENT_PAUSE_MILLIS_MAX);
         if (!world.runUntil(isWritten, leaderNanos + clientNanos - ledNanos)) {
@@ -72,7 +72,7 @@ public final class ClusterRecovers {
         if (leader < 0) {
             return false;
         }
-        SimNode node = world.nodes().get(leader);
+        SimNode node = world.node(leader);
         long term = node.raft.currentTerm();
         boolean isLatest = members().stream().allMatch(each -> !each.isAlive() || each.raft.currentTerm() <= term);
         return isLatest && node.validLease() != null && node.log.term(node.raft.commitIndex()) == term;
@@ -87,7 +87,7 @@ public final class ClusterRecovers {
         long electionNanos = MILLI * electionMillisMax();
         long leaseNanos = MILLI * leaseMillisMax();
         // With one or two voters, a single stalled node blocks progress.
-        if (!isWhole() || world.checker().committed().roster().votersMin() < 3) {
+        if (!isWhole() || world.committed().roster().votersMin() < 3) {
             return 4 * electionNanos + 2 * leaseNanos + 2000 * MILLI;
         }
         long roundTripNanos = MILLI * ROUND_TRIP_MILLIS + 3 * DiskLatency.syncNanosMax(scenario.syncNanosMedian);

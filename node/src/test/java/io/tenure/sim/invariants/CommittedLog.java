@@ -62,12 +62,12 @@ public final class CommittedLog {
         highestOffer = Math.max(highestOffer, index);
     }
 
-    /** The highest index that the leader of this term has offered, or 0. */
+    /** Returns the highest index that this term's leader has offered for early commit, or 0. */
     long offeredIn(long term) {
         return offeredByTerm.getOrDefault(term, 0L);
     }
 
-    /** The highest index that any leader has offered, or 0. */
+    /** Returns the highest index that any leader has offered for early commit, or 0. */
     long highestOffer() {
         return highestOffer;
     }

@@ -13,7 +13,7 @@ import java.util.List;
 public final class EarlyCommitInvariants {
     private EarlyCommitInvariants() {}
 
-    /** Readers see an offer before it leaves. This also records the offers, and counts the entries that a follower commits first. */
+    /** A leader blocks reads of an entry's keys before it offers the entry for early commit. Also counts offers and early commits. */
     public static final class OfferIsPublishedFirst extends Invariant {
         private final CommittedLog committed;
         private long lastCommitted;

@@ -105,7 +105,7 @@ public final class MemberInvariants {
         }
     }
 
-    /** A learner is promoted only while its promise is fresh (rule 4). */
+    /** A learner is promoted only if it has recently granted the leader's lease (rule 4). */
     static final class PromotionIsFresh extends Invariant {
         /** By leader and member: when the last promise arrived, on the leader's clock. */
         private final Long[][] promisedNanos;

@@ -80,8 +80,8 @@ public final class PastIsExact {
             return;
         }
         begin();
-        long last = world.checker().committed().lastIndex();
-        long nowMillis = world.timeline().now() / MILLI;
+        long last = world.committed().lastIndex();
+        long nowMillis = world.now() / MILLI;
         committedAt.put(nowMillis, last);
         long revision = random.nextInt(3) == 0 ? last + random.nextInt(3) : random.nextLong(last + 1);
         HistoryRequest.Builder request = HistoryRequest.newBuilder();
@@ -125,7 +125,7 @@ public final class PastIsExact {
             boolean isCommitted = Math.max(
                             request.getScan().getRevision(),
                             request.getChanges().getUntilRevision())
-                    <= world.checker().committed().lastIndex();
+                    <= world.committed().lastIndex();
             boolean isRight = switch (request.getQueryCase()) {
                 case SCAN -> isRight(request.getScan(), reply.getScan());
                 case CHANGES -> isRight(request.getChanges(), reply.getChanges());
@@ -147,7 +147,7 @@ public final class PastIsExact {
     }
 
     private boolean isRight(PastScanRequest request, PastScanReply page) {
-        KeyModel model = world.checker().committed().model();
+        KeyModel model = world.committed().model();
         List<KeyState> expected = new ArrayList<>(model.scan(request.getSpan(), request.getRevision()));
         if (page.hasRest()) {
             expected.removeAll(model.scan(page.getRest(), request.getRevision()));
@@ -177,12 +177,7 @@ public final class PastIsExact {
         }
         // After a power failure, a node may not know that a deletion was an expiry.
         return listed.equals(
-                world
-                        .checker()
-                        .committed()
-                        .model()
-                        .changes(request.getSpan(), after, request.getUntilRevision())
-                        .stream()
+                world.committed().model().changes(request.getSpan(), after, request.getUntilRevision()).stream()
                         .map(change -> change.toBuilder().clearExpired().build())
                         .toList());
     }
@@ -190,6 +185,6 @@ public final class PastIsExact {
     /** Checks that the revision for a point in time includes no later write. */
     private boolean isRight(long timeMillis, long revision) {
         Map.Entry<Long, Long> later = committedAt.higherEntry(timeMillis);
-        return revision <= (later == null ? world.checker().committed().lastIndex() : later.getValue());
+        return revision <= (later == null ? world.committed().lastIndex() : later.getValue());
     }
 }

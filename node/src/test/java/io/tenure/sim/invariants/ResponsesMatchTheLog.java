@@ -58,7 +58,8 @@ public final class ResponsesMatchTheLog extends Invariant {
             TransactionRequest request, WriteId name, long askedFloor, long index, TransactionReply actual) {
         checked++;
         require(index <= committed.lastIndex(), "a response names the uncommitted index {}", index);
-        // Only a response about keys may trail. A range deletion spares whatever is newer than an empty transaction.
+        // Only a response about keys may name an older index. A range deletion skips keys newer than an empty
+        // transaction's index.
         require(
                 index >= askedFloor || request.getStepsCount() + request.getConditionsCount() > 0,
                 "an empty transaction has index {}, but entry {} was acknowledged before it",
@@ -182,8 +183,7 @@ public final class ResponsesMatchTheLog extends Invariant {
     }
 
     public void onRead(List<ByteString> keys, long askedFloor, long index, List<KeyVersion> actual) {
-        // The holder of a prefix may lack entries for other keys. What it returns must still be the state at the floor
-        // or later.
+        // A node with a read lease for a prefix may lack entries for other keys, but its result must still be current.
         explain(
                 askedFloor,
                 Math.min(committed.hasHadPrefixes() ? Math.max(index, askedFloor) : index, committed.lastIndex()),

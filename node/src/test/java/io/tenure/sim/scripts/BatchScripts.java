@@ -11,7 +11,7 @@ final class BatchScripts {
     /** Only the first two of four writes reach the next leader. The client retries all four, and each takes effect once. */
     static void halfABatchSurvives(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 0);
-        SimClient client = world.clients().get(0);
+        SimClient client = world.client(0);
         long half = cluster.node(0).log.lastIndex() + 2;
         long firstTerm = cluster.node(0).raft.currentTerm();
         long done = client.done();

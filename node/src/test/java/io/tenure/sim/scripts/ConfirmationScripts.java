@@ -19,7 +19,7 @@ final class ConfirmationScripts {
 
     private ConfirmationScripts(World world, long oneWayMillis) {
         this.world = world;
-        client = world.clients().get(1);
+        client = world.client(1);
         world.network().setExtraLatency(0, oneWayMillis * MILLI);
         TransactionScripts.startInTheLatestFormat(world);
         write(1, 1);
@@ -43,7 +43,7 @@ final class ConfirmationScripts {
         script.expectOneRoundTripSince(startNanos);
         startNanos = client.now();
         client.read(0, ReadMode.SESSION, 0);
-        world.clients().get(0).read(0);
+        world.client(0).read(0);
         expect(
                 TransactionScripts.succeeds(world, TransactionScripts.setIfAbsent(client, "t0")),
                 "the lock is not taken");
@@ -56,7 +56,7 @@ final class ConfirmationScripts {
         expect(nanos < 23 * MILLI, "the request took " + nanos + " ns");
     }
 
-    /** A round trip of about 7 ms gains too little. */
+    /** With a round trip of about 7 ms, early commit saves too little time to be used. */
     static void nearLeader(World world) {
         ConfirmationScripts script = new ConfirmationScripts(world, 3);
         script.write(3, 1);
@@ -90,7 +90,7 @@ final class ConfirmationScripts {
         Script.await(
                 world,
                 "node 1 has applied another entry",
-                () -> world.nodes().get(1).store.appliedIndex() >= index);
+                () -> world.node(1).store.appliedIndex() >= index);
         world.runUntil(() -> false, 2 * MILLI);
         expect(lock.result == null, "the client believes that it has the lock");
         world.filter((from, to, message) -> true);

@@ -69,7 +69,7 @@ final class EarlyCommitScripts {
         script.heal();
     }
 
-    /** A new leader is asked for an offer while the old one still serves reads. */
+    /** A new leader is asked to allow an early commit while the old leader still serves reads. */
     static void oldLeaderStillReads(World world) {
         EarlyCommitScripts script = new EarlyCommitScripts(world, 0);
         script.cluster.partition(List.of(0), List.of(1, 2));
@@ -112,12 +112,12 @@ final class EarlyCommitScripts {
         script.heal();
     }
 
-    /** A learner does not count itself, and commits by the report of a voter. */
+    /** A learner does not count its own copy for an early commit, and waits until a voter reports one. */
     static void learnerHasTheWrite(World world) {
         new EarlyCommitScripts(world, 1).needsAThirdCopy(3, 1, 2);
     }
 
-    /** With five voters, a follower needs the report of another follower. */
+    /** With five voters, a follower commits early only after another follower has reported its fsync. */
     static void twoOfFiveHaveTheWrite(World world) {
         new EarlyCommitScripts(world, 0).needsAThirdCopy(1, 2, 3, 4);
     }
@@ -215,7 +215,7 @@ final class EarlyCommitScripts {
     /** A range deletion begins with an empty transaction, whose index must cover what a client has seen at node 1. */
     static void emptyTransaction(World world) {
         EarlyCommitScripts script = new EarlyCommitScripts(world, 0);
-        SimTransactions client = world.clients().get(1).transactions();
+        SimTransactions client = world.client(1).transactions();
         SimTransactions.Pending upgrade = client.send(TransactionRequest.getDefaultInstance());
         script.cluster.await("the format is upgraded", () -> upgrade.result instanceof Result.Evaluated);
         script.settle();
@@ -225,7 +225,7 @@ final class EarlyCommitScripts {
                 .onWritten(
                         0,
                         script.index,
-                        Map.of(WRITTEN, world.checker().committed().model().at(WRITTEN, script.index)));
+                        Map.of(WRITTEN, world.committed().model().at(WRITTEN, script.index)));
         SimTransactions.Pending empty = client.send(TransactionRequest.getDefaultInstance());
         script.cluster.advanceMillis(20);
         script.heal();
@@ -319,7 +319,7 @@ final class EarlyCommitScripts {
     }
 
     private void stallDisk(int node, long millis) {
-        cluster.node(node).disk.latency().stallUntil(world.timeline().now() + millis * MILLI);
+        cluster.node(node).disk.latency().stallUntil(world.now() + millis * MILLI);
     }
 
     private void loseDirectoryOf1() {
@@ -331,7 +331,7 @@ final class EarlyCommitScripts {
 
     private void write(int key) {
         long last = cluster.node(0).log.lastIndex();
-        world.clients().get(0).write(key, 1);
+        world.client(0).write(key, 1);
         cluster.await(
                 "the leader has appended a write", () -> cluster.node(0).log.lastIndex() > last);
     }

@@ -1,5 +1,7 @@
 package io.tenure.sim.scripts;
 
+import static io.tenure.sim.scripts.Script.await;
+
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
@@ -53,18 +55,18 @@ final class ExpiryScripts {
      */
     static void timeGoesBack(World world) {
         begin(world, 60_000);
-        SimNode first = world.nodes().get(0);
-        Script.await(world, "half a second is counted", () -> first.raft.timeMillis() > 500);
+        SimNode first = world.node(0);
+        await(world, "half a second is counted", () -> first.raft.timeMillis() > 500);
         world.filter((from, to, message) -> from != 0 && to != 0 && !(message instanceof Message.RequestVote));
-        Script.await(
+        await(
                 world,
                 "node 0 has persisted a later time",
                 () -> first.disk.durableNames(first.directory).contains("time.txt"));
         long last = first.log.lastIndex();
         world.filter((from, to, message) -> from != 0 && to != 0);
-        Script.await(world, "another node leads", () -> Script.leads(world, 1) || Script.leads(world, 2));
+        await(world, "another node leads", () -> Script.leads(world, 1) || Script.leads(world, 2));
         world.filter((from, to, message) -> !(message instanceof Message.RequestVote));
-        Script.await(world, "node 0 has stored its entry", () -> Script.stores(world, 0, last + 1));
+        await(world, "node 0 has stored its entry", () -> Script.stores(world, 0, last + 1));
         world.crash(0, true, MILLI);
         advanceMillis(world, 100);
     }
@@ -73,9 +75,9 @@ final class ExpiryScripts {
     static void timeOfASnapshot(World world) {
         begin(world, 4000);
         advanceMillis(world, 3500);
-        SimNode node = world.nodes().get(0);
-        world.clients().get(0).write(0, 2000);
-        Script.await(
+        SimNode node = world.node(0);
+        world.client(0).write(0, 2000);
+        await(
                 world,
                 "there is a snapshot",
                 () -> node.disk.durableNames(node.directory).contains("snapshot.txt"));
@@ -92,8 +94,7 @@ final class ExpiryScripts {
 
     private static void begin(World world, long millis) {
         Script.startAndConnectTo0(world);
-        SimTransactions.Pending sent = world.clients()
-                .get(0)
+        SimTransactions.Pending sent = world.client(0)
                 .transactions()
                 .send(TransactionRequest.newBuilder()
                         .addSteps(KeyStep.newBuilder()
@@ -101,7 +102,7 @@ final class ExpiryScripts {
                                 .setKey(SimTransactions.text(KEY))
                                 .setMillisFromNow(millis))
                         .build());
-        Script.await(
+        await(
                 world,
                 "all have the key",
                 () -> sent.result instanceof Result.Evaluated && Script.committedEverywhere(world));
@@ -112,8 +113,8 @@ final class ExpiryScripts {
     }
 
     private static void expectGone(World world, int id, long millis) {
-        SimNode node = world.nodes().get(id);
-        Script.await(world, "the key is still there", () -> node.isAlive() && node.store.get(KEY) != null, 0);
+        SimNode node = world.node(id);
+        await(world, "the key is still there", () -> node.isAlive() && node.store.get(KEY) != null, 0);
         if (!world.runUntil(() -> node.store.get(KEY) == null, millis * MILLI)) {
             throw new Violation(
                     "KeysExpire",

@@ -136,7 +136,7 @@ final class HealthScripts {
         world.network().queue(0, 1).limit(150_000);
         world.network().queue(0, 2).limit(150_000);
         for (int second = 0; second < 20; second++) {
-            world.clients().get(0).write(0, 140_000);
+            world.client(0).write(0, 140_000);
             script.stays(1);
             world.network().setExtraLatency(0, 175 * MILLI);
         }

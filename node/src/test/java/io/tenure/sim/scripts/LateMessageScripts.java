@@ -1,5 +1,7 @@
 package io.tenure.sim.scripts;
 
+import static io.tenure.sim.scripts.Script.await;
+
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Input;
@@ -41,9 +43,9 @@ final class LateMessageScripts {
             }
             return !holdsBack && (from != 0 || stuck.isEmpty()) && !(message instanceof Message.RequestVote);
         });
-        Script.await(world, "a promise is stuck", () -> !stuck.isEmpty());
+        await(world, "a promise is stuck", () -> !stuck.isEmpty());
         long answered = PeerMessages.leaseReplyIn(stuck.get(0)).seq();
-        Script.await(world, "the promise's slot is reused", () -> latest[0] >= answered + world.scenario().sentMax);
+        await(world, "the promise's slot is reused", () -> latest[0] >= answered + world.scenario().sentMax);
         deliver(world, 1, 0, stuck.get(0));
         world.runUntil(() -> false, 5 * MILLI);
     }
@@ -65,9 +67,9 @@ final class LateMessageScripts {
             }
             return !holdsBack && !begun[0] && !(message instanceof Message.TimeoutNow);
         });
-        Script.await(world, "a promise is stuck", () -> !stuck.isEmpty());
+        await(world, "a promise is stuck", () -> !stuck.isEmpty());
         world.process(0).offer(new Input.Transfer(Input.NO_TICKET, 1, Long.MAX_VALUE));
-        Script.await(world, "a new epoch has begun", () -> begun[0]);
+        await(world, "a new epoch has begun", () -> begun[0]);
         deliver(world, 1, 0, stuck.get(0));
         world.runUntil(() -> false, 5 * MILLI);
     }
@@ -91,46 +93,46 @@ final class LateMessageScripts {
             }
             return !holdsBack;
         });
-        Script.await(world, "a message is stuck", () -> !stuck.isEmpty());
+        await(world, "a message is stuck", () -> !stuck.isEmpty());
         world.process(0).offer(new Input.Transfer(Input.NO_TICKET, 1, Long.MAX_VALUE));
-        Script.await(world, "the leader has a new lease", () -> {
-            Lease lease = world.nodes().get(0).validLease();
+        await(world, "the leader has a new lease", () -> {
+            Lease lease = world.node(0).validLease();
             return lease != null && lease.epoch() == 1;
         });
         world.runUntil(() -> false, 50 * MILLI);
         world.network().isolate(0, world.nodes().size());
         deliver(world, 0, 2, stuck.get(0));
         deliver(world, 0, 1, timeoutNows.get(0));
-        Script.await(world, "the successor leads", () -> Script.leads(world, 1));
+        await(world, "the successor leads", () -> Script.leads(world, 1));
     }
 
     /** A snapshot replaces a former leader's log, whose uncommitted entries extend beyond the snapshot. */
     static void snapshotOfAShorterLog(World world) {
         Script.startAndConnectTo0(world);
-        SimClient writer = world.clients().get(0);
+        SimClient writer = world.client(0);
         world.network().partition(0, 1);
         world.network().partition(0, 2);
         for (int i = 0; i < WRITES; i++) {
             writer.write(0, 1);
         }
-        Script.await(world, "the leader has stored them alone", () -> Script.stores(world, 0, WRITES));
+        await(world, "the leader has stored them alone", () -> Script.stores(world, 0, WRITES));
         world.network().isolate(0, world.nodes().size() + world.clients().size());
         world.network().isolate(world.endpointOf(writer), world.nodes().size());
         world.filter(Script.onlyElects(1));
-        Script.await(world, "another node leads", () -> Script.leads(world, 1));
-        SimClient other = world.clients().get(1);
-        SimNode leader = world.nodes().get(1);
+        await(world, "another node leads", () -> Script.leads(world, 1));
+        SimClient other = world.client(1);
+        SimNode leader = world.node(1);
         while (leader.raft.log().base().equals(EntryId.NONE)) {
             if (other.isIdle()) {
                 other.write(0, 1000);
             }
-            world.timeline().runUntil(world.timeline().now() + MILLI);
+            world.timeline().runUntil(world.now() + MILLI);
         }
         if (leader.raft.log().lastIndex() >= WRITES) {
             throw new IllegalStateException("the snapshot reaches too far");
         }
         world.network().healAll();
-        Script.await(world, "node 0 has the snapshot", () -> world.checker().installs() > 0);
+        await(world, "node 0 has the snapshot", () -> world.checker().installs() > 0);
     }
 
     /**
@@ -139,32 +141,32 @@ final class LateMessageScripts {
      */
     static void repeatInALargerWindow(World world) {
         Script.startAndConnectTo0(world);
-        SimClient writer = world.clients().get(0);
-        long index = world.nodes().get(0).log.lastIndex();
-        Entry old = world.nodes().get(0).log.entry(index);
+        SimClient writer = world.client(0);
+        long index = world.node(0).log.lastIndex();
+        Entry old = world.node(0).log.entry(index);
         while (world.nodes().stream().anyMatch(node -> node.raft.log().base().index() <= index + FORGOTTEN)) {
             if (writer.isIdle()) {
                 writer.write(0, 1000);
             }
-            world.timeline().runUntil(world.timeline().now() + MILLI);
+            world.timeline().runUntil(world.now() + MILLI);
         }
-        Script.await(world, "all is written", () -> writer.isIdle() && Script.committedEverywhere(world));
+        await(world, "all is written", () -> writer.isIdle() && Script.committedEverywhere(world));
         for (SimNode node : world.nodes()) {
             world.crash(node.id, false, MILLI);
         }
-        Script.await(world, "node 0 leads again", () -> Script.leads(world, 0) && Script.committedEverywhere(world));
+        await(world, "node 0 leads again", () -> Script.leads(world, 0) && Script.committedEverywhere(world));
         DirectRequest copy = new DirectRequest();
         copy.deliver(world.process(0), old, index - 1);
-        Script.await(world, "the copy has its answer", copy::isAnswered);
+        await(world, "the copy has its answer", copy::isAnswered);
         world.runUntil(() -> false, 50 * MILLI);
     }
 
     private static void startAndLease(World world) {
         Script.startAndElect0(world);
-        Script.await(
+        await(
                 world,
                 "node 0 has a lease",
-                () -> world.nodes().get(0).validLease() != null && Script.committedEverywhere(world));
+                () -> world.node(0).validLease() != null && Script.committedEverywhere(world));
         world.runUntil(() -> false, 50 * MILLI);
     }
 

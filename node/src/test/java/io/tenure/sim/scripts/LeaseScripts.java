@@ -1,5 +1,7 @@
 package io.tenure.sim.scripts;
 
+import static io.tenure.sim.scripts.Script.await;
+
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.raft.Message;
 import io.tenure.sim.invariants.Violation;
@@ -25,8 +27,8 @@ public final class LeaseScripts {
      */
     static void askedAfterAPause(World world) {
         Script.startAndConnectTo0(world);
-        SimClient writer = world.clients().get(0);
-        SimClient reader = world.clients().get(1);
+        SimClient writer = world.client(0);
+        SimClient reader = world.client(1);
         world.filter((from, to, message) -> true);
         for (int round = 0; round < ROUNDS; round++) {
             int old = leader(world);
@@ -39,33 +41,29 @@ public final class LeaseScripts {
             process.pause(2000 * MILLI);
             long done = writer.done();
             writer.write(0, 1);
-            Script.await(world, "another leader has accepted a write", () -> writer.done() > done);
+            await(world, "another leader has accepted a write", () -> writer.done() > done);
             // Send the reads just before the pause ends, so that the reader's connection does not time out.
-            Script.await(
-                    world,
-                    "the old leader is about to resume",
-                    () -> world.timeline().now() > process.pausedUntil() - 10 * MILLI);
+            await(world, "the old leader is about to resume", () -> world.now() > process.pausedUntil() - 10 * MILLI);
             for (int i = 0; i < READS; i++) {
                 reader.read(0);
             }
-            Script.await(
-                    world, "the old leader resumes", () -> world.timeline().now() > process.pausedUntil() + 50 * MILLI);
+            await(world, "the old leader resumes", () -> world.now() > process.pausedUntil() + 50 * MILLI);
             world.network().healAll();
-            Script.await(world, "the reader is answered", reader::isIdle);
+            await(world, "the reader is answered", reader::isIdle);
         }
     }
 
     /** The leader is isolated during its lease, and the successor measures its wait on a fast clock. */
     static void fastSuccessor(World world) {
         Script.startAndElect0(world);
-        Script.await(
+        await(
                 world,
                 "node 0 has a lease",
-                () -> world.nodes().get(0).validLease() != null && Script.committedEverywhere(world));
+                () -> world.node(0).validLease() != null && Script.committedEverywhere(world));
         world.filter(Script.onlyElects(1));
         world.network().isolate(0, world.nodes().size());
-        SimNode next = world.nodes().get(1);
-        Script.await(
+        SimNode next = world.node(1);
+        await(
                 world,
                 "the successor commits",
                 () -> Script.leads(world, 1)
@@ -80,18 +78,18 @@ public final class LeaseScripts {
      */
     static void entriesNeverArrive(World world) {
         Script.startAndElect0(world);
-        SimClient writer = world.clients().get(0);
-        SimClient reader = world.clients().get(1);
+        SimClient writer = world.client(0);
+        SimClient reader = world.client(1);
         writer.write(0, 1);
-        Script.await(world, "a first write is done", () -> writer.done() == 1 && Script.committedEverywhere(world));
+        await(world, "a first write is done", () -> writer.done() == 1 && Script.committedEverywhere(world));
         world.filter((from, to, message) -> from != 0 || !PeerMessages.hasEntries(message));
         writer.write(0, 1);
         long[] askedAt = new long[1];
-        Script.await(world, "another leader accepts the write", () -> {
+        await(world, "another leader accepts the write", () -> {
             // Do not wait for the previous read, whose round is lost if it is combined with a heartbeat that has
             // entries.
-            if (world.timeline().now() - askedAt[0] >= READ_EVERY_NANOS) {
-                askedAt[0] = world.timeline().now();
+            if (world.now() - askedAt[0] >= READ_EVERY_NANOS) {
+                askedAt[0] = world.now();
                 reader.read(0, ReadMode.QUORUM, 0);
             }
             return writer.done() == 2;
@@ -105,26 +103,26 @@ public final class LeaseScripts {
      */
     static void askedBeforeItIsApplied(World world) {
         Script.startAndElect0(world);
-        SimClient writer = world.clients().get(0);
-        SimClient reader = world.clients().get(1);
+        SimClient writer = world.client(0);
+        SimClient reader = world.client(1);
         writer.write(0, 1);
-        Script.await(world, "a first write is done", () -> writer.done() == 1 && Script.committedEverywhere(world));
-        long index = world.nodes().get(0).log.lastIndex() + 1;
+        await(world, "a first write is done", () -> writer.done() == 1 && Script.committedEverywhere(world));
+        long index = world.node(0).log.lastIndex() + 1;
         world.filter((from, to, message) ->
                 !(message instanceof Message.AppendEntry append && append.leaderCommit() >= index && from == 0));
         writer.write(0, 1);
-        Script.await(world, "a second one, which the others don't know committed", () -> writer.done() == 2);
+        await(world, "a second one, which the others don't know committed", () -> writer.done() == 2);
         world.crash(0, false, FOR_EVER);
         for (int id = 1; id < 3; id++) {
             world.process(id).stallApplier(1000 * MILLI);
         }
-        Script.await(world, "another node leads, with a lease", () -> leaderOf(world) > 0);
-        Script.await(
+        await(world, "another node leads, with a lease", () -> leaderOf(world) > 0);
+        await(
                 world,
                 "the new leader has committed",
-                () -> world.nodes().get(leaderOf(world)).raft.commitIndex() > index);
+                () -> world.node(leaderOf(world)).raft.commitIndex() > index);
         reader.read(0);
-        Script.await(world, "the reader is answered", reader::isIdle);
+        await(world, "the reader is answered", reader::isIdle);
     }
 
     /**
@@ -133,29 +131,29 @@ public final class LeaseScripts {
      */
     static void diskStalls(World world) {
         Script.startAndElect0(world);
-        SimClient client = world.clients().get(0);
+        SimClient client = world.client(0);
         client.write(0, 1);
-        Script.await(world, "a first write is done", () -> client.done() == 1);
+        await(world, "a first write is done", () -> client.done() == 1);
         world.filter((from, to, message) -> true);
-        world.nodes().get(0).disk.latency().stallUntil(world.timeline().now() + 2000 * MILLI);
+        world.node(0).disk.latency().stallUntil(world.now() + 2000 * MILLI);
         client.write(0, 1);
         long allowedMillis = 150L + 2L * world.scenario().electionMillisMax + world.scenario().heartbeatMillis;
         if (!world.runUntil(() -> Script.leads(world, 1) || Script.leads(world, 2), allowedMillis * MILLI)) {
             throw new Violation("StalledLeaderIsReplaced", "nobody else leads after " + allowedMillis + " ms");
         }
-        Script.await(world, "node 0 leads no longer", () -> !Script.leads(world, 0));
-        Script.await(world, "the write is done", () -> client.done() == 2);
+        await(world, "node 0 leads no longer", () -> !Script.leads(world, 0));
+        await(world, "the write is done", () -> client.done() == 2);
         client.write(0, 1);
-        Script.await(world, "a third write is done", () -> client.done() == 3);
+        await(world, "a third write is done", () -> client.done() == 3);
     }
 
     /** The leader is isolated and its clock stops, so it serves a stale read after its successor has committed. */
     public static void clockStops(World world) {
         Script.startAndConnectTo0(world);
-        SimClient writer = world.clients().get(0);
-        SimClient reader = world.clients().get(1);
+        SimClient writer = world.client(0);
+        SimClient reader = world.client(1);
         world.filter((from, to, message) -> true);
-        world.nodes().get(0).clock.changeRate(0);
+        world.node(0).clock.changeRate(0);
         world.process(0).wakeAllThreads();
         world.network().partition(0, world.endpointOf(writer));
         for (int id = 1; id < 3; id++) {
@@ -163,9 +161,9 @@ public final class LeaseScripts {
             world.network().partition(id, world.endpointOf(reader));
         }
         writer.write(0, 1);
-        Script.await(world, "another leader has accepted a write", () -> writer.done() == 2);
+        await(world, "another leader has accepted a write", () -> writer.done() == 2);
         reader.read(0);
-        Script.await(world, "the old leader has answered", () -> reader.done() == 2);
+        await(world, "the old leader has answered", () -> reader.done() == 2);
     }
 
     private static int leader(World world) {

@@ -22,7 +22,7 @@ final class MemberRuleScripts {
         cluster.await("node 0 has lost its lease", () -> !Script.leads(world, 0));
         cluster.letAnyoneCampaign();
         cluster.never("the old half has elected a leader", () -> world.leader() >= 0, 1000);
-        ScriptedCluster.check(world.checker().committed().lastIndex() < index, "the old half has committed the change");
+        ScriptedCluster.check(world.committed().lastIndex() < index, "the old half has committed the change");
     }
 
     /**
@@ -100,7 +100,7 @@ final class MemberRuleScripts {
         ScriptedCluster cluster = new ScriptedCluster(world, 3);
         long last = cluster.node(0).log.lastIndex();
         world.transport().limitEntries((from, to) -> to < 3 ? last : Long.MAX_VALUE);
-        SimClient client = world.clients().get(0);
+        SimClient client = world.client(0);
         client.write(0, 1);
         cluster.never("learners have committed a write", client::isIdle, 150);
         world.transport().limitEntries((from, to) -> Long.MAX_VALUE);
@@ -121,7 +121,7 @@ final class MemberRuleScripts {
         ScriptedCluster cluster = new ScriptedCluster(world, 1);
         long last = cluster.node(0).log.lastIndex();
         cluster.partition(List.of(2), List.of(3));
-        cluster.node(0).disk.latency().stallUntil(world.timeline().now() + 100_000_000);
+        cluster.node(0).disk.latency().stallUntil(world.now() + 100_000_000);
         cluster.appendJoint(List.of(3), List.of(2), List.of(3));
         world.transport().limitEntries((from, to) -> from == 3 ? last : Long.MAX_VALUE);
         world.filter(Script.onlyElects(3));
@@ -130,7 +130,7 @@ final class MemberRuleScripts {
         ScriptedCluster.check(cluster.node(0).log.lastIndex() == last, "node 0 has kept the joint configuration");
         cluster.partition(List.of(0, 1), List.of(3));
         cluster.restart(1);
-        // Node 0 is heard only once the election is over, so it does not tell of its own promise to node 3.
+        // Node 0 is not asked for its vote, so it cannot report its own promise to node 3.
         world.filter((from, to, message) -> !(message instanceof Message.RequestVote) || (from == 2 && to == 1));
         cluster.await("node 2 leads", () -> Script.leads(world, 2));
         ScriptedCluster.check(
@@ -144,8 +144,8 @@ final class MemberRuleScripts {
      */
     static void formerHolderIsRemoved(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 0);
-        double promisedUntil = LeaseInvariants.endReal(
-                cluster.node(0), cluster.node(0).validLease(), world.timeline().now());
+        double promisedUntil =
+                LeaseInvariants.endReal(cluster.node(0), cluster.node(0).validLease(), world.now());
         cluster.partition(List.of(0), List.of(1, 2, 3));
         cluster.elect(1);
         world.network().healAll();
@@ -158,6 +158,6 @@ final class MemberRuleScripts {
         cluster.restart(1);
         cluster.elect(2);
         cluster.awaitOwnCommit(2);
-        ScriptedCluster.check(world.timeline().now() < promisedUntil, "node 2 has waited for the removed node");
+        ScriptedCluster.check(world.now() < promisedUntil, "node 2 has waited for the removed node");
     }
 }

@@ -152,7 +152,7 @@ final class MemberTrapScripts {
         SimNode node = cluster.node(0);
         long last = node.log.lastIndex();
         world.transport().limitEntries((from, to) -> last);
-        world.clients().get(0).write(0, 20_000);
+        world.client(0).write(0, 20_000);
         cluster.await("node 0 has a large write", () -> node.log.lastIndex() > last);
         cluster.appendJoint(List.of(3), List.of(2), List.of());
         cluster.await(
@@ -178,7 +178,7 @@ final class MemberTrapScripts {
         world.network().healAll();
         cluster.partition(List.of(0, 1, 2), List.of(3, 4));
         long commitIndex = cluster.node(0).raft.commitIndex();
-        world.clients().get(0).write(0, 1);
+        world.client(0).write(0, 1);
         cluster.never(
                 "node 2 has helped a deposed leader to commit",
                 () -> cluster.node(0).raft.commitIndex() > commitIndex,
@@ -291,7 +291,7 @@ final class MemberTrapScripts {
         ScriptedCluster cluster = new ScriptedCluster(world, 1);
         long last = cluster.node(0).log.lastIndex();
         world.transport().limitEntries((from, to) -> last);
-        world.clients().get(0).write(0, 2000);
+        world.client(0).write(0, 2000);
         cluster.await("the write is in flight", () -> cluster.node(0).log.lastIndex() > last);
         SimChange change = cluster.begin(List.of(3), List.of());
         cluster.never(
@@ -308,7 +308,7 @@ final class MemberTrapScripts {
         ScriptedCluster cluster = new ScriptedCluster(world, 0);
         world.inService().forEach(id -> cluster.node(id).disk.fill(Scenario.DISK_RESERVE_BYTES / 2));
         cluster.advanceMillis(2000);
-        world.clients().get(0).write(0, 1);
+        world.client(0).write(0, 1);
         cluster.await("a write is refused", () -> world.refusals() > 0);
         cluster.join(3, List.of());
         cluster.change(List.of(3), List.of(2));
@@ -392,7 +392,7 @@ final class MemberTrapScripts {
         // The followers see that their disks are full when they store the first write.
         world.transport().limitEntries((from, to) -> last + 1);
         for (int write = 0; write < 4; write++) {
-            world.clients().get(0).write(0, 700);
+            world.client(0).write(0, 700);
         }
         cluster.await("the leader has stored the writes", () -> Script.stores(world, 0, last + 4));
         cluster.node(0).disk.fill(Scenario.DISK_RESERVE_BYTES - 1);

@@ -37,7 +37,7 @@ final class NarrowLinkScripts {
         SimNode leader = cluster.node(0);
         long index = leader.log.lastIndex() + 1;
         limitLeader(world, BYTES_PER_SECOND);
-        world.clients().get(0).write(0, VALUE_BYTES);
+        world.client(0).write(0, VALUE_BYTES);
         within(world, 1_800, "the large entry is committed", () -> {
             require(leader.validLease() != null, "the leader has lost its lease");
             return leader.raft.commitIndex() >= index;
@@ -49,7 +49,7 @@ final class NarrowLinkScripts {
     static void stalledMainConnections(World world) {
         start(world);
         limitLeader(world, 1);
-        SimClient client = world.clients().get(0);
+        SimClient client = world.client(0);
         client.write(0, 1);
         within(world, 1_000, "another node leads", () -> world.leader() > 0);
         world.network().removeBandwidthLimits();
@@ -60,7 +60,7 @@ final class NarrowLinkScripts {
         ScriptedCluster cluster = start(world);
         limitLeader(world, 20_000);
         for (int i = 0; i < 40; i++) {
-            world.clients().get(0).write(0, 500);
+            world.client(0).write(0, 500);
             cluster.advanceMillis(3);
         }
         world.process(0).offer(new Input.Resign());
@@ -84,7 +84,7 @@ final class NarrowLinkScripts {
         RaftLog log = cluster.node(0).raft.log();
         long large = log.lastIndex();
         for (int i = 0; i < 100 && log.base().index() < large; i++) {
-            world.clients().get(0).write(1, 10_000);
+            world.client(0).write(1, 10_000);
             cluster.advanceMillis(20);
         }
         cluster.await(

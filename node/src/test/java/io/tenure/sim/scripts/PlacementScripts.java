@@ -1,5 +1,7 @@
 package io.tenure.sim.scripts;
 
+import static io.tenure.sim.scripts.Script.await;
+
 import io.tenure.sim.invariants.Violation;
 import io.tenure.sim.world.Scenario;
 import io.tenure.sim.world.SimClient;
@@ -21,17 +23,16 @@ final class PlacementScripts {
     /** The preferred leader crashes and restarts. It leads again only after it has been healthy for a while. */
     static void returns(World world) {
         startAll(world);
-        Script.await(world, "the preferred node leads", () -> Script.leads(world, 0));
-        SimClient client = world.clients().get(0);
+        await(world, "the preferred node leads", () -> Script.leads(world, 0));
+        SimClient client = world.client(0);
         client.write(0, 1);
-        Script.await(world, "a write is done", client::isIdle);
+        await(world, "a write is done", client::isIdle);
         world.crash(0, false, 100 * MILLI);
-        Script.await(world, "another node leads", () -> Script.leads(world, 1) || Script.leads(world, 2));
-        Script.await(
-                world, "the preferred node is back", () -> world.nodes().get(0).isAlive());
-        long back = world.timeline().now();
-        Script.await(world, "node 0 leads again", () -> Script.leads(world, 0));
-        if (world.timeline().now() - back < SETTLE_MILLIS * MILLI) {
+        await(world, "another node leads", () -> Script.leads(world, 1) || Script.leads(world, 2));
+        await(world, "the preferred node is back", () -> world.node(0).isAlive());
+        long back = world.now();
+        await(world, "node 0 leads again", () -> Script.leads(world, 0));
+        if (world.now() - back < SETTLE_MILLIS * MILLI) {
             throw new Violation("LeadershipWaitsForHealth", "node 0 led again at once");
         }
     }
@@ -39,13 +40,12 @@ final class PlacementScripts {
     /** The preferred node crashes whenever it leads, so leadership returns to it less and less often. */
     static void flaky(World world) {
         startAll(world);
-        Script.await(world, "the preferred node leads", () -> Script.leads(world, 0));
-        long end = world.timeline().now() + FLAKY_NANOS;
+        await(world, "the preferred node leads", () -> Script.leads(world, 0));
+        long end = world.now() + FLAKY_NANOS;
         int returns = 0;
-        while (world.runUntil(
-                () -> Script.leads(world, 0), end - world.timeline().now())) {
+        while (world.runUntil(() -> Script.leads(world, 0), end - world.now())) {
             returns++;
-            world.timeline().runUntil(world.timeline().now() + 50 * MILLI);
+            world.timeline().runUntil(world.now() + 50 * MILLI);
             world.crash(0, false, 50 * MILLI);
         }
         if (returns < 3 || returns > RETURNS_MAX) {
@@ -63,12 +63,12 @@ final class PlacementScripts {
         Script.startAndElect0(world);
         world.filter((from, to, message) -> true);
         world.clients().forEach(SimClient::begin);
-        Script.await(world, "a node near the clients leads", () -> !Script.leads(world, 0), FLAKY_NANOS);
-        Script.await(world, "it is known to lead", () -> Script.leads(world, 1) || Script.leads(world, 2));
+        await(world, "a node near the clients leads", () -> !Script.leads(world, 0), FLAKY_NANOS);
+        await(world, "it is known to lead", () -> Script.leads(world, 1) || Script.leads(world, 2));
         int near = Script.leads(world, 1) ? 1 : 2;
-        long term = world.nodes().get(near).raft.currentTerm();
-        world.timeline().runUntil(world.timeline().now() + FLAKY_NANOS / 4);
-        if (!Script.leads(world, near) || world.nodes().get(near).raft.currentTerm() != term) {
+        long term = world.node(near).raft.currentTerm();
+        world.timeline().runUntil(world.now() + FLAKY_NANOS / 4);
+        if (!Script.leads(world, near) || world.node(near).raft.currentTerm() != term) {
             throw new Violation("LeadershipDoesNotFlap", "the leader near the clients did not stay");
         }
     }

@@ -43,25 +43,25 @@ final class PrefixLeaseScripts {
     /** A write of another key does not wait for a holder that is cut off. So that holder must not serve the key, on either path. */
     static void otherKeyIsWrittenAndRead(World world) {
         PrefixLeaseScripts script = new PrefixLeaseScripts(world, VOTER);
-        SimClient reader = world.clients().get(1);
+        SimClient reader = world.client(1);
         world.network().partition(world.endpointOf(reader), 0);
         world.network().partition(world.endpointOf(reader), 1);
         reader.read(0, ReadMode.FOLLOWER, 0);
         script.cluster.await("the reader has found the holder", reader::isIdle);
         script.cutOff();
-        long beginNanos = world.timeline().now();
+        long beginNanos = world.now();
         script.cluster.write(1);
-        check(world.timeline().now() - beginNanos < 100 * MILLI, "a write of another key has waited for the holder");
+        check(world.now() - beginNanos < 100 * MILLI, "a write of another key has waited for the holder");
         reader.read(0, ReadMode.FOLLOWER, 0);
         script.cluster.advanceMillis(500);
         check(script.isHeld(), "the read lease has ended too soon for this script");
         script.heal();
     }
 
-    /** A holder that was slow only with other keys is not suspended. */
+    /** A read lease for prefixes is not suspended because its holder is slow with other keys. */
     static void slowWithOtherKeys(World world) {
         PrefixLeaseScripts script = new PrefixLeaseScripts(world, VOTER);
-        script.cluster.node(VOTER).disk.latency().stallUntil(world.timeline().now() + 600 * MILLI);
+        script.cluster.node(VOTER).disk.latency().stallUntil(world.now() + 600 * MILLI);
         script.cluster.write(1);
         script.cluster.never("the holder has lost its read lease", () -> !script.isHeld(), 2500);
         script.heal();
@@ -96,7 +96,7 @@ final class PrefixLeaseScripts {
                 script.leaseFor("other").setBasedOn(cluster.committed().index()).build();
         world.checker().changes().onRequest(once);
         boolean[] isAnswered = {false};
-        world.clients().get(1).askAboutMembers(once, 0, result -> isAnswered[0] = true);
+        world.client(1).askAboutMembers(once, 0, result -> isAnswered[0] = true);
         cluster.await("the holder has the entry", () -> isAnswered[0] && Script.stores(world, VOTER, last + 1));
         script.cutOff();
         cluster.kill(0);
@@ -150,10 +150,10 @@ final class PrefixLeaseScripts {
                     .setKey(SimTransactions.text(key))
                     .setValue(SimTransactions.text("1"));
         }
-        world.clients().get(0).transactions().send(request.build());
+        world.client(0).transactions().send(request.build());
         cluster.await(
                 "the write is committed",
-                () -> world.checker().committed().model().keys().contains(SimTransactions.text(keys[0])));
+                () -> world.committed().model().keys().contains(SimTransactions.text(keys[0])));
     }
 
     private void transferToNode1() {

@@ -37,7 +37,7 @@ public final class ReadLeaseScripts {
     static void deposedLeaderKeepsSending(World world) {
         ReadLeaseScripts script = withHolder(world);
         ScriptedCluster cluster = script.cluster;
-        // Its messages are answered but earn no promises, so only its lease ends.
+        // The followers reply without promises, so node 0 loses its lease but remains the leader.
         world.transport().askNoPromisesOf(0b11110);
         cluster.await("the lease of node 0 has ended", () -> cluster.node(0).validLease() == null);
         world.filter((from, to, message) -> {
@@ -84,22 +84,20 @@ public final class ReadLeaseScripts {
     static void holdersAreCutOff(World world) {
         ReadLeaseScripts script = withHolder(world);
         script.switchOn(1);
-        long beginNanos = world.timeline().now();
+        long beginNanos = world.now();
         // Drop the holders' replies, so that the leader times their grants from the last timestamp that it has echoed.
         world.filter((from, to, message) -> from != 1 && from != HOLDER && !(message instanceof Message.RequestVote));
         script.cluster.advanceMillis(30);
         script.cluster.partition(List.of(1, HOLDER), List.of(0, 3, 4));
         script.write(1);
-        check(
-                world.timeline().now() - beginNanos < 1100 * MILLI,
-                "holders that are cut off have delayed a write for too long");
+        check(world.now() - beginNanos < 1100 * MILLI, "holders that are cut off have delayed a write for too long");
         script.heal();
     }
 
     /** The holder's clock runs at a tenth of the true rate. It is cut off, and still trusts its lease after a write has committed. */
     public static void holderClockIsFarTooSlow(World world) {
         ReadLeaseScripts script = withHolder(world);
-        SimClient reader = world.clients().get(1);
+        SimClient reader = world.client(1);
         world.network().partition(world.endpointOf(reader), 0);
         world.network().partition(world.endpointOf(reader), 1);
         script.cluster.node(HOLDER).clock.changeRate(0.1);
@@ -165,9 +163,9 @@ public final class ReadLeaseScripts {
         ReadLeaseScripts script = withHolder(world);
         script.cluster.complete(script.cluster.begin(update(HOLDER, false)));
         script.cluster.partition(List.of(HOLDER), List.of(0, 1));
-        long beginNanos = world.timeline().now();
+        long beginNanos = world.now();
         script.write(1);
-        check(world.timeline().now() - beginNanos < 100 * MILLI, "a write has waited for a former holder");
+        check(world.now() - beginNanos < 100 * MILLI, "a write has waited for a former holder");
         script.heal();
     }
 
@@ -179,7 +177,7 @@ public final class ReadLeaseScripts {
         cluster.advanceMillis(40);
         world.transport().holdBack((from, to, message) -> true);
         cluster.complete(cluster.begin(update(HOLDER, false)));
-        // The leader hears no more of the holder, so it grants on an old stamp at most, and those grants are lost.
+        // The leader gets no new timestamp from the holder, and its grants for old timestamps are dropped.
         long committed = cluster.node(0).raft.commitIndex();
         world.filter((from, to, message) ->
                 from != HOLDER && !isGrant(message) && !(message instanceof Message.RequestVote));
@@ -197,7 +195,7 @@ public final class ReadLeaseScripts {
     /** Rule 7. A holder answers reads by itself, but none of a key whose write it has acknowledged and not applied. */
     static void readsAtAHolder(World world) {
         ReadLeaseScripts script = withHolder(world);
-        SimClient reader = world.clients().get(1);
+        SimClient reader = world.client(1);
         world.network().partition(world.endpointOf(reader), 0);
         world.network().partition(world.endpointOf(reader), 1);
         for (int i = 0; i < 20; i++) {
@@ -218,13 +216,13 @@ public final class ReadLeaseScripts {
     static void holderStoresNothing(World world) {
         ReadLeaseScripts script = withHolder(world);
         ScriptedCluster cluster = script.cluster;
-        cluster.node(HOLDER).disk.latency().stallUntil(world.timeline().now() + 8000 * MILLI);
+        cluster.node(HOLDER).disk.latency().stallUntil(world.now() + 8000 * MILLI);
         script.write(1);
         for (int i = 0; i < 12; i++) {
             cluster.advanceMillis(500);
-            long beginNanos = world.timeline().now();
+            long beginNanos = world.now();
             script.write(1);
-            check(world.timeline().now() - beginNanos < 100 * MILLI, "the holder has delayed another write");
+            check(world.now() - beginNanos < 100 * MILLI, "the holder has delayed another write");
         }
         script.awaitReadLease(HOLDER);
         script.heal();
@@ -234,7 +232,7 @@ public final class ReadLeaseScripts {
     static void slowHolderIsSuspended(World world) {
         ReadLeaseScripts script = withHolder(world);
         ScriptedCluster cluster = script.cluster;
-        cluster.node(HOLDER).disk.latency().stallUntil(world.timeline().now() + 600 * MILLI);
+        cluster.node(HOLDER).disk.latency().stallUntil(world.now() + 600 * MILLI);
         script.write(1);
         cluster.advanceMillis(1000);
         cluster.never(
@@ -248,10 +246,10 @@ public final class ReadLeaseScripts {
     /** Removing a holder that runs delays no write, because it drops its lease with the joint configuration. */
     static void holderIsRemoved(World world) {
         ReadLeaseScripts script = withHolder(world);
-        long beginNanos = world.timeline().now();
+        long beginNanos = world.now();
         script.cluster.change(List.of(), List.of(HOLDER));
         script.write(1);
-        check(world.timeline().now() - beginNanos < 300 * MILLI, "the removal of a holder has delayed a write");
+        check(world.now() - beginNanos < 300 * MILLI, "the removal of a holder has delayed a write");
         script.heal();
     }
 
@@ -268,9 +266,9 @@ public final class ReadLeaseScripts {
 
     /** Waits for the commit and not for the client, whose deadline may be shorter than the wait for a holder. */
     private void write(int length) {
-        long committed = world.checker().committed().lastIndex();
-        world.clients().get(0).write(0, length);
-        cluster.await("a write is committed", () -> world.checker().committed().lastIndex() > committed);
+        long committed = world.committed().lastIndex();
+        world.client(0).write(0, length);
+        cluster.await("a write is committed", () -> world.committed().lastIndex() > committed);
     }
 
     private void switchOn(int member) {

@@ -1,5 +1,7 @@
 package io.tenure.sim.scripts;
 
+import static io.tenure.sim.scripts.Script.await;
+
 import io.tenure.cluster.RepairMessage;
 import io.tenure.sim.invariants.Violation;
 import io.tenure.sim.world.PeerMessages;
@@ -34,7 +36,7 @@ final class RepairScripts {
         world.runUntil(() -> !world.corruption().failedRepairs().isEmpty(), 30 * SECOND);
         check(world.corruption().failedRepairs().isEmpty(), "two have stopped before the third has answered");
         world.start(2);
-        Script.await(
+        await(
                 world,
                 "all have stopped",
                 () -> world.corruption().failedRepairs().size() == 3,
@@ -76,17 +78,17 @@ final class RepairScripts {
         startAndWrite(world, WRITES, 0);
         long corruptIndex = Script.log(world, 0).lastIndex() + 1;
         world.filter((from, to, message) -> !PeerMessages.hasEntries(message));
-        SimClient client = world.clients().get(0);
+        SimClient client = world.client(0);
         client.write(0, 1);
-        Script.await(world, "node 0 has an entry of its own", () -> Script.stores(world, 0, corruptIndex));
+        await(world, "node 0 has an entry of its own", () -> Script.stores(world, 0, corruptIndex));
         world.crash(0, false, FOR_EVER);
         world.filter(Script.onlyElects(1));
-        Script.await(world, "node 1 leads, and nodes 1 and 2 have committed others", client::isIdle);
+        await(world, "node 1 leads, and nodes 1 and 2 have committed others", client::isIdle);
         client.write(0, 1);
-        Script.await(world, "node 2 has one more", () -> Script.stores(world, 2, corruptIndex + 2));
+        await(world, "node 2 has one more", () -> Script.stores(world, 2, corruptIndex + 2));
         world.crash(1, false, FOR_EVER);
         world.crash(2, false, FOR_EVER);
-        flipBit(world, 2, offsetOf(world.nodes().get(2), corruptIndex));
+        flipBit(world, 2, offsetOf(world.node(2), corruptIndex));
 
         world.start(0);
         world.start(2);
@@ -99,8 +101,8 @@ final class RepairScripts {
     /** A repair fetches a snapshot over a link with a round trip of 400 ms, and requests each chunk about once. */
     static void slowLink(World world) {
         startAndWrite(world, 12, 200 << 10);
-        SimNode node = world.nodes().get(2);
-        Script.await(
+        SimNode node = world.node(2);
+        await(
                 world,
                 "node 2 has a snapshot",
                 () -> node.disk.durableContent(node.directory + "/snapshot.txt") != null,
@@ -120,7 +122,7 @@ final class RepairScripts {
         });
         world.start(2);
         long allowed = (pieces + 4L) * 400 * MILLI;
-        Script.await(world, "node 2 is back", () -> world.process(2).isServing(), allowed);
+        await(world, "node 2 is back", () -> world.process(2).isServing(), allowed);
         check(requests[0] <= pieces + 4, requests[0] + " requests for " + pieces + " pieces");
         world.network().setConditions(SimNetwork.Weather.HEALTHY);
     }
@@ -131,19 +133,19 @@ final class RepairScripts {
         flipBit(world, 2, offsets.get(2));
         world.start(0);
         world.start(1);
-        world.nodes().get(2).disk.fill(0);
+        world.node(2).disk.fill(0);
         int crashes = world.crashes();
         world.start(2);
         world.runUntil(() -> false, 5 * SECOND);
         check(world.crashes() == crashes, "the full disk has ended the repair");
         check(!world.process(2).isServing(), "it serves from a full disk, with a damaged log");
-        world.nodes().get(2).disk.freeSpace();
+        world.node(2).disk.freeSpace();
         awaitAll(world);
     }
 
     static void awaitAll(World world) {
         for (SimNode node : world.nodes()) {
-            Script.await(
+            await(
                     world,
                     node + " serves",
                     () -> world.process(node.id) != null
@@ -168,7 +170,7 @@ final class RepairScripts {
     }
 
     static void awaitStop(World world, SimNode node) {
-        Script.await(world, node + " has stopped", () -> world.process(node.id) == null, 5 * SECOND);
+        await(world, node + " has stopped", () -> world.process(node.id) == null, 5 * SECOND);
     }
 
     private static long offsetOf(SimNode node, long index) {
@@ -190,18 +192,18 @@ final class RepairScripts {
 
     static void startAndWrite(World world, int writes, int length) {
         Script.startAndElect0(world);
-        SimClient client = world.clients().get(0);
+        SimClient client = world.client(0);
         for (int i = 0; i < writes; i++) {
             client.write(i % world.scenario().keys, length);
             int done = i + 1;
-            Script.await(world, "write " + i + " is done", () -> client.done() == done, 20 * SECOND);
+            await(world, "write " + i + " is done", () -> client.done() == done, 20 * SECOND);
         }
-        Script.await(world, "all is committed everywhere", () -> Script.committedEverywhere(world), 20 * SECOND);
+        await(world, "all is committed everywhere", () -> Script.committedEverywhere(world), 20 * SECOND);
         world.filter((from, to, message) -> true);
     }
 
     private static void flipBit(World world, int id, long at) {
-        world.corruption().flipBit(world.nodes().get(id), "logs.txt", (int) at, 0);
+        world.corruption().flipBit(world.node(id), "logs.txt", (int) at, 0);
     }
 
     static void check(boolean holds, String problem) {

@@ -29,8 +29,8 @@ public enum Script {
         @Override
         public void run(World world) {
             startAndElect0(world);
-            SimClient first = world.clients().get(0);
-            SimClient second = world.clients().get(1);
+            SimClient first = world.client(0);
+            SimClient second = world.client(1);
             first.write(0, 1);
             await(world, "the first client has its session", () -> first.done() == 1);
 
@@ -71,7 +71,7 @@ public enum Script {
         @Override
         public void run(World world) {
             startAndElect0(world);
-            SimClient client = world.clients().get(0);
+            SimClient client = world.client(0);
             client.write(0, 1);
             await(world, "a first write is done", () -> client.done() == 1 && committedEverywhere(world));
 
@@ -79,7 +79,7 @@ public enum Script {
             MessageFilter elect0 = onlyElects(0);
             world.filter((from, to, message) ->
                     elect0.passes(from, to, message) && !(PeerMessages.hasEntries(message) && to == 2));
-            world.nodes().get(0).disk.failSync(1);
+            world.node(0).disk.failSync(1);
             client.write(0, 1);
             await(world, "the entry is on node 1", () -> stores(world, 1, index));
             await(world, "the leader is gone", () -> world.crashes() > 0);
@@ -118,7 +118,7 @@ public enum Script {
         @Override
         public void run(World world) {
             startAndElect0(world);
-            SimClient client = world.clients().get(0);
+            SimClient client = world.client(0);
             client.write(1);
             await(world, "a first write is done", () -> client.isIdle() && committedEverywhere(world));
 
@@ -147,12 +147,12 @@ public enum Script {
             await(
                     world,
                     "node 0 leads again",
-                    () -> leads(world, 0) && world.nodes().get(0).raft.currentTerm() > term);
+                    () -> leads(world, 0) && world.node(0).raft.currentTerm() > term);
             await(
                     world,
                     "the old entry is on a majority",
                     () -> stores(world, 2, index) && log(world, 2).term(index) == term);
-            world.runUntil(() -> world.nodes().get(0).raft.commitIndex() >= index, 300 * MILLI);
+            world.runUntil(() -> world.node(0).raft.commitIndex() >= index, 300 * MILLI);
             world.crash(0, false, FOR_EVER);
 
             // (d) Node 4 is back; its last entry is of a later term, so it wins and replaces the old entry.
@@ -291,11 +291,11 @@ public enum Script {
     LEADER_CANNOT_HEAR_ONE(HealthScripts::threeVoters, world -> HealthScripts.oneWayLink(world, 2, 0)),
     /** A flapping link moves leadership once. */
     LEADER_HAS_A_FLAPPING_LINK(HealthScripts::threeVoters, HealthScripts::flappingLink),
-    /** The voter with the widest reach takes over. */
+    /** Leadership moves to the voter that reaches the most members. */
     ONE_OF_FIVE_REACHES_ALL(() -> HealthScripts.world(5, 0), HealthScripts::severalCutLinks),
     /** Leadership moves to a voter that can reach the learner. */
     LEADER_CANNOT_REACH_THE_LEARNER(() -> HealthScripts.world(3, 1), HealthScripts::learnerIsCutOff),
-    /** A slow disk does not lead. */
+    /** Leadership leaves a node with a slow disk. */
     LEADER_HAS_A_SLOW_DISK(HealthScripts::threeVoters, HealthScripts::slowDisk),
     /** Leadership stays if no disk is better. */
     ALL_DISKS_ARE_SLOW(HealthScripts::threeVoters, HealthScripts::allDisksAreSlow),
@@ -331,7 +331,7 @@ public enum Script {
     /** A follower confirms the writes of its nearby client. */
     CONFIRMED_IN_ONE_ROUND_TRIP(ConfirmationScripts::scenario, ConfirmationScripts::oneRoundTrip),
 
-    /** A leader that is near sends no provisional responses. */
+    /** A leader near the client does not use early commit. */
     NO_CONFIRMATION_ON_A_LAN(ConfirmationScripts::scenario, ConfirmationScripts::nearLeader),
 
     /** Only the appended part of a batch gets a provisional response. */
@@ -443,7 +443,7 @@ public enum Script {
     READ_UNDER_A_LEADER_WITHOUT_A_LEASE(
             () -> Scenario.faultFree(5, 2000, Scenario.SMALL), ReadScripts::underALeaderWithoutALease),
 
-    /** A joint configuration needs both halves. */
+    /** A joint configuration needs a majority of both the old and the new voters. */
     OLD_HALF_ALONE(() -> Scenario.faultFree(3, 2, 300, Scenario.SMALL), MemberRuleScripts::oldHalfAlone),
 
     /** Added nodes elect a leader while a majority of the old ones still promises the lease. */
@@ -507,7 +507,7 @@ public enum Script {
     /** A rejoining node has voted for a member that its settings lack. */
     REJOIN_AFTER_GROWING(() -> Scenario.faultFree(3, 2, 2000, Scenario.SMALL), MemberTrapScripts::rejoinAfterGrowing),
 
-    /** A node is not alone just because its settings say so. */
+    /** A founder that loses its metadata must rejoin, although its settings list no other member. */
     FOUNDER_LOSES_ITS_METADATA(
             () -> Scenario.faultFree(1, 2, 300, Scenario.SMALL), MemberTrapScripts::founderLosesItsMetadata),
 
@@ -520,7 +520,7 @@ public enum Script {
     METADATA_LOST_WHILE_JOINT(
             () -> Scenario.faultFree(1, 2, 300, Scenario.SMALL), MemberTrapScripts::metadataLostWhileJoint),
 
-    /** A truncated log may have had the end of the change that configuration.txt shows. */
+    /** configuration.txt shows a joint configuration, and the lost log may have completed that change. */
     LOG_EMPTIED_WITH_A_JOINT_CONFIGURATION(
             () -> Scenario.faultFree(1, 2, 300, Scenario.SMALL),
             world -> MemberTrapScripts.logEmptiedWithAnOutdatedConfiguration(world, true)),
@@ -574,19 +574,19 @@ public enum Script {
     MEMBER_DIES_BEFORE_THE_UPGRADE(
             () -> Scenario.faultFree(3, 1, 300, Scenario.SMALL).withOldRelease(2),
             MemberTrapScripts::memberDiesBeforeTheUpgrade),
-    /** A leader offers only what it has synced. */
+    /** A leader offers an entry for early commit only after it has synced the entry. */
     OFFER_BEFORE_THE_FSYNC(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::leaderHasNotSynced),
 
-    /** A leader offers nothing before its first commit. */
+    /** A leader allows no early commit before the first commit of its term. */
     OFFER_UNDER_AN_OLD_LEASE(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::oldLeaderStillReads),
 
-    /** An offer waits for the holders of read leases, except for its recipient. */
+    /** A follower may commit early only once all other nodes with read leases have the entry. */
     OFFER_PASSES_A_HOLDER(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::holderLacksTheWrite),
 
-    /** A follower counts itself only for what it has synced. */
+    /** For an early commit, a follower counts its own copy only once it is synced. */
     OFFER_TO_A_SLOW_DISK(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::followerHasNotSynced),
 
-    /** Only the reports of voters count. */
+    /** Only the copies on voters count for an early commit. */
     OFFER_TO_A_LEARNER(
             () -> Scenario.faultFree(3, 1, 1000, Scenario.SMALL).withLongClientTimeout(),
             EarlyCommitScripts::learnerHasTheWrite),
@@ -594,16 +594,16 @@ public enum Script {
     /** An early commit needs a quorum. */
     OFFER_AMONG_FIVE(() -> EarlyCommitScripts.scenario(5, 1000), EarlyCommitScripts::twoOfFiveHaveTheWrite),
 
-    /** Offers count only in their term. */
+    /** An offer for early commit is valid only in its term. */
     OFFER_OF_AN_OLD_TERM(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::offersOfAnOldTerm),
 
-    /** A follower reports nothing beyond its offer. */
+    /** A follower reports no synced entries beyond those that it was offered for early commit. */
     OFFER_AFTER_A_REJOIN(() -> EarlyCommitScripts.scenario(5, 300), EarlyCommitScripts::reporterLosesItsDirectory),
 
-    /** A rejoining node catches up to the offered index. */
+    /** A rejoining node catches up to the last entry that may have been committed early. */
     OFFER_BEFORE_A_REJOIN(() -> EarlyCommitScripts.scenario(3, 300), EarlyCommitScripts::committerLosesItsDirectory),
 
-    /** Reads at the leader wait for the offered writes of their keys. */
+    /** A read at the leader waits for writes to its keys that a follower may have committed early. */
     OFFER_AND_LEADER_READS(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::readsAtTheLeader),
 
     /** The index of an empty transaction covers all offered writes. */
@@ -613,14 +613,14 @@ public enum Script {
     OFFER_OF_EARLIER_WRITES(
             () -> EarlyCommitScripts.scenario(3, 1000).dedicated(), EarlyCommitScripts::earlierWritesAreOfferedToo),
 
-    /** Reads at a follower wait for offered writes too. */
+    /** A read at a follower waits for writes that another follower may have committed early. */
     OFFER_AND_FOLLOWER_READS(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::readsAtAnotherFollower),
 
-    /** The leader waits in place of a follower that knows no offers. */
+    /** The leader delays the reads of a follower whose version lacks early commit. */
     OFFER_AND_AN_OLD_FOLLOWER(
             () -> EarlyCommitScripts.scenario(3, 1000).withoutOffers(2), EarlyCommitScripts::readsAtAnotherFollower),
 
-    /** Data without an offered write ages. */
+    /** Data counts as stale while it lacks a write that may have been committed early. */
     OFFER_AND_BOUNDED_READS(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::boundedReads),
 
     /** Reads do not wait for an offered write for ever. */
@@ -639,7 +639,7 @@ public enum Script {
     GRANT_ARRIVES_LATE(
             () -> Scenario.faultFree(3, 300, Scenario.SMALL).withLongClientTimeout(),
             ReadLeaseScripts::grantArrivesLate),
-    /** Commits wait for holders, whatever their clocks do within the bound. */
+    /** Commits wait until the read leases of isolated nodes have expired, at any allowed clock drift. */
     HOLDERS_ARE_CUT_OFF(
             () -> Scenario.faultFree(5, 300, Scenario.SMALL)
                     .clock(0, 0.1, 1.1)
@@ -651,19 +651,19 @@ public enum Script {
     SUCCESSOR_CANNOT_REACH_THE_HOLDER(
             () -> Scenario.faultFree(3, 300, Scenario.SMALL).withLongClientTimeout(),
             ReadLeaseScripts::successorCannotReachTheHolder),
-    /** A presumed grant counts from the end of the old lease. */
+    /** A new leader assumes that read leases were granted until the old leader's lease ended. */
     OLD_LEADER_GRANTS_TO_THE_END(
             () -> Scenario.faultFree(5, 1500, Scenario.SMALL).withLongClientTimeout(),
             ReadLeaseScripts::oldLeaderGrantsToTheEnd),
-    /** A new leader presumes grants by the configuration before an uncommitted one. */
+    /** A new leader still waits for a read lease that only an uncommitted entry switches off. */
     SWITCHED_OFF_UNHEARD(
             () -> Scenario.faultFree(5, 300, Scenario.SMALL).withLongClientTimeout(),
             ReadLeaseScripts::switchedOffUnheard),
-    /** A new holder gets grants once its configuration is committed. */
+    /** A node gets a read lease only after the configuration that enables it is committed. */
     LINE_IS_LOST_WITH_THE_LEADER(
             () -> Scenario.faultFree(5, 300, Scenario.SMALL).withLongClientTimeout(),
             ReadLeaseScripts::lineIsLostWithTheLeader),
-    /** A holder that is switched off drops its lease. */
+    /** A node drops its read lease when the configuration switches it off. */
     SWITCHED_OFF_AND_CUT_OFF(
             () -> Scenario.faultFree(3, 300, Scenario.SMALL).withLongClientTimeout(),
             ReadLeaseScripts::switchedOffAndCutOff),
@@ -675,45 +675,45 @@ public enum Script {
     READS_AT_A_HOLDER(
             () -> Scenario.faultFree(3, 300, Scenario.SMALL).dedicated().withLongClientTimeout(),
             ReadLeaseScripts::readsAtAHolder),
-    /** A holder that stores nothing delays one write. */
+    /** A node with a read lease and a stalled disk delays only one write. */
     HOLDER_STORES_NOTHING(
             () -> Scenario.faultFree(3, 300, Scenario.SMALL).withLongClientTimeout(),
             ReadLeaseScripts::holderStoresNothing),
-    /** A holder neither delays nor serves keys outside its prefixes. */
+    /** A read lease for prefixes neither delays writes nor serves reads of other keys. */
     OTHER_KEY_IS_WRITTEN_AND_READ(
             () -> PrefixLeaseScripts.scenario(3, 0), PrefixLeaseScripts::otherKeyIsWrittenAndRead),
-    /** Only entries that concern a holder get it suspended. */
+    /** A read lease for prefixes is not suspended because its holder is slow with other keys. */
     SLOW_WITH_OTHER_KEYS(() -> PrefixLeaseScripts.scenario(3, 0), PrefixLeaseScripts::slowWithOtherKeys),
-    /** Every key of a transaction counts. */
+    /** A transaction waits for a read lease if any of its keys is under the lease's prefix. */
     SECOND_KEY_IS_UNDER_THE_PREFIX(
             () -> PrefixLeaseScripts.scenario(3, 0), PrefixLeaseScripts::secondKeyIsUnderThePrefix),
-    /** A change of members concerns every holder. */
+    /** A change of members waits for every read lease, whatever its prefixes are. */
     SWITCHED_OFF_WHILE_CUT_OFF(() -> PrefixLeaseScripts.scenario(3, 0), PrefixLeaseScripts::switchedOffWhileCutOff),
-    /** Prefixes change only while the lease is off. */
+    /** The prefixes of a read lease change only while that lease is switched off. */
     ONLY_THE_HOLDER_LEARNS_OF_NEW_PREFIXES(
             () -> PrefixLeaseScripts.scenario(5, 0), PrefixLeaseScripts::onlyTheHolderLearnsOfNewPrefixes),
-    /** Grants are presumed for learners too. */
+    /** A new leader also waits for the read leases that learners may hold. */
     SUCCESSOR_CANNOT_REACH_THE_LEARNER(
             () -> PrefixLeaseScripts.scenario(3, 1), PrefixLeaseScripts::successorCannotReachTheLearner),
-    /** The grant of a removed learner must run out. */
+    /** Commits wait until the read lease of a removed learner has expired. */
     LEARNER_IS_REMOVED(() -> PrefixLeaseScripts.scenario(3, 1), PrefixLeaseScripts::learnerIsRemoved),
-    /** Pulses keep the lease while a large entry travels. */
+    /** Pulses (heartbeats on the control connection) keep the lease while a large entry is in flight. */
     LARGE_ENTRY_ON_NARROW_LINKS(() -> NarrowLinkScripts.scenario(3), NarrowLinkScripts::largeEntry),
     /** Pulses keep the lease while a large entry travels to four followers. */
     LARGE_ENTRY_FOR_FIVE_VOTERS(() -> NarrowLinkScripts.scenario(5), NarrowLinkScripts::largeEntry),
     /** Pulses are no progress for the commit watchdog. */
     STALLED_MAIN_CONNECTIONS(() -> NarrowLinkScripts.scenario(3), NarrowLinkScripts::stalledMainConnections),
-    /** A release overtakes queued entries. */
+    /** A lease release overtakes queued entries. */
     RESIGNATION_BEHIND_A_BACKLOG(() -> NarrowLinkScripts.scenario(3), NarrowLinkScripts::resignationBehindABacklog),
     /** Probes do not repeat a large entry. */
     CATCH_UP_ON_A_NARROW_LINK(() -> NarrowLinkScripts.scenario(3), NarrowLinkScripts::catchUp),
     /** A slow snapshot chunk is not sent again. */
     SNAPSHOT_ON_A_NARROW_LINK(NarrowLinkScripts::withSnapshots, NarrowLinkScripts::snapshot),
-    /** A slow holder is suspended. */
+    /** A node that delays a write loses its read lease for a while. */
     SLOW_HOLDER_IS_SUSPENDED(
             () -> Scenario.faultFree(3, 300, Scenario.SMALL).withLongClientTimeout(),
             ReadLeaseScripts::slowHolderIsSuspended),
-    /** Removing a holder delays no write. */
+    /** Removing a member that has a read lease delays no write. */
     HOLDER_IS_REMOVED(
             () -> Scenario.faultFree(5, 300, Scenario.SMALL).withLongClientTimeout(),
             ReadLeaseScripts::holderIsRemoved);
@@ -754,7 +754,7 @@ public enum Script {
         if (!world.runUntil(condition, nanosMax)) {
             throw new IllegalStateException("the script is stuck: timed out waiting for \"" + what + "\"");
         }
-        world.trace().add(world.timeline().now(), "script: " + what);
+        world.trace("script: " + what);
     }
 
     static void startAndElect0(World world) {
@@ -768,8 +768,8 @@ public enum Script {
     /** Elects node 0, and connects the first two clients to it. */
     static void startAndConnectTo0(World world) {
         startAndElect0(world);
-        SimClient writer = world.clients().get(0);
-        SimClient reader = world.clients().get(1);
+        SimClient writer = world.client(0);
+        SimClient reader = world.client(1);
         writer.write(0, 1);
         reader.read(0);
         await(world, "both know the leader", () -> writer.done() == 1 && reader.done() == 1);
@@ -791,16 +791,16 @@ public enum Script {
     }
 
     static boolean leads(World world, int node) {
-        SimNode leader = world.nodes().get(node);
+        SimNode leader = world.node(node);
         return leader.isAlive() && leader.raft.role() == Role.LEADER;
     }
 
     static LogMirror log(World world, int node) {
-        return world.nodes().get(node).log;
+        return world.node(node).log;
     }
 
     static boolean stores(World world, int node, long index) {
-        SimNode storing = world.nodes().get(node);
+        SimNode storing = world.node(node);
         return storing.isAlive() && storing.raft.durableIndex() >= index;
     }
 

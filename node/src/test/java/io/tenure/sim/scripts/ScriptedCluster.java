@@ -41,11 +41,11 @@ final class ScriptedCluster {
     }
 
     SimNode node(int id) {
-        return world.nodes().get(id);
+        return world.node(id);
     }
 
     Roster committed() {
-        return world.checker().committed().roster();
+        return world.committed().roster();
     }
 
     void await(String what, BooleanSupplier condition) {
@@ -82,7 +82,7 @@ final class ScriptedCluster {
 
     /** Writes a value of that length, and waits for the acknowledgement. */
     void write(int length) {
-        SimClient client = world.clients().get(0);
+        SimClient client = world.client(0);
         long done = client.done();
         client.write(0, length);
         await("a write is done", () -> client.done() > done);
@@ -101,7 +101,7 @@ final class ScriptedCluster {
     }
 
     SimChange begin(MembersRequest.Builder request) {
-        return new SimChange(world, world.clients().get(1), request.build(), change -> {});
+        return new SimChange(world, world.client(1), request.build(), change -> {});
     }
 
     SimChange begin(List<Integer> add, List<Integer> remove) {

@@ -1,5 +1,7 @@
 package io.tenure.sim.scripts;
 
+import static io.tenure.sim.scripts.Script.await;
+
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.proto.ClientReply;
@@ -34,16 +36,16 @@ final class TransactionScripts {
      */
     static void upgradeIsTruncated(World world) {
         Script.startAndConnectTo0(world);
-        Script.await(world, "all nodes have committed the log", () -> Script.committedEverywhere(world));
+        await(world, "all nodes have committed the log", () -> Script.committedEverywhere(world));
         long last = Script.log(world, 0).lastIndex();
         world.filter((from, to, message) -> from != 0 && to != 0);
-        SimClient client = world.clients().get(0);
+        SimClient client = world.client(0);
         client.transactions().send(step(StepKind.DELETE, 0, 0));
-        Script.await(world, "node 0 has stored the format upgrade", () -> Script.stores(world, 0, last + 1));
+        await(world, "node 0 has stored the format upgrade", () -> Script.stores(world, 0, last + 1));
         world.network().isolate(world.endpointOf(client), world.nodes().size());
-        Script.await(world, "another node leads", () -> Script.leads(world, 1) || Script.leads(world, 2));
+        await(world, "another node leads", () -> Script.leads(world, 1) || Script.leads(world, 2));
         world.filter((from, to, message) -> true);
-        Script.await(
+        await(
                 world,
                 "node 0 has truncated the upgrade",
                 () -> Script.log(world, 0).term(last + 1) > Script.log(world, 0).term(last)
@@ -64,8 +66,8 @@ final class TransactionScripts {
 
     private static void restart0(World world) {
         world.stop(0, 10 * MILLI);
-        Script.await(world, "node 0 is gone", () -> world.process(0) == null);
-        Script.await(world, "node 0 leads again", () -> Script.leads(world, 0));
+        await(world, "node 0 is gone", () -> world.process(0) == null);
+        await(world, "node 0 leads again", () -> Script.leads(world, 0));
     }
 
     /**
@@ -79,8 +81,8 @@ final class TransactionScripts {
         expect(isDone(world, StepKind.DELETE, 0, 0), "the lock can't be released");
         expect(!ask(world, 0, lock(1)).getTransaction().getHeld(), "a late copy takes a lock that was given up");
         expect(isDone(world, StepKind.SET, 1, 2000), "no log for a snapshot");
-        SimNode node = world.nodes().get(0);
-        Script.await(
+        SimNode node = world.node(0);
+        await(
                 world,
                 "there is a snapshot",
                 () -> node.disk.durableNames(node.directory).contains("snapshot.txt"));
@@ -93,9 +95,9 @@ final class TransactionScripts {
     static void conflictAtAnOldLeader(World world) {
         Script.startAndConnectTo0(world);
         expect(isDone(world, StepKind.SET, 0, 1), "the lock can't be taken");
-        Script.await(world, "all nodes have committed the log", () -> Script.committedEverywhere(world));
+        await(world, "all nodes have committed the log", () -> Script.committedEverywhere(world));
         world.filter((from, to, message) -> from != 0 && to != 0);
-        Script.await(world, "another node leads", () -> Script.leads(world, 1) || Script.leads(world, 2));
+        await(world, "another node leads", () -> Script.leads(world, 1) || Script.leads(world, 2));
         TransactionRequest.Builder unlock =
                 step(StepKind.DELETE, 0, 0).toBuilder().setNumber(1);
         expect(
@@ -103,7 +105,7 @@ final class TransactionScripts {
                         .getTransaction()
                         .getChanged(),
                 "the lock can't be released");
-        Script.await(world, "node 0 leads still", () -> Script.leads(world, 0), 0);
+        await(world, "node 0 leads still", () -> Script.leads(world, 0), 0);
         expect(!ask(world, 0, lock(2)).hasTransaction(), "the old leader says that the lock is taken");
     }
 
@@ -112,7 +114,7 @@ final class TransactionScripts {
         startInTheLatestFormat(world);
         DirectRequest first = send(world, 0, lock(1));
         DirectRequest second = send(world, 0, lock(2));
-        Script.await(world, "both have a response", () -> first.isAnswered() && second.isAnswered());
+        await(world, "both have a response", () -> first.isAnswered() && second.isAnswered());
         expect(first.answer().getTransaction().getHeld(), "the lock can't be taken");
         expect(!second.answer().getTransaction().getHeld(), "the lock is taken twice");
     }
@@ -129,12 +131,12 @@ final class TransactionScripts {
     /** Revision 0 means that a key is absent, but it is also what the store has for every key before the upgrade. */
     static void compareAndSetBeforeTheUpgrade(World world) {
         Script.startAndConnectTo0(world);
-        Script.await(world, "all have the key", () -> Script.committedEverywhere(world));
+        await(world, "all have the key", () -> Script.committedEverywhere(world));
         expect(!succeeds(world, setIfAbsent(world, "k0")), "an existing key counts as absent");
     }
 
     private static SimTransactions.Pending setIfAbsent(World world, String name) {
-        return setIfAbsent(world.clients().get(0), name);
+        return setIfAbsent(world.client(0), name);
     }
 
     static SimTransactions.Pending setIfAbsent(SimClient client, String name) {
@@ -150,7 +152,7 @@ final class TransactionScripts {
     }
 
     static boolean succeeds(World world, SimTransactions.Pending sent) {
-        Script.await(world, "the transaction has a result", () -> sent.result instanceof Result.Evaluated);
+        await(world, "the transaction has a result", () -> sent.result instanceof Result.Evaluated);
         return ((Result.Evaluated) sent.result).reply().getHeld();
     }
 
@@ -162,7 +164,7 @@ final class TransactionScripts {
         DirectRequest second = send(world, 0, lock(2));
         expect(!world.runUntil(second::isAnswered, 20 * MILLI), "a response depends on an uncommitted entry");
         world.filter((from, to, message) -> true);
-        Script.await(world, "the second request has a response", second::isAnswered);
+        await(world, "the second request has a response", second::isAnswered);
     }
 
     /** Node 0 evaluates a condition against its own entry, which the next leader replaces. Then node 0 leads again. */
@@ -174,16 +176,15 @@ final class TransactionScripts {
         for (int number = 10; number < 20; number++) {
             send(world, 0, step(StepKind.SET, 1, 1).toBuilder().setNumber(number));
         }
-        Script.await(
-                world, "node 0 has ten more entries", () -> Script.log(world, 0).lastIndex() == committed + 10);
+        await(world, "node 0 has ten more entries", () -> Script.log(world, 0).lastIndex() == committed + 10);
         append(world, lock(1));
         send(world, 0, lock(2));
-        Script.await(world, "another node leads", () -> Script.leads(world, 1) || Script.leads(world, 2));
+        await(world, "another node leads", () -> Script.leads(world, 1) || Script.leads(world, 2));
         int successor = Script.leads(world, 1) ? 1 : 2;
         world.filter(Script.onlyElects(0));
-        Script.await(world, "the entries are replaced", () -> Script.committedEverywhere(world));
+        await(world, "the entries are replaced", () -> Script.committedEverywhere(world));
         world.stop(successor, 1000 * MILLI);
-        Script.await(world, "node 0 leads again", () -> Script.leads(world, 0));
+        await(world, "node 0 leads again", () -> Script.leads(world, 0));
         DirectRequest again = send(world, 0, lock(3));
         expect(
                 world.runUntil(again::isAnswered, 1000 * MILLI)
@@ -202,20 +203,20 @@ final class TransactionScripts {
         asked.deliver(
                 world.process(2),
                 ClientRequest.newBuilder().setId(1).setScan(scan).build());
-        Script.await(world, "node 2 responds", asked::isAnswered);
+        await(world, "node 2 responds", asked::isAnswered);
         expect(asked.answer().getOutcome() == Outcome.NOT_LEADER, "the response of node 2 is " + asked.answer());
     }
 
     static void startInTheLatestFormat(World world) {
         Script.startAndConnectTo0(world);
         expect(isDone(world, StepKind.DELETE, 0, 0), "the format can't be upgraded");
-        Script.await(world, "all have the upgrade", () -> Script.committedEverywhere(world));
+        await(world, "all have the upgrade", () -> Script.committedEverywhere(world));
     }
 
     private static void append(World world, TransactionRequest.Builder request) {
         long last = Script.log(world, 0).lastIndex();
         send(world, 0, request);
-        Script.await(world, "node 0 has appended it", () -> Script.log(world, 0).lastIndex() > last);
+        await(world, "node 0 has appended it", () -> Script.log(world, 0).lastIndex() > last);
     }
 
     private static TransactionRequest.Builder lock(long number) {
@@ -229,7 +230,7 @@ final class TransactionScripts {
 
     private static ClientReply ask(World world, int node, TransactionRequest.Builder request) {
         DirectRequest copy = send(world, node, request);
-        Script.await(world, "node " + node + " answers", copy::isAnswered);
+        await(world, "node " + node + " answers", copy::isAnswered);
         return copy.answer();
     }
 
@@ -294,8 +295,8 @@ final class TransactionScripts {
     }
 
     private static boolean isDone(World world, StepKind kind, int key, int length) {
-        SimTransactions.Pending sent = world.clients().get(0).transactions().send(step(kind, key, length));
-        Script.await(world, kind + " " + key + " is over", () -> sent.result != null, SimClient.IDLE_NANOS_MAX);
+        SimTransactions.Pending sent = world.client(0).transactions().send(step(kind, key, length));
+        await(world, kind + " " + key + " is over", () -> sent.result != null, SimClient.IDLE_NANOS_MAX);
         return sent.result instanceof Result.Evaluated;
     }
 

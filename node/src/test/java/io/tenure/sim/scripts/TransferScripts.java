@@ -1,5 +1,7 @@
 package io.tenure.sim.scripts;
 
+import static io.tenure.sim.scripts.Script.await;
+
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
@@ -28,8 +30,8 @@ final class TransferScripts {
      */
     static void transfer(World world) {
         Script.startAndConnectTo0(world);
-        SimClient writer = world.clients().get(0);
-        SimClient mover = world.clients().get(1);
+        SimClient writer = world.client(0);
+        SimClient mover = world.client(1);
         world.filter((from, to, message) -> true);
         for (int round = 1; round <= ROUNDS; round++) {
             int target = round % 3;
@@ -41,7 +43,7 @@ final class TransferScripts {
             if (!world.runUntil(() -> Script.leads(world, target) && writer.done() == done + 3, TAKES_NANOS_MAX)) {
                 throw new Violation("TransferIsQuick", "node " + target + " did not serve in time, in round " + round);
             }
-            Script.await(
+            await(
                     world,
                     "the transfer is acknowledged, and all is committed",
                     () -> mover.isIdle() && Script.committedEverywhere(world));
@@ -54,7 +56,7 @@ final class TransferScripts {
      */
     static void overtakesARead(World world) {
         Script.startAndConnectTo0(world);
-        SimClient reader = world.clients().get(1);
+        SimClient reader = world.client(1);
         world.filter((from, to, message) -> true);
         for (int round = 1; round <= ROUNDS; round++) {
             int target = round % 3;
@@ -63,7 +65,7 @@ final class TransferScripts {
             leader.overtakeGateway(1 + round % 2, new Input.Transfer(Input.NO_TICKET, target, Long.MAX_VALUE));
             reader.read(0);
             reader.read(0);
-            Script.await(
+            await(
                     world,
                     "the successor leads, and the reader is answered",
                     () -> Script.leads(world, target) && Script.committedEverywhere(world) && reader.isIdle());
@@ -76,8 +78,8 @@ final class TransferScripts {
      */
     static void lateTimeoutNow(World world) {
         Script.startAndConnectTo0(world);
-        SimClient writer = world.clients().get(0);
-        SimClient reader = world.clients().get(1);
+        SimClient writer = world.client(0);
+        SimClient reader = world.client(1);
         List<PeerMessage> stuck = new ArrayList<>();
         world.filter((from, to, message) -> {
             boolean isTimeoutNow = message instanceof Message.TimeoutNow;
@@ -87,9 +89,9 @@ final class TransferScripts {
             return !isTimeoutNow;
         });
         world.process(0).offer(new Input.Transfer(Input.NO_TICKET, 1, Long.MAX_VALUE));
-        Script.await(world, "TimeoutNow has been sent", () -> stuck.size() == 1);
-        Script.await(world, "the leader has a new lease", () -> {
-            Lease lease = world.nodes().get(0).validLease();
+        await(world, "TimeoutNow has been sent", () -> stuck.size() == 1);
+        await(world, "the leader has a new lease", () -> {
+            Lease lease = world.node(0).validLease();
             return lease != null && lease.epoch() == 1;
         });
         for (int other = 1; other < 3; other++) {
@@ -98,16 +100,16 @@ final class TransferScripts {
         }
         world.network().partition(0, world.endpointOf(writer));
         world.process(1).receive(0, SimWire.bytesOf(new PeerCodec(0).encode(stuck.get(0))));
-        Script.await(world, "the successor leads", () -> Script.leads(world, 1));
+        await(world, "the successor leads", () -> Script.leads(world, 1));
         long written = writer.done();
         while (writer.done() == written) {
             if (writer.isIdle()) {
                 writer.write(0, 1); // Retries after a timeout.
             }
             reader.read(0);
-            world.timeline().runUntil(world.timeline().now() + MILLI);
+            world.timeline().runUntil(world.now() + MILLI);
         }
-        Script.await(world, "the reader is answered", () -> {
+        await(world, "the reader is answered", () -> {
             world.network().healAll();
             return reader.isIdle();
         });

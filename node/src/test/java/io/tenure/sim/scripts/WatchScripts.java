@@ -1,5 +1,7 @@
 package io.tenure.sim.scripts;
 
+import static io.tenure.sim.scripts.Script.await;
+
 import io.tenure.client.logic.Result;
 import io.tenure.client.logic.WatchLogic;
 import io.tenure.protocol.proto.KeySpan;
@@ -20,43 +22,42 @@ final class WatchScripts {
     static void deletionInASnapshot(World world) {
         Script.startAndConnectTo0(world);
         change(world, StepKind.SET);
-        Script.await(world, "all have the key", () -> Script.committedEverywhere(world));
+        await(world, "all have the key", () -> Script.committedEverywhere(world));
         KeySpan span = KeySpan.newBuilder()
                 .setStart(SimTransactions.text("watched"))
                 .setEnd(SimTransactions.text("x"))
                 .build();
         WatchLogic logic = new WatchLogic(span, WatchLogic.UNLISTED, true, 10, 1000);
-        WatchMissesNothing invariant = new WatchMissesNothing(world.checker().committed(), span, WatchLogic.UNLISTED);
+        WatchMissesNothing invariant = new WatchMissesNothing(world.committed(), span, WatchLogic.UNLISTED);
         take(world, ask(world, logic), logic, invariant);
 
         DirectRequest waiting = ask(world, logic);
         world.filter((from, to, message) -> from != 2 && to != 2);
         change(world, StepKind.DELETE);
         long deleted = Script.log(world, 0).lastIndex();
-        SimClient writer = world.clients().get(0);
-        while (world.nodes().get(0).raft.log().base().index() <= deleted) {
+        SimClient writer = world.client(0);
+        while (world.node(0).raft.log().base().index() <= deleted) {
             writer.write(0, 2000);
-            Script.await(world, "the log has grown", writer::isIdle);
+            await(world, "the log has grown", writer::isIdle);
         }
         world.filter((from, to, message) -> true);
         take(world, waiting, logic, invariant);
-        Script.await(
+        await(
                 world,
                 "the watcher is told that the log is gone",
                 () -> waiting.answer().getWatch().getCompacted(),
                 0);
         take(world, ask(world, logic), logic, invariant);
-        Script.await(world, "it is beyond the deletion", () -> invariant.index() > deleted, 0);
+        await(world, "it is beyond the deletion", () -> invariant.index() > deleted, 0);
     }
 
     private static void change(World world, StepKind kind) {
-        SimTransactions.Pending sent = world.clients()
-                .get(0)
+        SimTransactions.Pending sent = world.client(0)
                 .transactions()
                 .send(TransactionRequest.newBuilder()
                         .addSteps(KeyStep.newBuilder().setKind(kind).setKey(SimTransactions.text("watched")))
                         .build());
-        Script.await(world, kind + " is done", () -> sent.result instanceof Result.Evaluated);
+        await(world, kind + " is done", () -> sent.result instanceof Result.Evaluated);
     }
 
     private static DirectRequest ask(World world, WatchLogic logic) {
@@ -66,7 +67,7 @@ final class WatchScripts {
     }
 
     private static void take(World world, DirectRequest asked, WatchLogic logic, WatchMissesNothing invariant) {
-        Script.await(
+        await(
                 world,
                 "node 2 answers",
                 () -> asked.isAnswered() && asked.answer().getOutcome() == Outcome.DONE);

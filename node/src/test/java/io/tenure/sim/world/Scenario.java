@@ -94,7 +94,7 @@ public final class Scenario {
     /** Whether leaders skip the prediction of the gain, which seldom reaches its threshold on the simulated network. */
     private boolean offersAtAnyDistance;
 
-    /** The nodes that know no offers, like version 0.2.0, as a bit mask. */
+    /** The nodes without support for early commit, like version 0.2.0, as a bit mask. */
     private int withoutOffers;
 
     boolean sharedThread;
@@ -109,7 +109,7 @@ public final class Scenario {
     /** The time between two consistency checks; 0 in scripts. */
     private int checkMillis = 100;
 
-    /** Scripts keep no history, so that their order of events does not depend on it. */
+    /** Whether nodes keep past revisions. Scripts turn this off, so that it cannot affect their order of events. */
     boolean hasHistory = true;
 
     /** Mean time between two fillings of disks; 0 if no disk is ever full. */

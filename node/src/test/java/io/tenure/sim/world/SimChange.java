@@ -27,7 +27,7 @@ public final class SimChange {
         this.client = client;
         this.change = change;
         this.onEnd = onEnd;
-        change.getRemoveList().forEach(id -> world.nodes().get(id).isNamedForRemoval = true);
+        change.getRemoveList().forEach(id -> world.node(id).isNamedForRemoval = true);
         trace("begins");
         ask(0);
     }
@@ -90,7 +90,7 @@ public final class SimChange {
     }
 
     private void trace(String what) {
-        world.trace().add(world.timeline().now(), "the command \"" + describe() + "\" " + what);
+        world.trace("the command \"" + describe() + "\" " + what);
     }
 
     private String describe() {

@@ -123,7 +123,7 @@ public final class SimClient {
     }
 
     public long now() {
-        return world.timeline().now();
+        return world.now();
     }
 
     /** Starts the random workload. */

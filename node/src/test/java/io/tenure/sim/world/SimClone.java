@@ -37,7 +37,7 @@ public final class SimClone {
     public SimClone(World world, int id, Map<String, byte[]> copy, RandomGenerator random) {
         this.world = world;
         this.random = random;
-        settings = world.nodes().get(id).settings;
+        settings = world.node(id).settings;
         try {
             new LogDirectory(disk, settings.nodeFolder()).create();
         } catch (IOException e) {
@@ -66,7 +66,7 @@ public final class SimClone {
         if (hasExited) {
             throw new Violation("DuplicateStaysDown", this + " has started again");
         }
-        world.trace().add(world.timeline().now(), this + " starts");
+        world.trace(this + " starts");
     }
 
     /** Tries one handshake with a member, which may then connect to the original. */
@@ -86,7 +86,7 @@ public final class SimClone {
             replica.logStage().stage().doWork();
         } catch (StorageException e) {
             hasExited = true;
-            world.trace().add(world.timeline().now(), this + " exits: " + e.getMessage());
+            world.trace(this + " exits: " + e.getMessage());
         }
     }
 

@@ -36,7 +36,7 @@ public final class SimNetwork {
         public static final Weather HEALTHY = new Weather(100_000, 500_000, 0, 0, 0, 0, true);
     }
 
-    /** Frames of every size pass. */
+    /** The size limit of a link that drops no large frames. */
     public static final int ANY_SIZE = Integer.MAX_VALUE;
 
     private static final long LOOPBACK_NANOS = 20_000;

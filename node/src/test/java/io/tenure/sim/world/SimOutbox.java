@@ -70,7 +70,7 @@ final class SimOutbox implements PeerSender {
             if (isChecked && each.message instanceof Message ofCore) {
                 world.checker().sent(node, each.to, ofCore);
             }
-            world.trace().addMessage(world.timeline().now(), node.id, each.to, each.message);
+            world.trace().addMessage(world.now(), node.id, each.to, each.message);
             PeerMessage message = world.transport().onTheWire(node.id, each.to, each.message);
             world.transport().carry(handshake, each.to, message, SimWire.bytesOf(codec.encode(message)));
         }

@@ -125,7 +125,7 @@ public final class SimPeerTransport {
         if (to != world.scenario().oldRelease) {
             return false;
         }
-        int formatRead = world.nodes().get(to).settings.formatMax();
+        int formatRead = world.node(to).settings.formatMax();
         if (message instanceof Message.InstallSnapshot install
                 && install.chunk().offset() == 0) {
             byte[] data = install.chunk().bytes();
@@ -137,7 +137,7 @@ public final class SimPeerTransport {
 
     /** Takes a frame from node to node. */
     void carry(SimHandshake sender, int to, PeerMessage message, byte[] frame) {
-        long addressee = world.nodes().get(to).incarnation;
+        long addressee = world.node(to).incarnation;
         Lane lane = haveControlConnection(sender.nodeId(), to) ? Lane.of(message) : Lane.MAIN;
         if (!notHeld.passes(sender.nodeId(), to, message)) {
             held.add(() -> send(sender, to, addressee, lane, frame));
@@ -170,9 +170,9 @@ public final class SimPeerTransport {
         int from = sender.nodeId();
         world.network().send(from, to, lane, frame.length, () -> {
             SimProcess process = world.process(to);
-            boolean sameDirectory = world.nodes().get(to).incarnation == addressee;
+            boolean sameDirectory = world.node(to).incarnation == addressee;
             if (process != null && sameDirectory && process.hears(sender)) {
-                world.trace().mix(world.timeline().now(), from * 31L + to, frame.length);
+                world.trace().mix(world.now(), from * 31L + to, frame.length);
                 process.receive(from, frame);
             }
         });

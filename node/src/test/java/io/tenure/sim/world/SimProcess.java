@@ -138,7 +138,7 @@ public final class SimProcess {
             return new Replica(settings, dependencies(disk, () -> node.onClockRead(readClock())));
         } catch (CorruptionException e) {
             world.corruption().requireInjected(node, e);
-            world.trace().add(world.timeline().now(), node + " repairs itself: " + e.getMessage());
+            world.trace(node + " repairs itself: " + e.getMessage());
             return null;
         }
     }
@@ -223,7 +223,7 @@ public final class SimProcess {
     }
 
     boolean isRunnable() {
-        return alive && world.timeline().now() >= pausedUntil;
+        return alive && world.now() >= pausedUntil;
     }
 
     public long pausedUntil() {
@@ -232,12 +232,12 @@ public final class SimProcess {
 
     /** Stops all its threads for a while, between turns. */
     public void pause(long nanos) {
-        pausedUntil = Math.max(pausedUntil, world.timeline().now() + nanos);
+        pausedUntil = Math.max(pausedUntil, world.now() + nanos);
     }
 
-    /** Stops the applier for a while, and whoever shares its thread. */
+    /** Stalls the applier's thread, which other stages may share. */
     public void stallApplier(long nanos) {
-        applierThread.stayBusyUntil(world.timeline().now() + nanos);
+        applierThread.stayBusyUntil(world.now() + nanos);
     }
 
     /** Stops all its threads for a while when one of them next reads the clock, before or after it does. */
@@ -358,10 +358,10 @@ public final class SimProcess {
             afterRaftTurn();
         } else if (thread == historyThread) {
             // Files are rolled and deleted between the steps of a reader.
-            thread.stayBusyUntil(world.timeline().now() + 1_000_000);
+            thread.stayBusyUntil(world.now() + 1_000_000);
         } else if (thread == checkThread) {
             // Real hashing takes a while, during which the store changes.
-            thread.stayBusyUntil(world.timeline().now() + checkRandom.nextLong(30_000_000));
+            thread.stayBusyUntil(world.now() + checkRandom.nextLong(30_000_000));
         } else if (thread == logThread || thread == snapshotThread || thread == scrubThread) {
             thread.stayBusyUntil(node.disk.endNanos());
             if (thread == snapshotThread) {

@@ -97,7 +97,7 @@ public final class SimTransactions {
         this.client = client;
         random = new SplittableRandom(31 * world.scenario().seed + client.id());
         answers = world.checker().answers();
-        model = world.checker().committed().model();
+        model = world.committed().model();
     }
 
     public static ByteString text(String text) {

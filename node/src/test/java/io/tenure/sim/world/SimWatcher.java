@@ -40,7 +40,7 @@ final class SimWatcher {
         this.world = world;
         this.client = client;
         random = new SplittableRandom(37 * world.scenario().seed + client.id());
-        committed = world.checker().committed();
+        committed = world.committed();
     }
 
     static KeySpan drawSpan(RandomGenerator random) {

@@ -31,7 +31,7 @@ public final class Trace {
     }
 
     /** Adds a line. */
-    public void add(long now, String line) {
+    void add(long now, String line) {
         mix(now, line.hashCode(), 0);
         keep(now, line);
     }

@@ -16,6 +16,7 @@ import io.tenure.sim.faults.StateLossFaults;
 import io.tenure.sim.faults.TransferFaults;
 import io.tenure.sim.invariants.ClientInvariants;
 import io.tenure.sim.invariants.ClusterRecovers;
+import io.tenure.sim.invariants.CommittedLog;
 import io.tenure.sim.invariants.InvariantChecker;
 import io.tenure.sim.invariants.MemberInvariants;
 import io.tenure.sim.invariants.PastIsExact;
@@ -156,7 +157,7 @@ public final class World {
         transport.delayLeaseMessages(false);
         transport.askNoPromisesOf(0);
         transport.limitEntries((from, to) -> Long.MAX_VALUE);
-        trace.add(timeline.now(), "all faults are over");
+        trace("all faults are over");
         network.healAll();
         network.allowAllFrameSizes();
         network.removeBandwidthLimits();
@@ -241,7 +242,28 @@ public final class World {
         return network;
     }
 
-    public Trace trace() {
+    /** Adds an event to the trace and to the fingerprint. */
+    public void trace(String event) {
+        trace.add(now(), event);
+    }
+
+    public long now() {
+        return timeline.now();
+    }
+
+    public SimNode node(int id) {
+        return nodes.get(id);
+    }
+
+    public SimClient client(int id) {
+        return clients.get(id);
+    }
+
+    public CommittedLog committed() {
+        return checker.committed();
+    }
+
+    Trace trace() {
         return trace;
     }
 
@@ -325,14 +347,14 @@ public final class World {
             if (!SimulatedFailure.isCauseOf(e)) {
                 throw new Violation("Recovers", node + " can't use its data directory: " + e.getMessage());
             }
-            trace.add(timeline.now(), node + " could not start: " + e.getMessage());
+            trace(node + " could not start: " + e.getMessage());
             node.disk.onProcessDeath();
             timeline.in(50 * MILLI, () -> start(id));
             return;
         }
         processes[id] = process;
         node.boots++;
-        trace.add(timeline.now(), node + " starts");
+        trace(node + " starts");
         timeline.at(node.disk.endNanos(), () -> {
             if (process.isAlive()) {
                 process.serve();
@@ -341,9 +363,7 @@ public final class World {
                 }
                 corruption.onIntact(id);
                 transport.linkUp(process);
-                trace.add(
-                        timeline.now(),
-                        node + " is back with " + node.log.lastIndex() + " entries in term " + node.raft.currentTerm());
+                trace(node + " is back with " + node.log.lastIndex() + " entries in term " + node.raft.currentTerm());
             }
         });
     }
@@ -356,7 +376,7 @@ public final class World {
 
     /** Switches a machine off for good. */
     public void retire(int id) {
-        trace.add(timeline.now(), nodes.get(id) + " is switched off for good");
+        trace(nodes.get(id) + " is switched off for good");
         nodes.get(id).presence = SimNode.Presence.RETIRED;
         stateLoss.onRetired(id);
         corruption.onIntact(id);
@@ -384,10 +404,8 @@ public final class World {
         } else {
             node.disk.onProcessDeath();
         }
-        trace.add(
-                timeline.now(),
-                node + (power ? " loses power, and " + (node.disk.bytesLost() - lostBefore) + " bytes" : " is killed")
-                        + ", for " + downNanos / MILLI + " ms");
+        trace(node + (power ? " loses power, and " + (node.disk.bytesLost() - lostBefore) + " bytes" : " is killed")
+                + ", for " + downNanos / MILLI + " ms");
         roles[id] = null;
         checker.died(node);
         clients.forEach(client -> client.onDeath(process));
@@ -409,7 +427,7 @@ public final class World {
         }
         repairs++;
         corruption.onIntact(id);
-        trace.add(timeline.now(), process.node() + " has repaired itself");
+        trace(process.node() + " has repaired itself");
         processes[id] = null;
         process.die();
         process.node().disk.onProcessDeath();
@@ -420,7 +438,7 @@ public final class World {
     public void stop(int id, long downNanos) {
         SimProcess process = processes[id];
         if (process != null && process.isServing()) {
-            trace.add(timeline.now(), process.node() + " is told to stop");
+            trace(process.node() + " is told to stop");
             CompletableFuture<Void> resigned = process.resign(SECOND);
             closeOnce(resigned, timeline.now() + 3 * SECOND, process, downNanos);
         }
@@ -442,7 +460,7 @@ public final class World {
         if (failure.getCause() instanceof DiskFullException) {
             throw new Violation("FullDiskStopsNobody", failure.getMessage());
         }
-        trace.add(timeline.now(), process.node() + " stops: " + failure.getMessage());
+        trace(process.node() + " stops: " + failure.getMessage());
         int id = process.node().id;
         // The process sees the error only when the disk operation completes.
         timeline.at(process.node().disk.endNanos(), () -> {
@@ -475,7 +493,7 @@ public final class World {
     /** The messages of a turn are about to leave. */
     void beforeSending(SimNode node) {
         if (MemberInvariants.hasAppendedChange(node)) {
-            trace.add(timeline.now(), node + " appends " + node.roster());
+            trace(node + " appends " + node.roster());
             if (nemesis != null) {
                 nemesis.onChange(node.id);
             }
@@ -491,10 +509,8 @@ public final class World {
         trace.mix(timeline.now(), node.id, node.raft.commitIndex());
         if (role != roles[node.id]) {
             roles[node.id] = role;
-            trace.add(
-                    timeline.now(),
-                    node + " is " + role + " in term " + node.raft.currentTerm() + ", log "
-                            + node.raft.log().last() + ", committed " + node.raft.commitIndex());
+            trace(node + " is " + role + " in term " + node.raft.currentTerm() + ", log "
+                    + node.raft.log().last() + ", committed " + node.raft.commitIndex());
         }
     }
 
