@@ -62,7 +62,7 @@ public enum Script {
      * A leader sends an entry to one follower, and stops because its own fsync fails. After a restart it leads without
      * that entry, and writes a different one at the same index.
      */
-    SYNC_FAILS_AT_THE_LEADER {
+    FORCE_FAILS_AT_THE_LEADER {
         @Override
         public Scenario scenario() {
             return Scenario.faultFree(3, 100, Scenario.SMALL);
