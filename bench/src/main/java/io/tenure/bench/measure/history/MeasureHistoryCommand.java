@@ -9,6 +9,7 @@ import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.JvmOptions;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.bench.process.ProcessOptions;
+import io.tenure.bench.process.Transfers;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.KeyRange;
 import io.tenure.client.TenureClient;
@@ -204,7 +205,7 @@ public final class MeasureHistoryCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         // Otherwise kv would also learn the leader's address, and might read there.
         if (processes.awaitLeader(Await.TIMEOUT).id() != READER) {
-            client.transfer(READER);
+            Transfers.retry(() -> client.transfer(READER));
         }
         awaitIdle();
         long term = processes.awaitLeader(Await.TIMEOUT).term();

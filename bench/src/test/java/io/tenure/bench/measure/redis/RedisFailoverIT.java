@@ -7,6 +7,7 @@ import io.tenure.bench.measure.redis.PipelineClient.RecordedReply;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.process.Transfers;
 import io.tenure.client.TenureClient;
 import io.tenure.history.History;
 import io.tenure.history.Linearizability;
@@ -99,7 +100,7 @@ final class RedisFailoverIT {
                 return leader;
             }
             try (TenureClient client = TenureClient.connect(cluster.addresses())) {
-                client.transfer();
+                Transfers.retry(client::transfer);
             }
         }
     }
