@@ -87,8 +87,7 @@ public final class ClientGateway implements Stage {
                 new KeyReservations(queues, access, clock, limits, this::refuseAfterWaiting, this::onQueued);
         this.limits = limits;
         this.validator = new RequestValidator(limits);
-        this.localRead =
-                new LocalRead(replica.published().freshness::get, replica.store(), clock, replica.clockDriftMax());
+        this.localRead = new LocalRead(replica.published()::freshness, replica.store(), clock, replica.clockDriftMax());
         this.readPrefetch = new ReadPrefetch(replica.store());
         this.immediateRead = new ImmediateRead(replica, localRead, clock);
         this.trace = new RequestTrace(listener);
@@ -189,7 +188,7 @@ public final class ClientGateway implements Stage {
         return HelloReply.newBuilder()
                 .setBatchWritesMax(Math.min(Limits.BATCH_WRITES_MAX, limits.ticketsPerClientMax()))
                 .setAwaitsApplied(true)
-                .setEarlyCommit(replica.published().earlyCommit.get())
+                .setEarlyCommit(replica.published().earlyCommit())
                 .build();
     }
 
@@ -439,8 +438,7 @@ public final class ClientGateway implements Stage {
     }
 
     private boolean hasAppliedAllUsers() {
-        return replica.store().appliedIndex()
-                        >= replica.published().lastUserIndex.get()
+        return replica.store().appliedIndex() >= replica.published().lastUserIndex()
                 && gate.isCurrent(gate.usersVersion());
     }
 

@@ -17,8 +17,8 @@ final class ImmediateRead {
     private LeaseRead leased;
 
     ImmediateRead(ReplicaView replica, LocalRead localRead, Clock clock) {
-        this.leaderRead = new LeaseRead(replica.published().lease::get, replica.store(), clock, KeyHash::of);
-        this.holderRead = new LeaseRead(replica.published().readLease::get, replica.store(), clock, KeyHash::of);
+        this.leaderRead = new LeaseRead(replica.published()::lease, replica.store(), clock, KeyHash::of);
+        this.holderRead = new LeaseRead(replica.published()::readLease, replica.store(), clock, KeyHash::of);
         this.localRead = localRead;
     }
 

@@ -51,16 +51,16 @@ public final class NodeReports {
                         + meter.reads(mode, GatewayMeter.ReadEnd.CONFIRMED);
             }
         }
-        long uptimeNanos = clock.nanoTime() - published.leadership.get().startNanos();
+        long uptimeNanos = clock.nanoTime() - published.leadership().startNanos();
         traffic.sample(uptimeNanos / SECOND_NANOS, reads, failed);
         return SECOND_NANOS - uptimeNanos % SECOND_NANOS;
     }
 
     NodeReport report(ReportRequest request, NodeStatus status) {
         long now = clock.nanoTime();
-        LeadershipHistory history = published.leadership.get();
-        Lease readLease = published.readLease.get();
-        DiskSpace disk = published.disk.get();
+        LeadershipHistory history = published.leadership();
+        Lease readLease = published.readLease();
+        DiskSpace disk = published.disk();
         NodeReport.Builder report = recordsOf(history)
                 .setRun(history.startNanos())
                 .setUptimeMillis(TimeUnit.NANOSECONDS.toMillis(now - history.startNanos()))
@@ -72,8 +72,7 @@ public final class NodeReports {
             report.setDiskFreeBytes(disk.usableBytes()).setDiskReservedBytes(disk.reserveBytes() + disk.wayOutBytes());
         }
         published
-                .roundTripNanos
-                .get()
+                .roundTripNanos()
                 .forEach((peer, nanos) -> report.addRoundTrips(
                         RoundTrip.newBuilder().setNodeId(peer).setMicros(TimeUnit.NANOSECONDS.toMicros(nanos))));
         return report.build();

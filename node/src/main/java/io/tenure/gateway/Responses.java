@@ -63,7 +63,7 @@ final class Responses {
 
     /** The published status, or that of an idle follower if none has been published yet. */
     NodeStatus status() {
-        NodeStatus status = replica.published().status.get();
+        NodeStatus status = replica.published().status();
         return status == null ? BEFORE_FIRST : status;
     }
 
@@ -331,14 +331,14 @@ final class Responses {
         if (report != null) {
             encoded.setReport(report);
         }
-        Placement placement = replica.published().placement.placement().get();
+        Placement placement = replica.published().placement().placement().get();
         if (placement != null && isMonitor) {
             encoded.setPlacement(PlacementCodec.encode(placement));
         }
         if (isMonitor) {
             encoded.addAllPeers(replica.peers().get());
             Map<String, Long> numbers = PlacementCodec.numbersOf(
-                    replica.published().placement.health().get());
+                    replica.published().placement().health().get());
             replica.metrics().forEach((name, value) -> numbers.put(name, value.getAsLong()));
             numbers.forEach((name, value) ->
                     encoded.addNumbers(NamedNumber.newBuilder().setName(name).setValue(value)));

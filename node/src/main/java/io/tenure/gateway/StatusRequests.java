@@ -39,7 +39,7 @@ final class StatusRequests {
         reports.onFailed(Math.min(Integer.toUnsignedLong(request.getFailedRequests()), limits.ticketsPerClientMax()));
         if (request.getRoundTripsCount() > 0) {
             origins.add(nowNanos, request.getRoundTripsList(), client.reads, client.writes);
-            replica.published().placement.clients().set(origins.groups());
+            replica.published().placement().clients().set(origins.groups());
             client.reads = 0;
             client.writes = 0;
         }

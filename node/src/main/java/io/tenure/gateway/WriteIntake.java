@@ -37,8 +37,7 @@ final class WriteIntake {
     void beginFrame(boolean isLeader, int confirmingNode) {
         leads = isLeader;
         trace.beginFrame();
-        wantsProvisional =
-                confirmingNode >= 0 && published.confirmingNodes.get().contains(confirmingNode);
+        wantsProvisional = confirmingNode >= 0 && published.confirmingNodes().contains(confirmingNode);
         lastTicket = Tickets.NONE;
     }
 

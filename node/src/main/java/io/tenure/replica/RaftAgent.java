@@ -118,7 +118,7 @@ final class RaftAgent implements Stage {
                 self,
                 health.roundTrips(),
                 new CommitTimer(clock, queues.clients().commitTimes()::offer));
-        leadership = new LeadershipRecorder(raft, self, clock.nanoTime(), published.leadership::set);
+        leadership = new LeadershipRecorder(raft, self, clock.nanoTime(), published::setLeadership);
         appliedIndex = Math.max(0, store.appliedIndex());
         raft.step(clock.nanoTime(), applied());
         publishMembers();
@@ -270,7 +270,7 @@ final class RaftAgent implements Stage {
             check.receive(now, side.from, message.frame());
         } else {
             health.receive(now, side.from, side.message, raft);
-            published.roundTripNanos.set(health.ownRoundTripNanos());
+            published.setRoundTripNanos(health.ownRoundTripNanos());
             members.confirming().predict(raft.configuration(), placement);
         }
     }
@@ -336,7 +336,7 @@ final class RaftAgent implements Stage {
         }
         handOverReplies();
         output.diskTasks().forEach(this::handOverDiskTask);
-        leadership.endTurn(now, publishedLease, published.readLease.get(), output.events());
+        leadership.endTurn(now, publishedLease, published.readLease(), output.events());
     }
 
     /** Publishes the leases. Readers must see a lease end before any message lets another node lead (docs/internals/lease.md, 8.1). */
@@ -344,14 +344,14 @@ final class RaftAgent implements Stage {
         Lease lease = raft.lease();
         if (lease == null ? publishedLease != null : !lease.equals(publishedLease)) {
             publishedLease = lease;
-            published.lease.set(lease);
+            published.setLease(lease);
         }
         // The read lease must exclude the keys of new entries before this node acknowledges those entries.
         Lease readLease = raft.readLease();
-        if (!Objects.equals(readLease, published.readLease.get())) {
-            published.readLease.set(readLease);
+        if (!Objects.equals(readLease, published.readLease())) {
+            published.setReadLease(readLease);
         }
-        published.freshness.set(raft.freshness());
+        published.setFreshness(raft.freshness());
     }
 
     private void publishMembers() {
@@ -363,12 +363,11 @@ final class RaftAgent implements Stage {
     }
 
     private void publishStatus() {
-        LedTerm led = published.ledTerm.get().next(raft);
+        LedTerm led = published.ledTerm().next(raft);
         if (led != null) {
-            published.ledTerm.set(led);
-            published.ledTermChanges.wake();
+            published.setLedTerm(led);
         }
-        published.status.set(
+        published.setStatus(
                 NodeStatus.of(raft, publishedLease, queues.log().disk.get()));
     }
 

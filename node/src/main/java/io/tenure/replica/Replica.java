@@ -95,7 +95,7 @@ public final class Replica {
                 recovery.bootCount(),
                 dependencies.random().nextLong(1, Long.MAX_VALUE),
                 recovery.hardState().rejoining());
-        cluster = new ClusterView(settings.clusterId(), settings.nodeId(), published.members::get);
+        cluster = new ClusterView(settings.clusterId(), settings.nodeId(), published::members);
         PeerInbox peers = new PeerInbox(List.of(), RaftQueues.PEER_MESSAGES_MAX, wakeups.raft);
         known = storage.newKnownPeers();
         PeerSender sender = dependencies.links().connect(identity, known, peers, this::offerOptional);
@@ -143,7 +143,7 @@ public final class Replica {
                         newAdminRequests(settings, dependencies, raft, lines, upgrade),
                         new MemberPublisher(
                                 settings.self().asVoterWithReadLease(), published, queues.sender(), wakeups.log),
-                        new LeaderPlacement(settings, published.placement, queues.sender()),
+                        new LeaderPlacement(settings, published.placement(), queues.sender()),
                         new ConfirmingNodes(settings, dependencies.bounds().offersAtAnyDistance(), published)),
                 new RaftAgent.Observers(storage.schedule, published, storage.dump),
                 clock,
@@ -159,7 +159,7 @@ public final class Replica {
                         upgrade,
                         settings,
                         storage.founding,
-                        published.placement,
+                        published.placement(),
                         dependencies.random(),
                         known::statedAddress),
                 new UserRequests(

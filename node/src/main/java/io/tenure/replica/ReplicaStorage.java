@@ -180,12 +180,12 @@ final class ReplicaStorage {
     }
 
     private boolean hasEmptyLog() {
-        return published.status.get().lastIndex() == 0;
+        return published.status().lastIndex() == 0;
     }
 
     /** Whether this node alone is a quorum. If so, it must stop when peers refuse its data directory, or it would keep committing. */
     private boolean isOnlyVoter() {
-        return published.members.get().current().isQuorum(id -> id == settings.nodeId());
+        return published.members().current().isQuorum(id -> id == settings.nodeId());
     }
 
     private void storePeers(List<KnownPeer> peers) {
@@ -222,7 +222,7 @@ final class ReplicaStorage {
 
     private ReplicaHistory newHistory(Inbox<Response> responses) {
         HistoryStage.Present present = new HistoryStage.Present(
-                store::appliedIndex, store::switchIndex, queues.time::latestMillis, published.freshness::get);
+                store::appliedIndex, store::switchIndex, queues.time::latestMillis, published::freshness);
         return new ReplicaHistory(settings, dependencies, wakeups, journal, present, responses);
     }
 
@@ -267,7 +267,7 @@ final class ReplicaStorage {
                         formats,
                         files.formats(),
                         founding,
-                        published.members::get,
+                        published::members,
                         files.configuration()),
                 new LogAgent.Keys(queues.time, files.time(), history, afterDisk(history::answer)),
                 new DiskWatch(
@@ -278,7 +278,7 @@ final class ReplicaStorage {
                                 this::compactionReserveBytes,
                                 afterDisk(this::onDiskSpace))
                         .reclaiming(past.retention)
-                        .observedBy(published.disk::set));
+                        .observedBy(published::setDisk));
     }
 
     private SnapshotStage newSnapshotStage(Inbox<SnapshotTask> tasks) {

@@ -135,7 +135,7 @@ final class Listeners {
                 replica.access(),
                 forwarder,
                 databases,
-                new RedisNode.Cluster(replica.cluster(), replica.published().status::get, links::redisAddresses),
+                new RedisNode.Cluster(replica.cluster(), replica.published()::status, links::redisAddresses),
                 new RedisNode.Store(
                         replica.store(), replica.store()::size, replica.store().deadlines()::size),
                 new RedisNode.PubSub(broker, pubSub),

@@ -15,7 +15,6 @@ import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.TransactionRequest;
-import io.tenure.raft.Freshness;
 import io.tenure.raft.FreshnessOf;
 import io.tenure.raft.Input;
 import io.tenure.raft.MemoryUse;
@@ -39,7 +38,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
 
@@ -56,10 +54,7 @@ public final class GatewayFixture {
                     2, new HostPort("node2", 7202))));
 
     public final Map<String, String> map = new HashMap<>();
-    final Published published = new Published();
-    public final AtomicReference<Lease> lease = published.lease;
-    final AtomicReference<Freshness> freshness = published.freshness;
-    public final AtomicReference<NodeStatus> status = published.status;
+    public final Published published = new Published();
     public final Deque<Long> tickets = new ArrayDeque<>();
     public final List<String> received = new ArrayList<>();
     final ClientRing ring;
@@ -67,7 +62,7 @@ public final class GatewayFixture {
     public final ClientGateway gateway;
     public long nowNanos = 1_000_000_000;
     final List<Input.Transfer> transfers = new ArrayList<>();
-    final PlacementState placement = published.placement;
+    final PlacementState placement = published.placement();
     public volatile Users users = Users.NONE;
     public final RecordedAudit audit = new RecordedAudit();
     final Inbox<AdminCall> adminCalls = new Inbox<>(2, () -> {});
@@ -153,7 +148,7 @@ public final class GatewayFixture {
     }
 
     public void lead(long term) {
-        status.set(new NodeStatus(
+        published.setStatus(new NodeStatus(
                 Role.LEADER,
                 term,
                 1,
@@ -167,17 +162,17 @@ public final class GatewayFixture {
     }
 
     public void follow(long term, int leader) {
-        status.set(new NodeStatus(
+        published.setStatus(new NodeStatus(
                 Role.FOLLOWER, term, leader, false, 0, 20, 15, DiskSpace.UNKNOWN, MemoryUse.UNKNOWN, null));
     }
 
     /** A leader has just confirmed that the applied index is current. */
     public void confirmFreshness() {
-        freshness.set(FreshnessOf.confirmed(nowNanos, 10));
+        published.setFreshness(FreshnessOf.confirmed(nowNanos, 10));
     }
 
     public void lease() {
-        lease.set(new Lease(status.get().term(), 0, nowNanos + 350_000_000, 10, Lease.Limbo.NONE));
+        published.setLease(new Lease(published.status().term(), 0, nowNanos + 350_000_000, 10, Lease.Limbo.NONE));
     }
 
     /** Takes all requests out of the ring, as the core would. */

@@ -25,7 +25,7 @@ final class MemoryResponsesTest {
 
     @BeforeEach
     void fill() {
-        node.status.set(new NodeStatus(
+        node.published.setStatus(new NodeStatus(
                 Role.LEADER, 4, 1, true, 0, 20, 15, DiskSpace.UNKNOWN, new MemoryUse(49 * MIB, 50 * MIB, 2), null));
     }
 

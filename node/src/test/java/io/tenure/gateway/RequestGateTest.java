@@ -390,7 +390,7 @@ final class RequestGateTest {
 
     @Test
     void anAdminWhoseRevocationMayBeInTheLogCannotTransferLeadership() {
-        node.published.lastUserIndex.set(11);
+        node.published.setLastUserIndex(11);
         assertThat(ask(identityOf(ADMIN), request().setTransfer(TransferRequest.getDefaultInstance()))
                         .getOutcome())
                 .isEqualTo(Outcome.BUSY);

@@ -112,7 +112,7 @@ final class SetBatchTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void onlyAClientThatNamesAFarFollowerGetsAProvisionalResponse(boolean isPlain) {
-        node.published.confirmingNodes.set(Set.of(0));
+        node.published.setConfirmingNodes(Set.of(0));
         send(isPlain, batch("a", "1", "b", "2").setConfirmingNode(0));
         send(isPlain, batch("c", "3").setId(12).setConfirmingNode(2));
         send(isPlain, batch("d", "4").setId(13));
@@ -126,7 +126,7 @@ final class SetBatchTest {
 
     @Test
     void aTransactionThatPublishesGetsNoProvisionalResponse() {
-        node.published.confirmingNodes.set(Set.of(0));
+        node.published.setConfirmingNodes(Set.of(0));
         node.gateway.publishWith(new RequestGateTest.SilentHost());
         TransactionRequest.Builder write = Transactions.compareAndSet(ByteString.EMPTY, 0, ByteString.EMPTY)
                 .setSession(7)

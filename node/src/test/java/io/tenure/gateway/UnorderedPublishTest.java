@@ -60,8 +60,8 @@ final class UnorderedPublishTest {
                 Map.of(1, new HostPort("127.0.0.1", ports.get(0)), 2, new HostPort("127.0.0.1", ports.get(1))));
         leader = new GatewayFixture(LIMITS, () -> {}, new ClusterView("test", 1, members));
         leader.lead(4);
-        leader.published.earlyCommit.set(true);
-        leader.published.confirmingNodes.set(Set.of(2));
+        leader.published.setEarlyCommit(true);
+        leader.published.setConfirmingNodes(Set.of(2));
         server = new ClientServer(
                 network, new NodeIdentity("test", 1, 101, 5, 9, false), leader.gateway, ClientServerLimits.of(10, 100));
         server.open(members.get(1));

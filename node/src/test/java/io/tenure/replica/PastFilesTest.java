@@ -82,7 +82,7 @@ final class PastFilesTest {
         cluster.hold("history");
         past.capacityBytes = PastFixture.RESERVE_BYTES + bytes / 2;
         cluster.passMillis(1_500);
-        assertThat(cluster.node(0).published().status.get().disk()).isEqualTo(DiskSpace.UNKNOWN);
+        assertThat(cluster.node(0).published().status().disk()).isEqualTo(DiskSpace.UNKNOWN);
         assertThat(past.historyBytes()).as("the log stage frees nothing itself").isEqualTo(bytes);
         cluster.hold("");
         long last = past.fill(40);

@@ -416,7 +416,7 @@ final class RaftAgentTest {
                                 upgrade,
                                 settings,
                                 new FoundingMark(new MemoryDisk(), "data", false),
-                                published.placement,
+                                published.placement(),
                                 new SplittableRandom(1),
                                 id -> ""),
                         new UserRequests(raft, state.userLines(), upgrade, clock::get, true),

@@ -43,14 +43,14 @@ final class ReadLeaseSettingsTest {
     void theFirstLeaderLogsTheConfiguredReadLeasesOnlyOnce() {
         start(true, "");
         int holder = cluster.leader() == 0 ? 1 : 0;
-        cluster.await(() -> cluster.node(holder).published().readLease.get() != null);
+        cluster.await(() -> cluster.node(holder).published().readLease() != null);
         assertThat(cluster.node(holder).raft().configuration().idsOf(Member::holdsReadLease))
                 .containsExactly(0, 1);
 
         long basedOn = cluster.node(holder).raft().configuration().position().index();
         update(basedOn, holder, false);
         cluster.passMillis(2000);
-        assertThat(cluster.node(holder).published().readLease.get()).isNull();
+        assertThat(cluster.node(holder).published().readLease()).isNull();
     }
 
     @Test
@@ -71,9 +71,8 @@ final class ReadLeaseSettingsTest {
         IntStream.range(0, 3).forEach(id -> cluster.start(settings(id, "readLeasePrefixes: [b/, 'a:']", "")));
         cluster.shakeHands();
         int holder = cluster.leader() == 0 ? 1 : 0;
-        cluster.await(() -> cluster.node(holder).published().readLease.get() != null);
-        assertThat(PrefixText.of(
-                        cluster.node(holder).published().readLease.get().prefixes()))
+        cluster.await(() -> cluster.node(holder).published().readLease() != null);
+        assertThat(PrefixText.of(cluster.node(holder).published().readLease().prefixes()))
                 .containsExactly("a:", "b/");
         assertThat(cluster.node(holder).store().format()).isEqualTo(4);
     }

@@ -110,7 +110,7 @@ final class RevocationTest {
         cluster.stop(leader);
         cluster.filter((from, to, message) -> !(message instanceof Message.RequestVote) || from == follower);
         cluster.await(() -> cluster.node(follower).raft().role() == Role.LEADER
-                && cluster.node(follower).published().lease.get() != null);
+                && cluster.node(follower).published().lease() != null);
         assertThat(users(follower).version())
                 .as("the revocation is not applied")
                 .isEqualTo(version);
@@ -218,7 +218,7 @@ final class RevocationTest {
     @Test
     void aLeaderThatIsCutOffReportsNoUsersOnceItsLeaseHasEnded() {
         cluster.filter((from, to, message) -> from != leader && to != leader);
-        cluster.await(() -> cluster.node(leader).published().lease.get() == null);
+        cluster.await(() -> cluster.node(leader).published().lease() == null);
         assertThat(askUsers(UsersRequest.newBuilder()).getSettled()).isFalse();
     }
 

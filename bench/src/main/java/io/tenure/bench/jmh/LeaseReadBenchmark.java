@@ -93,8 +93,8 @@ public class LeaseReadBenchmark extends Forked {
                 null);
         leaseRead = new LeaseRead(lease::get, store, System::nanoTime, KeyHash::of);
         Published published = new Published();
-        published.lease.set(lease.get());
-        published.status.set(status);
+        published.setLease(lease.get());
+        published.setStatus(status);
         gateway = new ClientGateway(
                 new ClusterView("benchmark", 0, new TreeMap<>(Map.of(0, new HostPort("127.0.0.1", 1)))),
                 System::nanoTime,

@@ -7,51 +7,153 @@ import io.tenure.stage.Wakeup;
 import java.util.Collections;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 
-/** What the Raft agent publishes for other threads. Any thread may read it. */
+/** The state of a replica that any thread may read. Each value has one writer, and all writers but the log stage run on the Raft agent's thread. */
 public final class Published {
-    /** Null while this replica has no lease. */
-    public final AtomicReference<Lease> lease = new AtomicReference<>();
 
-    /** Null unless this replica follows and holds a read lease. */
-    public final AtomicReference<Lease> readLease = new AtomicReference<>();
+    // RaftAgent writes these.
+    private volatile Lease lease;
+    private volatile Lease readLease;
+    private volatile NodeStatus status;
+    private volatile Freshness freshness;
+    private volatile LedTerm ledTerm = LedTerm.NONE;
+    private volatile SortedMap<Integer, Long> roundTripNanos = Collections.emptySortedMap();
 
-    /** Null until the replica has started. */
-    public final AtomicReference<NodeStatus> status = new AtomicReference<>();
+    // MemberPublisher writes this.
+    private volatile MemberView members;
 
-    /** How recent the local data is, or null if that is unknown. */
-    public final AtomicReference<Freshness> freshness = new AtomicReference<>();
+    // UserLines writes this.
+    private volatile long lastUserIndex;
 
-    /** Null until the replica has started. */
-    public final AtomicReference<MemberView> members = new AtomicReference<>();
+    // LeadershipRecorder writes this.
+    private volatile LeadershipHistory leadership;
 
-    /** The log has no {@code USER} line after this index. */
-    public final AtomicLong lastUserIndex = new AtomicLong();
+    // ConfirmingNodes writes these.
+    private volatile boolean earlyCommit;
+    private volatile Set<Integer> confirmingNodes = Set.of();
 
-    /** The leaders and leases that this replica has seen, or null until it has started. */
-    public final AtomicReference<LeadershipHistory> leadership = new AtomicReference<>();
+    // The log stage writes this.
+    private volatile DiskSpace disk = DiskSpace.UNKNOWN;
 
-    /** The shortest recent round trip to each peer. */
-    public final AtomicReference<SortedMap<Integer, Long>> roundTripNanos =
-            new AtomicReference<>(Collections.emptySortedMap());
+    private final Wakeup ledTermChanges = new Wakeup();
+    private final PlacementState placement = new PlacementState();
 
-    /** The latest measurement. The status has one only once the disk has begun to fill up. */
-    public final AtomicReference<DiskSpace> disk = new AtomicReference<>(DiskSpace.UNKNOWN);
+    /** Returns the leader's lease, or null while this replica has none. */
+    public Lease lease() {
+        return lease;
+    }
 
-    /** It is set before any response of that term is queued. */
-    public final AtomicReference<LedTerm> ledTerm = new AtomicReference<>(LedTerm.NONE);
+    public void setLease(Lease lease) {
+        this.lease = lease;
+    }
 
-    /** Is woken after each change of {@link #ledTerm}. */
-    public final Wakeup ledTermChanges = new Wakeup();
+    /** Returns null unless this replica is a follower that holds a read lease. */
+    public Lease readLease() {
+        return readLease;
+    }
 
-    /** Whether this node has the setting {@code earlyCommit}. It is set before any client connects. */
-    public final AtomicBoolean earlyCommit = new AtomicBoolean();
+    public void setReadLease(Lease readLease) {
+        this.readLease = readLease;
+    }
 
-    /** The members whose nearby clients would gain from provisional responses of this node. Empty without {@link #earlyCommit}. */
-    public final AtomicReference<Set<Integer>> confirmingNodes = new AtomicReference<>(Set.of());
+    /** Returns null until the replica has started. */
+    public NodeStatus status() {
+        return status;
+    }
 
-    public final PlacementState placement = new PlacementState();
+    public void setStatus(NodeStatus status) {
+        this.status = status;
+    }
+
+    /** Returns how recent the local data is, or null if that is unknown. */
+    public Freshness freshness() {
+        return freshness;
+    }
+
+    public void setFreshness(Freshness freshness) {
+        this.freshness = freshness;
+    }
+
+    /** Returns the last term that this replica has led. It is set before any response of that term is queued. */
+    public LedTerm ledTerm() {
+        return ledTerm;
+    }
+
+    public void setLedTerm(LedTerm ledTerm) {
+        this.ledTerm = ledTerm;
+        ledTermChanges.wake();
+    }
+
+    /** Returns the shortest recent round trip to each peer. */
+    public SortedMap<Integer, Long> roundTripNanos() {
+        return roundTripNanos;
+    }
+
+    public void setRoundTripNanos(SortedMap<Integer, Long> roundTripNanos) {
+        this.roundTripNanos = roundTripNanos;
+    }
+
+    /** Returns null until the replica has started. */
+    public MemberView members() {
+        return members;
+    }
+
+    public void setMembers(MemberView members) {
+        this.members = members;
+    }
+
+    /** Returns an index after which the log has no {@code USER} entry. */
+    public long lastUserIndex() {
+        return lastUserIndex;
+    }
+
+    public void setLastUserIndex(long lastUserIndex) {
+        this.lastUserIndex = lastUserIndex;
+    }
+
+    /** Returns the leaders and leases that this replica has seen, or null until it has started. */
+    public LeadershipHistory leadership() {
+        return leadership;
+    }
+
+    public void setLeadership(LeadershipHistory leadership) {
+        this.leadership = leadership;
+    }
+
+    /** Returns the setting {@code earlyCommit}. It is set before any client connects. */
+    public boolean earlyCommit() {
+        return earlyCommit;
+    }
+
+    public void setEarlyCommit(boolean earlyCommit) {
+        this.earlyCommit = earlyCommit;
+    }
+
+    /** Returns the members whose nearby clients would gain from provisional responses. It is empty without early commit. */
+    public Set<Integer> confirmingNodes() {
+        return confirmingNodes;
+    }
+
+    public void setConfirmingNodes(Set<Integer> confirmingNodes) {
+        this.confirmingNodes = confirmingNodes;
+    }
+
+    /** Returns the latest measurement. The status has one only once the disk has begun to fill up. */
+    public DiskSpace disk() {
+        return disk;
+    }
+
+    public void setDisk(DiskSpace disk) {
+        this.disk = disk;
+    }
+
+    /** Returns the signal that fires after each change of {@link #ledTerm()}. */
+    public Wakeup ledTermChanges() {
+        return ledTermChanges;
+    }
+
+    /** Returns the data for leader placement, part of which the gateway writes. */
+    public PlacementState placement() {
+        return placement;
+    }
 }

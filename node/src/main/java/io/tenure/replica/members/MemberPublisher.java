@@ -37,7 +37,7 @@ public final class MemberPublisher {
         }
         MemberView before = last;
         last = view;
-        published.members.set(view);
+        published.setMembers(view);
         sender.follow(view);
         logStage.wake();
         if (view.isRemoved() && (before == null || !before.isRemoved())) {

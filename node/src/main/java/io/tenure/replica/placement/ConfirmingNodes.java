@@ -21,7 +21,7 @@ public final class ConfirmingNodes {
         this.isOn = settings.earlyCommit();
         this.ignoresDistances = ignoresDistances;
         this.published = published;
-        published.earlyCommit.set(isOn);
+        published.setEarlyCommit(isOn);
     }
 
     /** Call it when the members or the measured round trips have changed. */
@@ -32,7 +32,7 @@ public final class ConfirmingNodes {
         // Most writes do not concern the holder of a read lease for prefixes.
         Layout layout = new Layout(
                 placement.monitor().distances(), members.voters(), self, Layout.holdersOfAllKeys(members), true);
-        published.confirmingNodes.set(Set.copyOf(members.idsOf(
+        published.setConfirmingNodes(Set.copyOf(members.idsOf(
                 member -> member.id() != self && (ignoresDistances || layout.earlyGainNanos(member.id()) > 0))));
     }
 }

@@ -6,7 +6,6 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.EntryRange;
 import io.tenure.security.Users;
 import io.tenure.storage.entry.Operation;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -17,37 +16,37 @@ public final class UserLines {
     private final StoreReader store;
     private final Supplier<Users> users;
 
-    /** The log has no {@code USER} entry after this index. After a restart or a snapshot, it is only an upper bound. */
-    private final AtomicLong lastIndex;
+    /** Holds the index of the last {@code USER} entry. After a restart or a snapshot, that index is only an upper bound. */
+    private final Published published;
 
     /** {@code recoveredIndex} is the last index of the log at startup. */
     public UserLines(StoreReader store, Supplier<Users> users, Published published, long recoveredIndex) {
         this.store = store;
         this.users = users;
-        lastIndex = published.lastUserIndex;
-        lastIndex.set(recoveredIndex);
+        this.published = published;
+        published.setLastUserIndex(recoveredIndex);
     }
 
     public void onAppend(long firstIndex, EntryRange entries) {
         for (int i = 0; i < entries.size(); i++) {
             if (entries.keyHash(i) == Entry.MANY_KEYS && Operation.USER.begins(entries.entry(i))) {
-                lastIndex.set(firstIndex + i);
+                published.setLastUserIndex(firstIndex + i);
             }
         }
     }
 
     public void onTruncate(long fromIndex) {
-        lastIndex.set(Math.min(lastIndex.get(), fromIndex - 1));
+        published.setLastUserIndex(Math.min(published.lastUserIndex(), fromIndex - 1));
     }
 
     /** Records that a snapshot has replaced the log up to this index. */
     public void onInstalled(long index) {
-        lastIndex.set(index);
+        published.setLastUserIndex(index);
     }
 
     /** Whether every {@code USER} entry in the log has been applied. */
     boolean areAllApplied() {
-        return store.appliedIndex() >= lastIndex.get();
+        return store.appliedIndex() >= published.lastUserIndex();
     }
 
     /** Whether a permission check against this version of the user table is still valid: the log has no later change of users. */

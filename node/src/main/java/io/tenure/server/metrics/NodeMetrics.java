@@ -59,7 +59,7 @@ public final class NodeMetrics {
     /** {@code replica} is null while the node starts or repairs. Most counters restart with each replica. */
     public String read(Replica replica, boolean isRepairing) {
         MetricText text = new MetricText();
-        NodeStatus status = replica == null ? null : replica.published().status.get();
+        NodeStatus status = replica == null ? null : replica.published().status();
         text.gauge(
                 "tenure_server_id",
                 "Always 1. The labels identify the node.",
@@ -76,9 +76,8 @@ public final class NodeMetrics {
                 "tenure_server_is_leader",
                 "1 if this node is the leader, otherwise 0.",
                 one(status != null && status.role() == Role.LEADER));
-        Member self = replica == null
-                ? null
-                : replica.published().members.get().current().member(settings.nodeId());
+        Member self =
+                replica == null ? null : replica.published().members().current().member(settings.nodeId());
         text.gauge(
                 "tenure_server_is_learner",
                 "1 if this node is a learner, otherwise 0.",
@@ -91,14 +90,14 @@ public final class NodeMetrics {
         if (status != null) {
             addLog(text, status, replica.store());
             addData(text, status, replica.store());
-            addLease(text, replica.published().lease.get(), replica.raftMeter());
+            addLease(text, replica.published().lease(), replica.raftMeter());
             addReadLeases(text, replica);
             EarlyCommitMetrics.addTo(text, replica.raftMeter().earlyCommits());
             addChecks(text, replica.checkFindings());
             addHistory(text, replica.history());
-            List<Integer> voters = replica.published().members.get().current().voters();
+            List<Integer> voters = replica.published().members().current().voters();
             addPeers(text, replica.raftMeter(), voters);
-            HealthMetrics.addTo(text, replica.published().placement.health().get());
+            HealthMetrics.addTo(text, replica.published().placement().health().get());
             addClients(text, replica.gateway().meter());
             text.counter(
                     "tenure_refused_requests",
@@ -254,7 +253,7 @@ public final class NodeMetrics {
     }
 
     private void addReadLeases(MetricText text, Replica replica) {
-        Lease lease = replica.published().readLease.get();
+        Lease lease = replica.published().readLease();
         text.gauge(
                 "tenure_read_lease_remaining_seconds",
                 "How much longer this follower may serve reads under its read lease.",
@@ -263,7 +262,7 @@ public final class NodeMetrics {
                 "tenure_read_lease_reads",
                 "Reads that this node has served at once under its read lease.",
                 replica.gateway().meter().holderReads());
-        for (int voter : replica.published().members.get().current().voters()) {
+        for (int voter : replica.published().members().current().voters()) {
             String node = Integer.toString(voter);
             text.counter(
                     "tenure_read_lease_commit_delay_seconds",

@@ -56,7 +56,7 @@ final class LaggingNode implements AutoCloseable {
                 follower.gateway.access(),
                 forwarder,
                 Databases.ONLY_ZERO,
-                new RedisNode.Cluster(cluster, follower.status::get, member -> RedisAddresses.NONE),
+                new RedisNode.Cluster(cluster, follower.published::status, member -> RedisAddresses.NONE),
                 new RedisNode.Store(new StateMachine(), () -> 1, () -> 0),
                 new RedisNode.PubSub(Planning.broker(network), OtherNodes.NONE),
                 new RedisNode.Scripting(new LoadedScripts(), null));

@@ -12,7 +12,7 @@ import io.tenure.sim.invariants.LogMirror;
 import io.tenure.sim.invariants.Roster;
 import io.tenure.sim.invariants.Rosters;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -50,7 +50,7 @@ public final class SimNode {
     public Roster rosterBeforeTurn;
 
     /** The members as its process has published them. */
-    public AtomicReference<MemberView> members;
+    public Supplier<MemberView> members;
 
     /** The settings of the latest boot. */
     public Settings settings;
@@ -86,9 +86,9 @@ public final class SimNode {
     /** Null while no process runs. */
     public Raft raft;
     /** The lease that the running process has published to its readers. */
-    public AtomicReference<Lease> lease;
+    public Supplier<Lease> lease;
 
-    public AtomicReference<Lease> readLease;
+    public Supplier<Lease> readLease;
 
     public StateMachine store;
     /** The process's latest clock reading. */

@@ -170,10 +170,10 @@ public final class SimProcess {
             return;
         }
         node.raft = replica.raft();
-        node.lease = replica.published().lease;
-        node.readLease = replica.published().readLease;
+        node.lease = replica.published()::lease;
+        node.readLease = replica.published()::readLease;
         node.store = replica.store();
-        node.members = replica.published().members;
+        node.members = replica.published()::members;
         world.checker().started(node);
         threads().forEach(SimThread::start);
     }

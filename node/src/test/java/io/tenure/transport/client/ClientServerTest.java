@@ -303,7 +303,7 @@ class ClientServerTest {
     @Test
     void readsAreRefusedWhileManyResponsesAreUnread() throws Exception {
         onLoop(() -> {
-            node.lease.set(null);
+            node.published.setLease(null);
             return null;
         });
         try (RawConnection client = connect()) {

@@ -83,7 +83,7 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
     }
 
     public Wakeup wakeup() {
-        return published.ledTermChanges;
+        return published.ledTermChanges();
     }
 
     /** Whether it owes nothing as a leader, so that stopping the node disconnects no subscriber elsewhere. */
@@ -200,7 +200,7 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
     }
 
     private long electionTimeoutNanos() {
-        NodeStatus status = published.status.get();
+        NodeStatus status = published.status();
         return status == null || status.timing() == null
                 ? UNKNOWN_TIMEOUT_NANOS
                 : status.timing().electionTimeoutMinNanos();
@@ -209,7 +209,7 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
     @Override
     public int doWork() {
         members.expire();
-        boolean hasMore = sequencer.turn(published.ledTerm.get());
+        boolean hasMore = sequencer.turn(published.ledTerm());
         long nowNanos = network.clock().nanoTime();
         if (nowNanos - heartbeatAtNanos >= 0) {
             heartbeatAtNanos = nowNanos + electionTimeoutNanos() / 2;
