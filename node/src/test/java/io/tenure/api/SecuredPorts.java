@@ -1,20 +1,17 @@
 package io.tenure.api;
 
-import io.tenure.client.ClientOptions;
 import io.tenure.client.KeyRange;
 import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
-import io.tenure.client.security.Credentials;
 import io.tenure.client.security.Rights;
 import io.tenure.client.security.Token;
 import io.tenure.protocol.tls.TlsFiles;
-import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.SecuredCluster;
+import io.tenure.transport.Await;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
@@ -78,9 +75,7 @@ public final class SecuredPorts implements AutoCloseable {
     public SecuredPorts(Path directory, int nodes, String moreSecurity) throws IOException {
         cluster = new SecuredCluster(directory, nodes, moreSecurity, "");
         TlsFiles files = cluster.root();
-        root = TenureClient.connect(
-                ClientOptions.of(cluster.addresses()).withTimeout(Duration.ofSeconds(60)),
-                Credentials.trusting(files.ca()).withCertificate(files.certificate(), files.key()));
+        root = cluster.connectAsRoot();
         SSLContext anonymous = SecuredCluster.sslContext(cluster.certificates().anonymous());
         for (Visitor visitor : Visitor.values()) {
             contexts.put(visitor, anonymous);
@@ -165,7 +160,7 @@ public final class SecuredPorts implements AutoCloseable {
     /** Returns a node's {@code audit.txt} once it has this text. */
     public String awaitAudit(int node, String text) throws Exception {
         Path file = cluster.directory(node).resolve("audit.txt");
-        ClusterWithPorts.await(
+        Await.until(
                 text + " in " + file,
                 () -> Files.exists(file) && Files.readString(file).contains(text));
         return Files.readString(file);

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.client.TenureClient;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.Proxy;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +28,7 @@ final class CheckCommandTest {
         try (ClusterWithPorts cluster = new ClusterWithPorts(directory, 3, "")) {
             TenureClient client = cluster.client();
             client.set("key", "right");
-            ClusterWithPorts.await(
-                    "all are equal", () -> KvRun.of(client, "check").exitCode() == 0);
+            Await.until("all are equal", () -> KvRun.of(client, "check").exitCode() == 0);
             String backup = KvRun.of(
                             client, "backup", directory.resolve("backup").toString(), "-o", "json")
                     .out();
@@ -45,7 +42,7 @@ final class CheckCommandTest {
             cluster.start(node);
 
             String warning = "the data of node " + node + " differed from the majority";
-            ClusterWithPorts.await(
+            Await.until(
                     "the automatic check",
                     () -> KvRun.of(client, "status").out().contains(warning));
             KvRun check = KvRun.of(client, "check", "-o", "json");
@@ -55,10 +52,10 @@ final class CheckCommandTest {
             KvRun health = KvRun.of(client, "health");
             assertThat(health.exitCode()).isZero();
             assertThat(health.err()).contains(warning);
-            assertThat(get(cluster.httpPort(node), "/metrics"))
+            assertThat(cluster.httpGet(node, "/metrics"))
                     .containsPattern("tenure_check_differences_total [1-9]")
                     .contains("\ntenure_check_differed 1");
-            assertThat(get(cluster.httpPort(node), "/cluster")).contains("data_differs", "lastCheck");
+            assertThat(cluster.httpGet(node, "/cluster")).contains("data_differs", "lastCheck");
         }
     }
 
@@ -73,14 +70,5 @@ final class CheckCommandTest {
         CRC32C crc = new CRC32C();
         crc.update(text.getBytes(StandardCharsets.UTF_8));
         return HexFormat.of().toHexDigits((int) crc.getValue());
-    }
-
-    private static String get(int port, String path) throws IOException {
-        try (InputStream body = URI.create("http://127.0.0.1:" + port + path)
-                .toURL()
-                .openConnection(Proxy.NO_PROXY)
-                .getInputStream()) {
-            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
-        }
     }
 }

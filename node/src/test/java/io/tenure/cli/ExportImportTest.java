@@ -7,6 +7,7 @@ import io.tenure.client.KeyRange;
 import io.tenure.client.TenureClient;
 import io.tenure.command.CommandOutput;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -230,7 +231,7 @@ final class ExportImportTest {
         try {
             kv.getOutputStream().write(lines(2000, "v").getBytes(UTF_8));
             kv.getOutputStream().flush();
-            ClusterWithPorts.await("the first keys", () -> count() > 0);
+            Await.until("the first keys", () -> count() > 0);
             kv.toHandle().destroy();
             assertThat(kv.waitFor()).isEqualTo(143);
             assertThat(output).content().contains("kv: interrupted; some keys may have been imported");

@@ -8,10 +8,8 @@ import io.tenure.cli.shell.Words;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.Proxy;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Matcher;
@@ -46,7 +44,7 @@ final class PrintedValuesTest {
     void theTimeOfARowNamesTheStateAfterItOnEveryNode() throws IOException {
         cluster = new ClusterWithPorts(directory, 3, "profile: lan");
         String[] row = new String[1];
-        ClusterWithPorts.await("a change with a time", () -> {
+        Await.until("a change with a time", () -> {
             kv("add n");
             row[0] = find("\n(.*)", kv("history --key n --limit 1"));
             return !row[0].startsWith("-");
@@ -55,7 +53,7 @@ final class PrintedValuesTest {
         String value = find("n = (\\d+)", row[0]);
         for (int node = 0; node < 3; node++) {
             ClientOptions options = ClientOptions.of("127.0.0.1:" + cluster.clientPort(node));
-            try (TenureClient client = TenureClient.connect(options.withTimeout(Duration.ofMinutes(1)))) {
+            try (TenureClient client = TenureClient.connect(options.withTimeout(Await.TIMEOUT))) {
                 assertThat(KvRun.of(client, "get", "n", "--at", time).out()).isEqualTo(value + "\n");
             }
             for (String zone : new String[] {"Z", "+0000", "%20+00:00", "+UTC"}) {
@@ -79,7 +77,7 @@ final class PrintedValuesTest {
         kv("set --hex 00ff 0a");
         assertThat(kv("get --hex " + find("(\\w+)", kv("scan --hex")))).isEqualTo("0a\n");
 
-        ClusterWithPorts.await("the oldest time to be readable", () -> {
+        Await.until("the oldest time to be readable", () -> {
             String status = kv("status");
             return status.contains("by time")
                     && run("scan --at " + find("by time to (\\S+)", status)).exitCode() == 0;
@@ -99,7 +97,7 @@ final class PrintedValuesTest {
     void theValueFromBeforeTheHistoryIsOfferedWithARevisionThatReadsIt() throws IOException {
         cluster = new ClusterWithPorts(directory, 1, SHORT_HISTORY);
         kv("mset limit good unchanged same");
-        ClusterWithPorts.await("the write to leave the history", () -> {
+        Await.until("the write to leave the history", () -> {
             cluster.client().set("filler", "x".repeat(300_000));
             return !kv("history limit").contains("good");
         });
@@ -130,7 +128,7 @@ final class PrintedValuesTest {
         cluster.stop(2);
         cluster.setSettings("profile: lan");
         cluster.start(2);
-        ClusterWithPorts.await("only node 2 to have the first revisions", () -> {
+        Await.until("only node 2 to have the first revisions", () -> {
             cluster.client().set("filler", "x".repeat(300_000));
             return kv("status").matches("(?s).*without node 2, only to revision [1-9].*");
         });
@@ -146,10 +144,7 @@ final class PrintedValuesTest {
     }
 
     private JsonNode http(int node, String target) throws IOException {
-        URI uri = URI.create("http://127.0.0.1:" + cluster.httpPort(node) + target);
-        try (InputStream body = uri.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
-            return new ObjectMapper().readTree(body);
-        }
+        return new ObjectMapper().readTree(cluster.httpGet(node, target));
     }
 
     private static String find(String pattern, String output) {

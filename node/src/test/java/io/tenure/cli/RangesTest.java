@@ -212,10 +212,8 @@ final class RangesTest {
         client.execute(Transaction.of(IntStream.range(0, 1000)
                 .mapToObj(i -> Step.set("k" + i, "7").expiringIn(Duration.ofMillis(200)))
                 .toList()));
-        boolean isGone = false;
-        while (!isGone) {
-            isGone = watch.next().entries().stream().anyMatch(KeyEntry::isDeleted);
-        }
+        Await.until(
+                "the first key to expire", () -> watch.next().entries().stream().anyMatch(KeyEntry::isDeleted));
         assertThat(client.add("k999", 1).sum()).isEqualTo(1);
     }
 

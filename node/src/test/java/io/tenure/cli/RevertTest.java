@@ -12,6 +12,7 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.Transaction;
 import io.tenure.manual.Repository;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -166,7 +167,7 @@ final class RevertTest {
         fill("a/", 6000);
         long to = now();
         String undo = printedCommand(kv(0, "delete-prefix a/").err());
-        atFirstOutput = () -> ClusterWithPorts.await("the state to be deleted", () -> {
+        atFirstOutput = () -> Await.until("the state to be deleted", () -> {
             client.set("filler", "x".repeat(300_000));
             return KvRun.of(client, "get", "a/0", "--at=" + to).exitCode() == 1;
         });
@@ -188,8 +189,19 @@ final class RevertTest {
         kv(0, "mset a/1 bad a/2 bad");
         String beforeGap = revert + " a/ --until " + client.delete("a/3").index();
         writeIntoGap("mset a/2 theirs b/1 bad b/2 bad");
+        long inGap = client.getAll(List.of("a/2")).get(0).revision();
         String acrossGap = revert + " b/ --until " + now();
         client.set("b/2", "theirs");
+
+        assertThatThrownBy(() -> client.at(inGap).get("a/2"))
+                .isInstanceOfSatisfying(HistoryUnavailableException.class, e -> {
+                    long earlier = e.earlierRevision().orElseThrow();
+                    assertThat(client.at(earlier).get("a/2")).contains("bad");
+                    assertThatThrownBy(() -> client.at(earlier + 1).get("a/2"))
+                            .isInstanceOf(HistoryUnavailableException.class);
+                    assertThat(client.at(e.laterRevision().orElseThrow()).get("a/2"))
+                            .contains("theirs");
+                });
 
         assertThat(kv(1, beforeGap + " --only-deleted --yes").err()).contains("nothing was reverted");
         assertThat(kv(0, beforeGap).out()).contains("hold      a/1", "conflict  a/2", "create    a/3");
@@ -215,8 +227,7 @@ final class RevertTest {
         assertThat(kv(0, revert + " b").err()).contains("gap after --to", "nodes that respond");
         assertThat(kv(0, "scan --limit 2").out()).isEqualTo("a\tgood\nb\tgood\n");
         assertThat(kv(0, "health").err()).containsPattern("warning: node " + down + " at \\S+ does not respond");
-        ClusterWithPorts.await(
-                "the leader to miss the node", () -> kv(0, "health").err().contains("or to the leader"));
+        Await.until("the leader to miss the node", () -> kv(0, "health").err().contains("or to the leader"));
     }
 
     /** Runs a command, and removes its log segment from the history. */
@@ -246,7 +257,7 @@ final class RevertTest {
         String mark = "mark" + now();
         client.set(mark, "");
         client.delete(mark);
-        ClusterWithPorts.await("the log to be compacted", () -> {
+        Await.until("the log to be compacted", () -> {
             // A node that lags would get a snapshot instead of the log.
             if (client.status().nodes().stream()
                             .map(node -> node.report().map(ClusterStatus.Report::lastIndex))
@@ -383,7 +394,7 @@ final class RevertTest {
         assertThat(kv(0, "scan a/1 --reverse --limit 2 --keys-only --at " + before)
                         .out())
                 .isEqualTo("a/19\na/18\n");
-        ClusterWithPorts.await(
+        Await.until(
                 "a time to be readable",
                 () -> KvRun.of(client, "get", "a/1", "--at=1ms").out().equals("v1\n"));
         assertThat(kv(0, "status").out()).contains("history: reaches back to revision");

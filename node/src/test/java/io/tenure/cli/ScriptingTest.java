@@ -10,6 +10,7 @@ import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.KeepAlive;
 import io.tenure.command.CommandOutput;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -97,7 +98,7 @@ final class ScriptingTest {
             assertThat(kv("lock", "--wait", "100ms", "--", "-k", "--", "touch", marker))
                     .isEqualTo("4 kv: waiting for the lock '-k', held by 'test'\n" + refusal);
             Process waiter = script("exec $KV lock -- -k touch ran");
-            ClusterWithPorts.await("one waiter", () -> client.count(KeyRange.prefix("__tenure/")) == 1);
+            Await.until("one waiter", () -> client.count(KeyRange.prefix("__tenure/")) == 1);
             waiter.toHandle().destroy();
             assertThat(waiter.waitFor()).isEqualTo(143);
             assertThat(client.count(KeyRange.prefix("__tenure/"))).isZero();
@@ -115,7 +116,7 @@ final class ScriptingTest {
                 """);
         BufferedReader output = output(kv);
         assertThat(output.readLine()).isEqualTo("ready");
-        ClusterWithPorts.await("two child processes", () -> kv.descendants().count() == 2);
+        Await.until("two child processes", () -> kv.descendants().count() == 2);
         kv.toHandle().destroy();
         assertThat(output.readLine()).isEqualTo("stopping");
         assertThat(kv("lock", "--wait", "100ms", "k", "--", "true")).startsWith("4 ");

@@ -10,6 +10,7 @@ import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
 import io.tenure.client.WriteTrace;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -303,7 +304,7 @@ final class UndoTest {
         String revert = "revert --yes --to " + to + " --until "
                 + client.expire("expired", Duration.ofMillis(50)).index();
         client.expire("renewed", hour.plus(hour));
-        ClusterWithPorts.await("the expiry", () -> client.get("expired").isEmpty());
+        Await.until("the expiry", () -> client.get("expired").isEmpty());
         KvRun skipped = kv(0, revert);
         assertThat(skipped.out())
                 .contains("restores those that got or lost a TTL")
@@ -320,7 +321,7 @@ final class UndoTest {
     void aPreviewNamesItsMomentAndShowsWhereLongValuesDiffer() {
         String padding = "é".repeat(200);
         long to = client.set("k", padding + "limit=10" + padding).index();
-        ClusterWithPorts.await(
+        Await.until(
                 "a time with the value",
                 () -> run(List.of("get", "k", "--at=1ms")).out().contains("limit=10"));
         Instant asked = Instant.now();

@@ -17,7 +17,7 @@ import io.tenure.protocol.proto.ChannelMessage;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
-import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import io.tenure.transport.ClientMemory;
 import io.tenure.transport.FreePorts;
 import io.tenure.transport.NettyStageRunner;
@@ -87,18 +87,18 @@ final class UnorderedPublishTest {
         Publisher publisher = new Publisher(broker, forwarder, GatewayFixture.CALLER, TIMEOUT_MILLIS);
         Supplier<CompletableFuture<Result>> plain =
                 () -> forwarder.onBehalfOf(GatewayFixture.CALLER).transact(WRITE, TIMEOUT_MILLIS);
-        ClusterWithPorts.await("a write without a message asks for one", () -> asksForProvisional(plain));
+        Await.until("a write without a message asks for one", () -> asksForProvisional(plain));
 
         List<Message> messages = List.of(new Message(ChannelMessage.getDefaultInstance()));
         assertThat(asksForProvisional(() -> publisher.publish(WRITE, messages))).isFalse();
-        ClusterWithPorts.await("later writes ask for one again", () -> asksForProvisional(plain));
+        Await.until("later writes ask for one again", () -> asksForProvisional(plain));
     }
 
     /** Acts as the leader's core until the write ends, and returns whether it asked for a provisional response. */
     private boolean asksForProvisional(Supplier<CompletableFuture<Result>> write) {
         Future<?> result = CompletableFuture.completedFuture(write).thenComposeAsync(Supplier::get, network.loop());
         List<Long> tickets = new CopyOnWriteArrayList<>();
-        ClusterWithPorts.await("the write ends", () -> {
+        Await.until("the write ends", () -> {
             network.loop().submit(() -> completeRequests(tickets)).get();
             return result.isDone();
         });

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -46,8 +46,7 @@ final class BackupPageTest {
     void aClusterIsRecoveredFromASurvivor() throws Exception {
         try (ClusterWithPorts old = startOld(3)) {
             old.client().set("greeting", "hello");
-            ClusterWithPorts.await(
-                    "the write on node 0", () -> old.log(0).toString().contains("greeting"));
+            Await.until("the write on node 0", () -> old.log(0).toString().contains("greeting"));
         }
         createAndCheckNewCluster("Recover from a survivor");
     }
@@ -73,7 +72,7 @@ final class BackupPageTest {
         }
         Process node = shell().start(START);
         try (TenureClient client = TenureClient.connect(
-                ClientOptions.of("127.0.0.1:" + ports.get(0)).withTimeout(Duration.ofSeconds(60)))) {
+                ClientOptions.of("127.0.0.1:" + ports.get(0)).withTimeout(Await.TIMEOUT))) {
             assertThat(client.get("greeting")).contains("hello");
         } finally {
             node.destroyForcibly().waitFor();

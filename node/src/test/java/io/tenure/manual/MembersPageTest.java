@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.config.Settings;
-import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
+import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -48,7 +47,7 @@ final class MembersPageTest {
         TenureNode first = TenureNode.start(Settings.parse("node0.yaml", local(founder)));
         try (first;
                 TenureClient client =
-                        TenureClient.connect(ClientOptions.of(local("db0:7200")).withTimeout(Duration.ofSeconds(60)))) {
+                        TenureClient.connect(ClientOptions.of(local("db0:7200")).withTimeout(Await.TIMEOUT))) {
             client.set("greeting", "hello");
             follow("Grow a cluster", client);
             assertThat(client.members())
@@ -78,7 +77,7 @@ final class MembersPageTest {
                         ManualShell.blocks("docs/members.md", "Grow a cluster", "yaml")
                                 .get(0));
                 nodes.add(shell.start(local(command)));
-                ClusterWithPorts.await(
+                Await.until(
                         "node " + nodes.size(),
                         () -> client.members().stream().anyMatch(member -> member.id() == nodes.size()));
             } else {

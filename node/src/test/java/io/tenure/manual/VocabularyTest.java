@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -42,10 +43,16 @@ final class VocabularyTest {
             new Rule(FORCE + "(?: \\w+){0,2} " + STORAGE, "fsync, synced"),
             new Rule(STORAGE + "(?: \\w+){0,2} (?:un)?forced", "fsync, synced"));
 
+    /** Nearly all texts are fine, and one search for all words is much faster than one for each rule. */
+    private static final Pattern ANY_RULE = new Rule(
+                    RULES.stream().map(Rule::words).collect(Collectors.joining("|", "(?=[a-z])(?:", ")")), "")
+            .pattern();
+
     /** Matches whole words across line breaks, but not a part of a variable, option, path or other name. */
-    private record Rule(Pattern pattern, String replacement) {
+    private record Rule(String words, Pattern pattern, String replacement) {
         Rule(String words, String replacement) {
             this(
+                    words,
                     Pattern.compile("(?i)(?<![\\w$/.{-])" + words.replace(" ", "\\s+") + "(?![\\w=/(]|\\.\\w)"),
                     replacement);
         }
@@ -127,6 +134,9 @@ final class VocabularyTest {
     }
 
     private static List<String> findings(Text text) {
+        if (!ANY_RULE.matcher(text.content()).find()) {
+            return List.of();
+        }
         List<String> findings = new ArrayList<>();
         for (Rule rule : RULES) {
             for (Matcher found = rule.pattern().matcher(text.content()); found.find(); ) {

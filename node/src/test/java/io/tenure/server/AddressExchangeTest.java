@@ -11,7 +11,6 @@ import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -47,7 +46,7 @@ final class AddressExchangeTest {
         List.of(0, 1, 2).forEach(id -> start(id, machines));
         String addresses = machines.stream().map(this::client).collect(Collectors.joining(","));
         try (TenureClient client =
-                TenureClient.connect(ClientOptions.of(addresses).withTimeout(Duration.ofSeconds(60)))) {
+                TenureClient.connect(ClientOptions.of(addresses).withTimeout(Await.TIMEOUT))) {
             Await.until(
                     "the members are in the log",
                     () -> KvRun.of(client, "members", "update", "0", "--priority", "1")

@@ -8,14 +8,15 @@ import io.tenure.config.Settings;
 import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -25,8 +26,7 @@ import java.util.stream.IntStream;
  * a settings file, or chooses its own ports, uses {@link #yaml}.
  */
 public class ClusterWithPorts implements AutoCloseable {
-    private static final int PORTS_A_NODE = 5;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final int PORTS_PER_NODE = 5;
     private static final String DATABASES = "databases: {2: app/db2/, 3: other/db3/}";
 
     private final String clusterId;
@@ -43,7 +43,7 @@ public class ClusterWithPorts implements AutoCloseable {
         this.clusterId = clusterId;
         this.dataDir = dataDir;
         this.nodes = nodes;
-        ports = FreePorts.find(PORTS_A_NODE * nodes);
+        ports = FreePorts.find(PORTS_PER_NODE * nodes);
     }
 
     /** Starts the nodes with these further lines of the settings file, and waits for a leader. */
@@ -77,13 +77,8 @@ public class ClusterWithPorts implements AutoCloseable {
                 + (more.contains("profile:") ? "" : timing);
     }
 
-    /** Returns once the condition is true, and fails after a minute. */
-    public static void await(String what, Callable<Boolean> condition) {
-        Await.until(what, PATIENCE, condition, Boolean::booleanValue);
-    }
-
     private int port(int id, int kind) {
-        return ports.get(PORTS_A_NODE * id + kind);
+        return ports.get(PORTS_PER_NODE * id + kind);
     }
 
     public int peerPort(int id) {
@@ -106,6 +101,14 @@ public class ClusterWithPorts implements AutoCloseable {
         return port(id, 4);
     }
 
+    /** Returns the body of a successful plaintext GET request to a node's HTTP port. */
+    public String httpGet(int id, String target) throws IOException {
+        URI uri = URI.create("http://127.0.0.1:" + httpPort(id) + target);
+        try (InputStream body = uri.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
     /** The client addresses of all nodes, separated by commas. */
     public String addresses() {
         return IntStream.range(0, nodes)
@@ -116,7 +119,7 @@ public class ClusterWithPorts implements AutoCloseable {
     /** A plaintext client with a long timeout, which is closed with the cluster. */
     public synchronized TenureClient client() {
         if (client == null) {
-            client = TenureClient.connect(ClientOptions.of(addresses()).withTimeout(PATIENCE));
+            client = TenureClient.connect(ClientOptions.of(addresses()).withTimeout(Await.TIMEOUT));
         }
         return client;
     }

@@ -17,15 +17,12 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,7 +36,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("full")
 class CorruptionWhileRunningTest {
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
     /** So much log that the last of three members has written a snapshot, too. */
     private static final int WRITES = 800;
 
@@ -64,11 +60,11 @@ class CorruptionWhileRunningTest {
                 awaitFile(node, "snapshot.txt");
             }
             // Of the leader, and of followers: whoever it is then.
-            mends(0, "logs-1.txt", 1);
-            mends(1, "logs-1.idx", 1);
-            mends(2, "logs-1.txt", 1);
-            mends(0, "snapshot.txt", 1);
-            mends(1, "metadata.txt", 0);
+            corruptAndAwaitRepair(0, "logs-1.txt", 1);
+            corruptAndAwaitRepair(1, "logs-1.idx", 1);
+            corruptAndAwaitRepair(2, "logs-1.txt", 1);
+            corruptAndAwaitRepair(0, "snapshot.txt", 1);
+            corruptAndAwaitRepair(1, "metadata.txt", 0);
             client.set("after", "all");
             for (int i = 0; i < WRITES; i++) {
                 assertThat(client.get("key" + i)).contains("value" + i);
@@ -91,7 +87,7 @@ class CorruptionWhileRunningTest {
             Path file = pathOf(0, name);
             String good = Files.readString(file);
             flip(file, 0);
-            await(name + " is repaired", () -> Files.readString(file), good::equals);
+            Await.until(name + " is repaired", () -> Files.readString(file), good::equals);
         }
         assertThat(boots(0)).isOne();
 
@@ -108,14 +104,12 @@ class CorruptionWhileRunningTest {
     @Test
     void anOnlyMemberStopsInsteadOfServingWhatIsDamaged() throws Exception {
         start(1, Settings.Threading.SHARED);
-        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
-            fill(client);
-        }
+        fill(cluster.client());
         Path file = pathOf(0, "logs-1.txt");
         byte[] bad = flip(file, 40);
-        CompletableFuture<Throwable> end =
-                CompletableFuture.supplyAsync(() -> endOf(cluster.running().get(0)));
-        assertThat(end.get(PATIENCE_NANOS, TimeUnit.NANOSECONDS))
+        CompletableFuture<Throwable> end = CompletableFuture.supplyAsync(
+                () -> awaitFailure(cluster.running().get(0)));
+        assertThat(end.get(Await.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining(file + ", line ")
                 .hasMessageContaining("only member");
@@ -126,9 +120,7 @@ class CorruptionWhileRunningTest {
     @Test
     void aNodeThatRepairsItselfCanBeClosed() throws Exception {
         start(3, Settings.Threading.SHARED);
-        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
-            fill(client);
-        }
+        fill(cluster.client());
         cluster.stop(1);
         cluster.stop(2);
         flip(pathOf(0, "logs-1.txt"), 40);
@@ -140,12 +132,10 @@ class CorruptionWhileRunningTest {
     @Test
     void aNodeThatRepairsItselfAtItsStartCanBeClosed() throws Exception {
         start(3, Settings.Threading.SHARED);
-        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
-            fill(client);
-        }
+        fill(cluster.client());
         cluster.stopAll();
         flip(pathOf(0, "logs-1.txt"), 40);
-        CompletableFuture.runAsync(() -> cluster.start(0)).get(PATIENCE_NANOS, TimeUnit.NANOSECONDS);
+        CompletableFuture.runAsync(() -> cluster.start(0)).get(Await.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         TenureNode node = cluster.running().get(0);
         assertThat(node.clientPort()).isEqualTo(cluster.clientPort(0));
         node.close();
@@ -157,9 +147,7 @@ class CorruptionWhileRunningTest {
     void nobodyGoesOnWithAnEntryOfWhichAllCopiesAreDamaged() throws Exception {
         everyLogBytes = "1 GiB"; // A snapshot of one that happens to reach the end of another's log would help.
         start(3, Settings.Threading.SHARED);
-        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
-            fill(client);
-        }
+        fill(cluster.client());
         cluster.stopAll();
         byte[] good = Files.readAllBytes(pathOf(1, "logs-1.txt"));
         for (int id = 0; id < 3; id++) {
@@ -168,7 +156,8 @@ class CorruptionWhileRunningTest {
         cluster.startAll();
         for (int id = 0; id < 3; id++) {
             TenureNode node = cluster.running().get(id);
-            Throwable end = CompletableFuture.supplyAsync(() -> endOf(node)).get(PATIENCE_NANOS, TimeUnit.NANOSECONDS);
+            Throwable end = CompletableFuture.supplyAsync(() -> awaitFailure(node))
+                    .get(Await.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
             assertThat(end)
                     .isInstanceOf(StorageException.class)
                     .hasMessageContaining(pathOf(id, "logs-1.txt") + ", line ")
@@ -194,7 +183,7 @@ class CorruptionWhileRunningTest {
             client.set("last", "one");
             for (int id = 0; id < 3; id++) {
                 int node = id;
-                await(
+                Await.until(
                         "node " + node + " has written all",
                         () -> currentLog(node),
                         log -> log.contains("SET last one "));
@@ -207,7 +196,7 @@ class CorruptionWhileRunningTest {
             }
             for (int id = 0; id < 3; id++) {
                 int node = id;
-                await("the log of node " + node + " is whole", () -> problems(node), List::isEmpty);
+                Await.until("the log of node " + node + " is whole", () -> problems(node), List::isEmpty);
                 awaitPort(node, true);
             }
             client.set("after", "all");
@@ -227,7 +216,7 @@ class CorruptionWhileRunningTest {
         }
     }
 
-    private static Throwable endOf(TenureNode node) {
+    private static Throwable awaitFailure(TenureNode node) {
         try {
             return node.awaitStop();
         } catch (InterruptedException e) {
@@ -236,19 +225,19 @@ class CorruptionWhileRunningTest {
     }
 
     /** Flips a bit, waits until the file is as it was, and the node serves again. */
-    private void mends(int node, String name, int boots) throws Exception {
+    private void corruptAndAwaitRepair(int node, String name, int boots) throws Exception {
         Path file = pathOf(node, name);
         long bootsBefore = boots(node);
         byte[] good = Files.readAllBytes(file);
         flip(file, good.length / 2);
         if (name.startsWith("metadata")) {
-            await(name + " is good", () -> problems(node), List::isEmpty);
+            Await.until(name + " is good", () -> problems(node), List::isEmpty);
         } else if (name.startsWith("logs")) {
-            await(name + " as it was", () -> Files.readAllBytes(file), each -> Arrays.equals(each, good));
+            Await.until(name + " as it was", () -> Files.readAllBytes(file), each -> Arrays.equals(each, good));
         }
-        await("boots of node " + node, () -> boots(node), each -> each == bootsBefore + boots);
+        Await.until("boots of node " + node, () -> boots(node), each -> each == bootsBefore + boots);
         awaitPort(node, true);
-        await(name + " of node " + node + " is good", () -> problems(node), List::isEmpty);
+        Await.until(name + " of node " + node + " is good", () -> problems(node), List::isEmpty);
     }
 
     private List<JournalCheck.Problem> problems(int node) {
@@ -288,16 +277,12 @@ class CorruptionWhileRunningTest {
     }
 
     private void awaitFile(int node, String name) throws Exception {
-        await(name + " of node " + node, () -> Files.exists(pathOf(node, name)), each -> each);
-    }
-
-    private static <T> void await(String what, Callable<T> value, Predicate<T> condition) {
-        Await.until(what, Duration.ofNanos(PATIENCE_NANOS), value, condition);
+        Await.until(name + " of node " + node, () -> Files.exists(pathOf(node, name)));
     }
 
     private void awaitPort(int node, boolean open) throws Exception {
         int port = cluster.clientPort(node);
-        await("port " + port + (open ? " open" : " closed"), () -> isOpen(port), each -> each == open);
+        Await.until("port " + port + (open ? " open" : " closed"), () -> isOpen(port), each -> each == open);
     }
 
     private static boolean isOpen(int port) {

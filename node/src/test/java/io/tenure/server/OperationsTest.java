@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -193,12 +192,11 @@ final class OperationsTest {
     /** Writes until a snapshot has all that was written before. */
     private String nextSnapshot() throws IOException {
         String mark = "mark" + client.set("filler", "").index() + "x".repeat(200);
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!Files.exists(file("snapshot.txt"))
-                || !Files.readString(file("snapshot.txt")).contains(mark)) {
-            assertThat(System.nanoTime() - deadline).isNegative();
+        Await.until("a snapshot with the mark", () -> {
             client.set("filler", mark);
-        }
+            return Files.exists(file("snapshot.txt"))
+                    && Files.readString(file("snapshot.txt")).contains(mark);
+        });
         return Files.readString(file("snapshot.txt"));
     }
 
@@ -216,7 +214,7 @@ final class OperationsTest {
         }
         List<WriteResult> first = asked.stream().map(client::ask).toList();
         assertThat(first)
-                .map(OperationsTest::told)
+                .map(OperationsTest::summary)
                 .containsExactly(
                         "true true [-5]", "true true [4]", "false false []", "true true [0]", "true false [0]");
         nextSnapshot();
@@ -224,13 +222,13 @@ final class OperationsTest {
         start("");
         for (int i = 0; i < asked.size(); i++) {
             WriteResult again = client.ask(asked.get(i));
-            assertThat(told(again)).isEqualTo(told(first.get(i)));
+            assertThat(summary(again)).isEqualTo(summary(first.get(i)));
             assertThat(again.index()).isEqualTo(first.get(i).index());
         }
         assertThat(client.get("n")).isEmpty();
     }
 
-    private static String told(WriteResult result) {
+    private static String summary(WriteResult result) {
         return result.held() + " " + result.changed() + " "
                 + result.steps().stream().map(StepResult::number).toList();
     }

@@ -7,11 +7,9 @@ import io.tenure.cli.KvRun;
 import io.tenure.client.TenureClient;
 import io.tenure.client.members.Member;
 import io.tenure.client.members.MemberChange;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
+import io.tenure.transport.Await;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,23 +25,22 @@ final class ReadLeasesTest {
             assertThat(KvRun.of(cluster.client(), "members", "update", "" + holder, "--read-lease", "on")
                             .exitCode())
                     .isZero();
-            ClusterWithPorts.await(
+            Await.until(
                     "a read lease",
                     () -> KvRun.of(cluster.client(), "members").out().matches("(?s).*read lease: \\d+ ms left.*"));
 
             try (RespClient redis = new RespClient(cluster.redisPort(holder))) {
                 int[] writes = {0};
-                ClusterWithPorts.await("a read under the read lease", () -> {
+                Await.until("a read under the read lease", () -> {
                     String value = "v" + ++writes[0];
                     cluster.client().set("k", value);
                     assertThat(redis.call("GET", "k")).contains(value);
                     assertThat(redis.call("GET", "k")).contains(value);
-                    return !get(cluster.httpPort(holder), "/metrics").contains("\ntenure_read_lease_reads_total 0\n");
+                    return !cluster.httpGet(holder, "/metrics").contains("\ntenure_read_lease_reads_total 0\n");
                 });
             }
-            assertThat(get(cluster.httpPort(holder), "/metrics"))
-                    .containsPattern("\ntenure_read_lease_reads_total [1-9]");
-            ClusterWithPorts.await(
+            assertThat(cluster.httpGet(holder, "/metrics")).containsPattern("\ntenure_read_lease_reads_total [1-9]");
+            Await.until(
                     "an estimate",
                     () -> KvRun.of(cluster.client(), "placement")
                             .out()
@@ -54,14 +51,14 @@ final class ReadLeasesTest {
                             .exitCode())
                     .isZero();
             assertThat(cluster.client().members()).noneMatch(Member::readLease);
-            ClusterWithPorts.await(
+            Await.until(
                     "the end of the read lease",
-                    () -> get(cluster.httpPort(holder), "/metrics")
-                            .contains("\ntenure_read_lease_remaining_seconds 0\n"));
+                    () -> cluster.httpGet(holder, "/metrics").contains("\ntenure_read_lease_remaining_seconds 0\n"));
         }
     }
 
     @Test
+    @Tag("full")
     void afterTheFormatUpgradeAHolderServesOnlyItsPrefixes(@TempDir Path folder) throws Exception {
         try (ClusterWithPorts cluster = new ClusterWithPorts(folder, 3, "", "databases: {1: 'config/'}")) {
             TenureClient client = cluster.client();
@@ -82,31 +79,23 @@ final class ReadLeasesTest {
             client.set("k", "outside");
             try (RespClient redis = new RespClient(cluster.redisPort(holder))) {
                 String none = "\ntenure_read_lease_reads_total 0\n";
-                ClusterWithPorts.await(
+                Await.until(
                         "a read lease",
-                        () -> !get(cluster.httpPort(holder), "/metrics")
+                        () -> !cluster.httpGet(holder, "/metrics")
                                 .contains("\ntenure_read_lease_remaining_seconds 0\n"));
                 assertThat(redis.call("GET", "k")).contains("outside");
                 assertThat(redis.call("GET", "k")).contains("outside");
-                assertThat(get(cluster.httpPort(holder), "/metrics")).contains(none);
+                assertThat(cluster.httpGet(holder, "/metrics")).contains(none);
                 redis.call("SELECT", "1");
-                ClusterWithPorts.await("a read under the read lease", () -> {
+                Await.until("a read under the read lease", () -> {
                     assertThat(redis.call("GET", "k")).contains("inside");
-                    return !get(cluster.httpPort(holder), "/metrics").contains(none);
+                    return !cluster.httpGet(holder, "/metrics").contains(none);
                 });
             }
-            assertThat(get(cluster.httpPort(holder), "/cluster"))
-                    .contains("\"readLeasePrefixes\":[\"a b\",\"config/\"]");
-            ClusterWithPorts.await(
+            assertThat(cluster.httpGet(holder, "/cluster")).contains("\"readLeasePrefixes\":[\"a b\",\"config/\"]");
+            Await.until(
                     "an estimate that names the kind of the lease",
                     () -> KvRun.of(client, "placement").out().matches("(?s).*\n" + holder + " +prefixes only +\\d.*"));
-        }
-    }
-
-    private static String get(int port, String path) throws IOException {
-        try (InputStream body =
-                URI.create("http://127.0.0.1:" + port + path).toURL().openStream()) {
-            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 }

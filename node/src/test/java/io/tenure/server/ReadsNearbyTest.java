@@ -12,7 +12,6 @@ import io.tenure.client.TenureClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -80,12 +79,12 @@ class ReadsNearbyTest {
             }
         }
         // Who stops hands over: for a moment this node leads, and answers with what is no moment old.
-        ReadResult read;
-        do {
-            read = near.read("k", ReadOptions.notOlderThan(Duration.ofMinutes(10)));
+        Await.until("a read with a positive age", () -> {
+            ReadResult read = near.read("k", ReadOptions.notOlderThan(Duration.ofMinutes(10)));
             assertThat(read.value()).contains("first");
-        } while (read.age().equals(Optional.of(Duration.ZERO)));
-        assertThat(read.age()).hasValueSatisfying(age -> assertThat(age).isPositive());
+            assertThat(read.age().orElseThrow()).isGreaterThanOrEqualTo(Duration.ZERO);
+            return !read.age().orElseThrow().isZero();
+        });
 
         assertThatThrownBy(() -> {
                     while (true) {

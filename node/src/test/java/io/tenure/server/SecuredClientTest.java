@@ -47,7 +47,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("full")
 final class SecuredClientTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
     static Path folder;
@@ -59,7 +58,7 @@ final class SecuredClientTest {
     @BeforeAll
     static void start() throws IOException {
         cluster = new SecuredCluster(folder, 3);
-        root = connect(cluster.addresses(), with(cluster.root()));
+        root = cluster.connectAsRoot();
         users = root.users();
     }
 
@@ -184,7 +183,7 @@ final class SecuredClientTest {
                 Registry.Registration registration = new Registry(keepAlive, "cook/services/").register("a", "here")) {
             assertThat(new Counter(client, "cook/count").add(2)).isEqualTo(2);
             HeldKey kept = new FencedLock(keepAlive, "kept/lock", "a")
-                    .acquire(PATIENCE)
+                    .acquire(Await.TIMEOUT)
                     .orElseThrow();
             Election election = new Election(keepAlive, "cook/leader");
             HeldKey first = election.campaign("first");
@@ -215,7 +214,7 @@ final class SecuredClientTest {
     @Test
     void aRestartOfAllNodesDeniesNobody(@TempDir Path own) throws IOException {
         try (SecuredCluster restarted = new SecuredCluster(own, 3);
-                TenureClient admin = connect(restarted.addresses(), with(restarted.root()))) {
+                TenureClient admin = restarted.connectAsRoot()) {
             Token token = Token.generate();
             admin.users().add("alice", Rights.NONE.withRead(""), token);
             admin.users().add("bob", Rights.NONE.withRead(""));
@@ -227,7 +226,7 @@ final class SecuredClientTest {
                 List.of(0, 1, 2).forEach(restarted::stop);
                 List<CompletableFuture<?>> reads = List.of(byToken.getAsync("a"), byCertificate.getAsync("a"));
                 List.of(0, 1, 2).forEach(restarted::start);
-                reads.forEach(read -> assertThat(read).succeedsWithin(PATIENCE));
+                reads.forEach(read -> assertThat(read).succeedsWithin(Await.TIMEOUT));
             }
         }
     }
@@ -244,7 +243,7 @@ final class SecuredClientTest {
     }
 
     private static TenureClient connect(String addresses, Credentials credentials) {
-        return TenureClient.connect(ClientOptions.of(addresses).withTimeout(PATIENCE), credentials);
+        return TenureClient.connect(ClientOptions.of(addresses).withTimeout(Await.TIMEOUT), credentials);
     }
 
     private static <T> CompletableFuture<T> inThread(Supplier<T> work) {

@@ -3,6 +3,9 @@ package io.tenure.server;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.TenureClient;
+import io.tenure.client.security.Credentials;
 import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientRequest;
@@ -18,7 +21,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLContext;
@@ -29,8 +31,6 @@ import javax.net.ssl.SSLSocket;
 public final class SecuredCluster extends ClusterWithPorts {
     /** The cluster's ID, and so its realm. */
     public static final String REALM = "secured";
-
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final String moreSettings;
     private final TestCertificates certificates;
@@ -86,7 +86,7 @@ public final class SecuredCluster extends ClusterWithPorts {
     /** Opens a connection whose reads time out. Its handshake begins with the first read or write. */
     public static SSLSocket socket(SSLContext context, int port) throws IOException {
         SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout((int) PATIENCE.toMillis());
+        socket.setSoTimeout(Await.TIMEOUT_MILLIS);
         socket.setTcpNoDelay(true);
         return socket;
     }
@@ -105,6 +105,13 @@ public final class SecuredCluster extends ClusterWithPorts {
         return root;
     }
 
+    /** Returns a new SDK client with the root certificate. The caller closes it. */
+    public TenureClient connectAsRoot() {
+        return TenureClient.connect(
+                ClientOptions.of(addresses()).withTimeout(Await.TIMEOUT),
+                Credentials.trusting(root.ca()).withCertificate(root.certificate(), root.key()));
+    }
+
     /** Replaces the credentials with which {@link #status} and {@link #leader} connect, for a test that changes the CA. */
     public void useRoot(TlsFiles files) {
         rootDialer = dialer(files, "");
@@ -112,7 +119,7 @@ public final class SecuredCluster extends ClusterWithPorts {
 
     /** Connects to the client port of a node. */
     public BlockingLink link(int id, Dialer dialer) throws IOException {
-        BlockingLink link = new BlockingLink(PATIENCE, dialer);
+        BlockingLink link = new BlockingLink(Await.TIMEOUT, dialer);
         try {
             link.connect(new HostPort("127.0.0.1", clientPort(id)));
             return link;

@@ -12,11 +12,12 @@ import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.tls.Tokens;
+import io.tenure.transport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HexFormat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,7 +34,7 @@ final class SecuredUsersTest {
     void theFilesOfANodeRecordWhatHappenedWithoutValuesOrTokens() throws IOException {
         Path directory;
         try (SecuredCluster cluster = new SecuredCluster(folder, 1, "", "profile: lan");
-                TenureClient root = connectAsRoot(cluster)) {
+                TenureClient root = cluster.connectAsRoot()) {
             directory = cluster.directory(0);
             root.users().add("alice", APP, token);
             Path tokenFile = Files.writeString(folder.resolve("token"), token.secret());
@@ -63,15 +64,16 @@ final class SecuredUsersTest {
     }
 
     @Test
+    @Tag("full")
     void aRevocationClosesTheUsersConnectionAtAFollower() throws Exception {
         try (SecuredCluster cluster = new SecuredCluster(folder, 3, "", "profile: lan");
-                TenureClient root = connectAsRoot(cluster)) {
+                TenureClient root = cluster.connectAsRoot()) {
             root.users().add("alice", APP, token);
             int follower = (cluster.leader() + 1) % 3;
             try (BlockingLink alice = cluster.link(
                     follower, SecuredCluster.dialer(cluster.certificates().anonymous(), token.secret()))) {
                 assertThat(root.users().remove("alice")).isTrue();
-                ClusterWithPorts.await("the connection is closed", () -> isClosed(alice));
+                Await.until("the connection is closed", () -> isClosed(alice));
             }
         }
     }
@@ -83,13 +85,5 @@ final class SecuredUsersTest {
         } catch (IOException e) {
             return true;
         }
-    }
-
-    private static TenureClient connectAsRoot(SecuredCluster cluster) {
-        return TenureClient.connect(
-                ClientOptions.of(cluster.addresses()).withTimeout(Duration.ofSeconds(30)),
-                Credentials.trusting(cluster.root().ca())
-                        .withCertificate(
-                                cluster.root().certificate(), cluster.root().key()));
     }
 }

@@ -11,6 +11,7 @@ import io.tenure.protocol.tls.Dialer;
 import io.tenure.transport.LoggedLines;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class SecurityStagesTest {
     @Test
+    @Tag("full")
     void neighboringStagesWorkTogetherAndNothingFallsBackToPlaintext(@TempDir Path folder) throws IOException {
         try (LoggedLines log = new LoggedLines();
                 SecuredCluster cluster = new SecuredCluster(folder, 2, "stage: accept", "profile: lan")) {

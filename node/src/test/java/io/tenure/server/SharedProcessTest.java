@@ -7,11 +7,11 @@ import io.tenure.client.Step;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Transaction;
 import io.tenure.config.Settings;
+import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -64,7 +64,7 @@ final class SharedProcessTest {
 
     private static TenureClient connect(TenureNode node) {
         return TenureClient.connect(
-                ClientOptions.of("127.0.0.1:" + node.clientPort()).withTimeout(Duration.ofSeconds(60)));
+                ClientOptions.of("127.0.0.1:" + node.clientPort()).withTimeout(Await.TIMEOUT));
     }
 
     private static Set<Thread> eventLoops() {

@@ -2,6 +2,7 @@ package io.tenure.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import io.tenure.client.ClientOptions;
 import io.tenure.client.NotDoneException;
@@ -11,9 +12,7 @@ import io.tenure.client.WriteResult;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
 import io.tenure.storage.format.StorageException;
-import io.tenure.transport.FreePorts;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,10 +23,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,20 +37,18 @@ class TenureNodeTest {
     @TempDir
     private Path folder;
 
-    private final TreeMap<Integer, TenureNode> running = new TreeMap<>();
-    private List<Integer> ports;
-    private String limits = "{}";
+    private ClusterWithPorts cluster;
 
     @AfterEach
     void stop() {
-        running.values().forEach(TenureNode::close);
+        cluster.close();
     }
 
     @ParameterizedTest
     @EnumSource(Settings.Threading.class)
     void aClusterKeepsItsDataThroughTheLossOfAnyNodeAndOfAll(Settings.Threading threading) throws Exception {
         start(3, threading);
-        try (TenureClient client = TenureClient.connect(addresses())) {
+        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
             client.set("name1", "Sam");
             List<CompletableFuture<WriteResult>> writes = new ArrayList<>();
             for (int i = 0; i < 2000; i++) {
@@ -59,24 +56,23 @@ class TenureNodeTest {
             }
             writes.forEach(CompletableFuture::join);
             for (int id = 0; id < 3; id++) {
-                running.remove(id).close();
+                cluster.stop(id);
                 client.set("lost", "node " + id);
                 assertThat(client.get("name1")).contains("Sam");
                 assertThat(client.get("lost", ReadMode.QUORUM)).contains("node " + id);
-                startOne(id, threading);
+                cluster.start(id);
             }
-            running.values().forEach(TenureNode::close);
-            running.clear();
-            for (int id = 0; id < 3; id++) {
-                startOne(id, threading);
-            }
+            cluster.stopAll();
+            cluster.startAll();
             assertThat(client.get("name1")).contains("Sam");
             assertThat(client.get("lost")).contains("node 2");
             assertThat(client.get("absent")).isEmpty();
         }
-        stop();
-        running.clear();
-        List<String> logs = logsAsText();
+        cluster.stopAll();
+        List<String> logs = IntStream.range(0, 3)
+                .mapToObj(id ->
+                        contentOf(cluster.directory(id).resolve("logs.txt").toFile()))
+                .toList();
         int shortest = logs.stream().mapToInt(String::length).min().orElseThrow();
         assertThat(logs)
                 .allSatisfy(log -> assertThat(log).startsWith(logs.get(0).substring(0, shortest)));
@@ -91,32 +87,32 @@ class TenureNodeTest {
     @EnumSource(Settings.Threading.class)
     void aSingleNodeServesAlone(Settings.Threading threading) throws Exception {
         start(1, threading);
-        try (TenureClient client = TenureClient.connect(addresses())) {
+        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
             client.set("k", "v");
             assertThat(client.get("k")).contains("v");
             assertThat(client.get("k", ReadMode.QUORUM)).contains("v");
-            running.remove(0).close();
-            startOne(0, threading);
+            cluster.stop(0);
+            cluster.start(0);
             assertThat(client.get("k")).contains("v");
         }
     }
 
     /** Two new members would elect each other, and answer "absent" for all that the one with the data holds. */
     @Test
+    @Tag("full")
     void newMembersElectNobodyBesideOneThatHoldsData() throws Exception {
         start(1, Settings.Threading.SHARED);
-        try (TenureClient client = TenureClient.connect(addresses())) {
+        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
             client.set("name1", "Sam");
         }
-        stop();
-        running.clear();
-        ports = FreePorts.find(6);
-        startOne(1, Settings.Threading.SHARED);
-        startOne(2, Settings.Threading.SHARED);
-        assertThatThrownBy(() -> startOne(0, Settings.Threading.SHARED))
+        cluster.stopAll();
+        configure(3, "threading: shared");
+        cluster.start(1);
+        cluster.start(2);
+        assertThatThrownBy(() -> cluster.start(0))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("0 1 2 in node0.yaml, but 0 according to");
-        ClientOptions impatient = ClientOptions.of(addresses()).withTimeout(Duration.ofSeconds(3));
+                .hasMessageContaining("0 1 2 in " + folder.resolve("node0.yaml") + ", but 0 according to");
+        ClientOptions impatient = ClientOptions.of(cluster.addresses()).withTimeout(Duration.ofSeconds(3));
         try (TenureClient client = TenureClient.connect(impatient)) {
             assertThatThrownBy(() -> client.get("name1")).isInstanceOf(NotDoneException.class);
         }
@@ -124,30 +120,27 @@ class TenureNodeTest {
 
     @Test
     void aTakenPortIsRefusedByFileLineAndAddress() throws Exception {
-        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            ports = List.of(FreePorts.find(1).get(0), other.getLocalPort());
-            assertThatThrownBy(() -> TenureNode.start(settings(0, Settings.Threading.SHARED)))
+        configure(1, "threading: shared");
+        try (ServerSocket other = new ServerSocket(cluster.clientPort(0), 1, InetAddress.getLoopbackAddress())) {
+            assertThatThrownBy(() -> cluster.start(0))
                     .isInstanceOf(SettingsException.class)
-                    .hasMessage("node0.yaml:4: members[0].client: 127.0.0.1:" + other.getLocalPort()
-                            + " is not allowed: can't listen on 127.0.0.1:" + other.getLocalPort()
-                            + " for clients: the address is already in use;"
-                            + " allowed: an address of this machine and a free port");
+                    .hasMessage(
+                            folder.resolve("node0.yaml") + ":4: members[0].client: 127.0.0.1:" + other.getLocalPort()
+                                    + " is not allowed: can't listen on 127.0.0.1:" + other.getLocalPort()
+                                    + " for clients: the address is already in use;"
+                                    + " allowed: an address of this machine and a free port");
         }
         // Nothing is left behind: the folder is free for the next one.
-        ports = FreePorts.find(2);
-        startOne(0, Settings.Threading.SHARED);
+        cluster.start(0);
     }
 
     @Test
     void aFolderServesOneNodeAtATime() throws Exception {
         start(1, Settings.Threading.SHARED);
-        List<Integer> portsInUse = ports;
-        ports = FreePorts.find(2);
-        assertThatThrownBy(() -> TenureNode.start(settings(0, Settings.Threading.SHARED)))
+        assertThatThrownBy(() -> new ClusterWithPorts("test", folder, 1).start(0))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("logs_node_0");
-        ports = portsInUse;
-        try (TenureClient client = TenureClient.connect(addresses())) {
+        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
             client.set("still", "there");
         }
     }
@@ -155,21 +148,20 @@ class TenureNodeTest {
     /** Nobody has to start it again: systemd would not, and an operator makes room first. */
     @Test
     void aNodeThatIsStartedOnAFullDiskServesOnceThereIsRoom() throws Exception {
-        ports = FreePorts.find(2);
-        limits = "{dataBytesMax: 1 MiB, diskReserveBytes: 64 KiB}";
+        configure(1, "threading: shared\nlimits: {dataBytesMax: 1 MiB, diskReserveBytes: 64 KiB}");
         Path ballast = Files.createDirectory(folder.resolve("logs_node_0")).resolve("ballast");
         Files.write(ballast, new byte[1 << 20]);
-        startOne(0, Settings.Threading.SHARED);
-        TenureNode closed = running.remove(0);
-        closed.close();
+        cluster.start(0);
+        TenureNode closed = cluster.running().get(0);
+        cluster.stop(0);
         assertThat(closed.awaitStop()).isNull();
 
-        startOne(0, Settings.Threading.SHARED);
-        assertThat(running.get(0).clientPort()).isEqualTo(ports.get(1));
-        assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), ports.get(1)).close())
+        cluster.start(0);
+        assertThat(cluster.running().get(0).clientPort()).isEqualTo(cluster.clientPort(0));
+        assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), cluster.clientPort(0)).close())
                 .isInstanceOf(ConnectException.class);
         Files.delete(ballast);
-        try (TenureClient client = TenureClient.connect(addresses())) {
+        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
             client.set("k", "v");
             assertThat(client.get("k")).contains("v");
         }
@@ -178,11 +170,11 @@ class TenureNodeTest {
     /** Long before the usual time for a snapshot, the log alone would fill a small disk. */
     @Test
     void aNodeWhoseOwnLogFillsTheDiskMakesRoom() throws Exception {
-        ports = FreePorts.find(2);
-        limits = "{dataBytesMax: 4 MiB, diskReserveBytes: 1 MiB, segmentBytes: 256 KiB}";
-        startOne(0, Settings.Threading.SHARED);
+        configure(
+                1, "threading: shared\nlimits: {dataBytesMax: 4 MiB, diskReserveBytes: 1 MiB, segmentBytes: 256 KiB}");
+        cluster.start(0);
         String value = "x".repeat(100_000);
-        try (TenureClient client = TenureClient.connect(addresses())) {
+        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
             for (int i = 0; i < 100; i++) {
                 client.set("k", value + i);
             }
@@ -191,44 +183,13 @@ class TenureNodeTest {
     }
 
     private void start(int nodes, Settings.Threading threading) throws IOException {
-        ports = FreePorts.find(2 * nodes);
-        for (int id = 0; id < nodes; id++) {
-            startOne(id, threading);
-        }
-    }
-
-    private void startOne(int id, Settings.Threading threading) {
-        running.put(id, TenureNode.start(settings(id, threading)));
+        configure(nodes, "threading: " + threading.name().toLowerCase(Locale.ROOT));
+        cluster.startAll();
     }
 
     /** The timing is fast, because these tests wait for elections, or show that none happens within seconds. */
-    private Settings settings(int id, Settings.Threading threading) {
-        String more = "profile: lan\nthreading: " + threading.name().toLowerCase(Locale.ROOT) + "\nlimits: " + limits;
-        return Settings.parse("node" + id + ".yaml", ClusterWithPorts.yaml(id, "test", folder, ports, more));
-    }
-
-    private String addresses() {
-        StringBuilder addresses = new StringBuilder();
-        for (int i = 1; i < ports.size(); i += 2) {
-            addresses
-                    .append(addresses.isEmpty() ? "" : ",")
-                    .append("127.0.0.1:")
-                    .append(ports.get(i));
-        }
-        return addresses.toString();
-    }
-
-    private List<String> logsAsText() throws IOException {
-        try (var nodes = Files.list(folder)) {
-            return nodes.sorted()
-                    .map(node -> {
-                        try {
-                            return Files.readString(node.resolve("logs.txt"));
-                        } catch (IOException e) {
-                            throw new UncheckedIOException(e);
-                        }
-                    })
-                    .collect(Collectors.toList());
-        }
+    private void configure(int nodes, String settings) throws IOException {
+        cluster = new ClusterWithPorts("test", folder, nodes);
+        cluster.setSettings("profile: lan\n" + settings);
     }
 }

@@ -71,14 +71,6 @@ public final class WatchedChannel implements AutoCloseable {
         malformed = true;
     }
 
-    boolean isRefused() {
-        return refused;
-    }
-
-    boolean isMalformed() {
-        return malformed;
-    }
-
     /** The frames sent since the last call, each with its header. */
     public List<byte[]> sent() {
         List<byte[]> frames = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.tenure.bench.relay;
 
+import io.tenure.transport.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.api.redis.RespClient;
@@ -90,7 +91,7 @@ final class EarlyConfirmationTest {
     @Test
     void theSdkCompletesSetsAndTransactionsEarly() {
         round = 0;
-        ClusterWithPorts.await("a SET and an addition are confirmed early", () -> {
+        Await.until("a SET and an addition are confirmed early", () -> {
             long before = near.earlyConfirmations();
             String value = "v" + ++round;
             WriteResult written = near.set("sdk", value);
@@ -105,7 +106,7 @@ final class EarlyConfirmationTest {
     @Test
     void redisCommandsAreConfirmedEarlyAndKeepTheirOrder() throws IOException {
         try (RespClient redis = new RespClient(redisPort)) {
-            ClusterWithPorts.await("a SET and a pipeline are confirmed early", () -> {
+            Await.until("a SET and a pipeline are confirmed early", () -> {
                 long before = earlyConfirmationsOfNode1();
                 assertThat(redis.call("SET", "n", "10")).isEqualTo("+OK");
                 assertThat(atLeader.get("n")).contains("10");
@@ -123,7 +124,7 @@ final class EarlyConfirmationTest {
 
     @Test
     void anHttpPutIsConfirmedEarly() {
-        ClusterWithPorts.await("a PUT is confirmed early", () -> {
+        Await.until("a PUT is confirmed early", () -> {
             long before = earlyConfirmationsOfNode1();
             String value = "v" + ++round;
             call("PUT", "/keys/web", value);

@@ -3,8 +3,6 @@ package io.tenure.api.forward;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.tenure.client.ClientOptions;
-import io.tenure.client.TenureClient;
 import io.tenure.client.logic.Result;
 import io.tenure.cluster.ClusterView;
 import io.tenure.config.Settings;
@@ -26,13 +24,13 @@ import io.tenure.security.TestUsers;
 import io.tenure.security.Users;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
+import io.tenure.transport.Await;
 import io.tenure.transport.ClientMemory;
 import io.tenure.transport.FreePorts;
 import io.tenure.transport.NettyStageRunner;
 import io.tenure.transport.Network;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +47,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A forwarder on node 1, whose gateway the test controls. Node 0 is a real node or is down. */
 final class ForwarderTest {
-    private static final int PATIENCE_MILLIS = 60_000;
     private static final ByteString KEY = ByteString.copyFromUtf8("key");
 
     private final GatewayFixture local = new GatewayFixture(new GatewayLimits(4096, 1 << 20, 64, 64, 1000));
@@ -82,13 +79,13 @@ final class ForwarderTest {
     @Test
     void reachesItsOwnNodeWithoutASocket() throws Exception {
         local.lead(4);
-        Result result = submit(() -> forwarder.status(1, PATIENCE_MILLIS)).get();
+        Result result = submit(() -> forwarder.status(1, Await.TIMEOUT_MILLIS)).get();
         assertThat(((Result.Status) result).status().getTerm()).isEqualTo(4);
     }
 
     @Test
     void askingANodeThatIsNoLongerAMemberIsNotDone() throws Exception {
-        assertThat(failure(submit(() -> forwarder.status(9999, PATIENCE_MILLIS)))
+        assertThat(failure(submit(() -> forwarder.status(9999, Await.TIMEOUT_MILLIS)))
                         .reason())
                 .isEqualTo("node 9999 is not a member");
     }
@@ -96,14 +93,13 @@ final class ForwarderTest {
     @Test
     void writesThroughALeaderOnAnotherNode(@TempDir Path directory) throws Exception {
         local.follow(0, -1);
-        String settings = ClusterWithPorts.yaml(
-                0, "test", directory, List.of(address(2).port(), address(0).port()), "");
-        try (TenureNode leader = TenureNode.start(Settings.parse("node0.yaml", settings));
-                TenureClient client = TenureClient.connect(ClientOptions.of("127.0.0.1:" + leader.clientPort())
-                        .withTimeout(Duration.ofMillis(PATIENCE_MILLIS)))) {
-            assertThat(submit(() -> forwarder.set(KEY, KEY, PATIENCE_MILLIS)).get())
+        try (ClusterWithPorts leader = new ClusterWithPorts("test", directory, 1)) {
+            leader.startAll();
+            setMembers(Map.of(0, HostPort.parse(leader.addresses()), 1, address(1)));
+            assertThat(submit(() -> forwarder.set(KEY, KEY, Await.TIMEOUT_MILLIS))
+                            .get())
                     .isInstanceOf(Result.Written.class);
-            assertThat(client.get("key")).contains("key");
+            assertThat(leader.client().get("key")).contains("key");
         }
     }
 
@@ -117,7 +113,8 @@ final class ForwarderTest {
                 """.formatted(directory, address(0), address(2));
         try (TenureNode leader = TenureNode.start(Settings.parse("node.yaml", settings))) {
             setMembers(Map.of(9999, new HostPort("127.0.0.1", leader.clientPort())));
-            assertThat(submit(() -> forwarder.set(KEY, KEY, PATIENCE_MILLIS)).get())
+            assertThat(submit(() -> forwarder.set(KEY, KEY, Await.TIMEOUT_MILLIS))
+                            .get())
                     .isInstanceOf(Result.Written.class);
         }
     }
@@ -132,7 +129,7 @@ final class ForwarderTest {
     @Test
     void aWriteInFlightAtShutdownIsUnknownAndALaterOneIsNotDone() throws Exception {
         local.lead(4);
-        CompletableFuture<Result> inFlight = submit(() -> forwarder.set(KEY, KEY, PATIENCE_MILLIS));
+        CompletableFuture<Result> inFlight = submit(() -> forwarder.set(KEY, KEY, Await.TIMEOUT_MILLIS));
         awaitRequest("OPEN");
         network.loop()
                 .submit(() -> local.reply(Outcome.DONE, 10, 5L << 32 | 1, null))
@@ -140,7 +137,7 @@ final class ForwarderTest {
         awaitRequest("SET key key");
         runner.stop().join();
         assertThat(failure(inFlight).failure()).isEqualTo(Result.Failure.UNKNOWN);
-        assertThat(failure(submit(() -> forwarder.set(KEY, KEY, PATIENCE_MILLIS)))
+        assertThat(failure(submit(() -> forwarder.set(KEY, KEY, Await.TIMEOUT_MILLIS)))
                         .failure())
                 .isEqualTo(Result.Failure.NOT_DONE);
     }
@@ -149,10 +146,10 @@ final class ForwarderTest {
     void requestsBeyondTheMemoryLimitAreRefusedAtOnce() throws Exception {
         ByteString large = ByteString.copyFromUtf8("v".repeat(1 << 20));
         List<CompletableFuture<Result>> admitted = Stream.generate(
-                        () -> submit(() -> forwarder.set(KEY, large, PATIENCE_MILLIS)))
+                        () -> submit(() -> forwarder.set(KEY, large, Await.TIMEOUT_MILLIS)))
                 .limit(Admission.IN_FLIGHT_BYTES_MAX / large.size() + 1)
                 .toList();
-        assertThat(failure(submit(() -> forwarder.set(KEY, large, PATIENCE_MILLIS)))
+        assertThat(failure(submit(() -> forwarder.set(KEY, large, Await.TIMEOUT_MILLIS)))
                         .reason())
                 .contains("memory limit");
         assertThat(admitted).noneMatch(CompletableFuture::isDone);
@@ -162,7 +159,7 @@ final class ForwarderTest {
     void readsAndReservedCommitsDoNotWaitBehindBulkWrites() throws Exception {
         ByteString large = ByteString.copyFromUtf8("v".repeat(128 << 10));
         List<CompletableFuture<Result>> bulk = Stream.generate(
-                        () -> submit(() -> forwarder.set(KEY, large, PATIENCE_MILLIS)))
+                        () -> submit(() -> forwarder.set(KEY, large, Await.TIMEOUT_MILLIS)))
                 .limit(Admission.IN_FLIGHT_BYTES_MAX / large.size() + 1)
                 .toList();
         TransactionRequest commit = TransactionRequest.newBuilder()
@@ -189,12 +186,12 @@ final class ForwarderTest {
         ClientRequest scan = ClientRequest.newBuilder()
                 .setScan(ScanRequest.newBuilder().setSpan(KeySpan.newBuilder().setStart(KEY)))
                 .build();
-        assertRefused("may not write the key \"key\"", () -> forwarder.set(KEY, KEY, PATIENCE_MILLIS));
-        assertRefused("may not write the key \"key\"", () -> forwarder.transact(delete, PATIENCE_MILLIS));
-        assertRefused("may not read the key \"key\"", () -> forwarder.read(List.of(KEY), PATIENCE_MILLIS));
-        assertRefused("may not read all keys from \"key\"", () -> forwarder.readSpan(scan, PATIENCE_MILLIS));
+        assertRefused("may not write the key \"key\"", () -> forwarder.set(KEY, KEY, Await.TIMEOUT_MILLIS));
+        assertRefused("may not write the key \"key\"", () -> forwarder.transact(delete, Await.TIMEOUT_MILLIS));
+        assertRefused("may not read the key \"key\"", () -> forwarder.read(List.of(KEY), Await.TIMEOUT_MILLIS));
+        assertRefused("may not read all keys from \"key\"", () -> forwarder.readSpan(scan, Await.TIMEOUT_MILLIS));
         local.users = Users.NONE;
-        assertRefused("has been removed", () -> forwarder.status(0, PATIENCE_MILLIS));
+        assertRefused("has been removed", () -> forwarder.status(0, Await.TIMEOUT_MILLIS));
     }
 
     private void setMembers(Map<Integer, HostPort> clientAddresses) {
@@ -208,7 +205,7 @@ final class ForwarderTest {
     }
 
     private void awaitRequest(String prefix) throws Exception {
-        ClusterWithPorts.await(
+        Await.until(
                 prefix,
                 () -> network.loop().submit(local::drainRing).get().stream()
                         .anyMatch(request -> request.startsWith(prefix)));

@@ -17,7 +17,7 @@ import io.tenure.gateway.GatewayLimits;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.TransactionReply;
-import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import io.tenure.transport.ClientMemory;
 import io.tenure.transport.Network;
 import java.util.ArrayList;
@@ -90,7 +90,7 @@ final class BackPressureTest {
                         .whenComplete((result, thrown) -> memory.endTransfer()));
             }
             // The HTTP thread is busy while all results arrive.
-            ClusterWithPorts.await("all reads", () -> reads.get() == CONNECTIONS);
+            Await.until("all reads", () -> reads.get() == CONNECTIONS);
             return node.loop().submit(() -> {}).sync();
         });
 
@@ -112,10 +112,10 @@ final class BackPressureTest {
             }
             return results;
         });
-        ClusterWithPorts.await("the first reads", () -> started.size() == portion);
+        Await.until("the first reads", () -> started.size() == portion);
 
         started.get(0).complete(FOUND);
-        ClusterWithPorts.await("one more read", () -> started.size() == portion + 1);
+        Await.until("one more read", () -> started.size() == portion + 1);
     }
 
     private static CompletableFuture<Result> startCall(List<CompletableFuture<Result>> started) {
@@ -138,12 +138,12 @@ final class BackPressureTest {
             connections.subList(0, CONNECTIONS - 1).forEach(ConnectionMemory::close);
             return null;
         });
-        ClusterWithPorts.await("the first writes", () -> started.size() == VALUES_PER_QUOTA);
+        Await.until("the first writes", () -> started.size() == VALUES_PER_QUOTA);
         assertThat(results.subList(VALUES_PER_QUOTA, CONNECTIONS - 1))
                 .allMatch(CompletableFuture::isCompletedExceptionally);
 
         started.get(0).complete(new Result.Written(0, 1, 1));
-        ClusterWithPorts.await("the last write", () -> started.size() == VALUES_PER_QUOTA + 1);
+        Await.until("the last write", () -> started.size() == VALUES_PER_QUOTA + 1);
         Result last = new Result.Written(0, 1, 2);
         started.get(VALUES_PER_QUOTA).complete(last);
         assertThat(results.get(CONNECTIONS - 1).get(30, TimeUnit.SECONDS)).isSameAs(last);

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +28,7 @@ final class FailedRequestsTest {
             int survivor = cluster.follower();
             httpPort = cluster.httpPort(survivor);
             cluster.stop(1 - survivor);
-            ClusterWithPorts.await(
+            Await.until(
                     "the loss of the leader",
                     () -> get("/cluster").get("leader").isNull());
             String address = get("/cluster")
@@ -54,10 +55,10 @@ final class FailedRequestsTest {
             assertThat(get("/keys?limit=x").has("error")).isTrue();
 
             long second = System.currentTimeMillis() / 1000;
-            ClusterWithPorts.await(
+            Await.until(
                     "the last sample",
                     () -> get("/cluster/traffic?seconds=1").at("/seconds/0").asLong() > second);
-            ClusterWithPorts.await("all failures", () -> failures() >= 6);
+            Await.until("all failures", () -> failures() >= 6);
             assertThat(failures()).isEqualTo(6);
         }
     }

@@ -3,9 +3,7 @@ package io.tenure.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
-import io.tenure.client.security.Credentials;
 import io.tenure.client.security.Rights;
 import io.tenure.client.security.Token;
 import io.tenure.server.SecuredCluster;
@@ -13,7 +11,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -101,10 +98,7 @@ final class GeneratedClientTest {
     }
 
     private static Token addAdministrator(SecuredCluster cluster) {
-        Credentials root = Credentials.trusting(cluster.root().ca())
-                .withCertificate(cluster.root().certificate(), cluster.root().key());
-        try (TenureClient client =
-                TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(Duration.ofMinutes(1)), root)) {
+        try (TenureClient client = cluster.connectAsRoot()) {
             Token token = Token.generate();
             client.users().add("ops", Rights.NONE.withAdmin().withWrite(""), token);
             return token;

@@ -13,6 +13,7 @@ import io.tenure.api.http.route.Route;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -273,7 +274,7 @@ final class HttpApiTest {
                         .asText())
                 .isEqualTo("1");
         ask(404, "GET /keys/past/c?at=" + forward.get("at"));
-        ClusterWithPorts.await(
+        Await.until(
                 "the time of a change",
                 () -> ask(200, "GET /history?key=past/c").at("/changes/0").has("time"));
         assertThat(ask(410, "GET /keys/past/a?at=2001-01-01T00:00:00+01:00").has("laterRevision"))
@@ -307,21 +308,21 @@ final class HttpApiTest {
 
     @Test
     void aHealthyClusterIsDescribed() throws Exception {
-        ClusterWithPorts.await(
+        Await.until(
                 "health", () -> ask(200, "GET /cluster").get("health").asText().equals("healthy"));
-        ClusterWithPorts.await(
+        Await.until(
                 "traffic",
                 () -> ask(200, "GET /cluster/traffic")
                         .get("writeP99Millis")
                         .valueStream()
                         .anyMatch(JsonNode::isNumber));
-        ClusterWithPorts.await(
+        Await.until(
                 "round trips",
                 () -> ask(200, "GET /cluster/regions?readLeases=0,1,2")
                                 .at("/requested/costs/0/writeMillis")
                                 .asDouble()
                         > 0);
-        ClusterWithPorts.await(
+        Await.until(
                 "slow writes",
                 () -> !ask(200, "GET /cluster/slow-writes").get("writes").isEmpty());
         assertThat(ask(200, "GET /whoami").get("secured").asBoolean()).isFalse();
@@ -345,7 +346,7 @@ final class HttpApiTest {
         assertThat(ask(200, "GET /cluster/timeline").findValuesAsText("estimated"))
                 .contains("true");
         cluster.stop((next + 2) % 3);
-        ClusterWithPorts.await(
+        Await.until(
                 "no majority",
                 () -> ask(200, "GET /cluster").at("/problems/0/code").asText().equals("no_majority"));
         JsonNode regions = ask(200, "GET /cluster/regions");
@@ -354,7 +355,7 @@ final class HttpApiTest {
     }
 
     private static void awaitChange(String reason) throws Exception {
-        ClusterWithPorts.await(reason, () -> {
+        Await.until(reason, () -> {
             JsonNode leaders = ask(200, "GET /cluster/timeline").get("leaders");
             JsonNode last = leaders.get(leaders.size() - 1);
             return last.get("reason").asText().equals(reason)

@@ -6,7 +6,7 @@ import io.tenure.api.http.route.NodeView;
 import io.tenure.api.http.route.ReplicaBridge;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Transport;
-import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import io.tenure.transport.ClientMemory;
 import io.tenure.transport.FreePorts;
 import io.tenure.transport.Network;
@@ -107,7 +107,7 @@ public final class HttpAvailabilityTest {
                 .contains("connection: close");
 
         first.close();
-        ClusterWithPorts.await("a free connection", () -> get("/").startsWith("HTTP/1.1 200 "));
+        Await.until("a free connection", () -> get("/").startsWith("HTTP/1.1 200 "));
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.tenure.client.KeyRange;
 import io.tenure.client.WriteResult;
 import io.tenure.protocol.TenureVersion;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -267,7 +268,7 @@ final class HttpPortTest {
         cluster.client().get("counted");
         cluster.client().delete("counted");
         for (String name : names) {
-            ClusterWithPorts.await(name, () -> metric(leader, name) > before.get(name));
+            Await.until(name, () -> metric(leader, name) > before.get(name));
         }
         assertThat(metric(leader, "tenure_mvcc_delete_total")).isEqualTo(before.get("tenure_mvcc_delete_total") + 1);
         assertThat(metric(leader, "tenure_server_is_leader")).isOne();
@@ -276,7 +277,7 @@ final class HttpPortTest {
         double changes = metric(leader, "tenure_server_leader_changes_seen_total");
         double gaps = metric(leader, "tenure_lease_gaps_total{cause=\"transfer\"}");
         cluster.client().transfer();
-        ClusterWithPorts.await("a change", () -> metric(leader, "tenure_server_leader_changes_seen_total") > changes);
+        Await.until("a change", () -> metric(leader, "tenure_server_leader_changes_seen_total") > changes);
         assertThat(metric(leader, "tenure_lease_gaps_total{cause=\"transfer\"}"))
                 .isEqualTo(gaps + 1);
         assertThat(metric(leader, "tenure_server_is_leader")).isZero();
@@ -307,10 +308,10 @@ final class HttpPortTest {
 
     @Test
     void aNodeReportsItsLinks() {
-        ClusterWithPorts.await(
+        Await.until(
                 "a good link in the metrics",
                 () -> get(0, "/metrics").contains("\ntenure_network_peer_link_state{To=\"1\",state=\"good\"} 1\n"));
-        ClusterWithPorts.await(
+        Await.until(
                 "a good link in the overview", () -> get(0, "/cluster/regions").contains("\"link\":\"good\""));
     }
 
@@ -318,8 +319,8 @@ final class HttpPortTest {
     void aNodeWithoutMajorityIsAliveButNotReady() throws Exception {
         int leader = cluster.leader();
         int alone = cluster.follower();
-        ClusterWithPorts.await("ready", () -> get(alone, "/readyz").equals("200 ok"));
-        ClusterWithPorts.await("a leader", () -> get(leader, "/leader").startsWith("200 "));
+        Await.until("ready", () -> get(alone, "/readyz").equals("200 ok"));
+        Await.until("a leader", () -> get(leader, "/leader").startsWith("200 "));
         assertThat(get(alone, "/readyz?verbose")).contains("[+]linearizable_read ok");
         assertThat(get(alone, "/leader")).isEqualTo("503 node " + leader + " leads");
         assertThat(get(alone, "/status"))
@@ -329,7 +330,7 @@ final class HttpPortTest {
         List<Integer> others = List.of(3 - leader - alone, leader);
         others.forEach(cluster::stop);
         // The last leader has handed over to it.
-        ClusterWithPorts.await("no leader", () -> metric(alone, "tenure_server_has_leader") == 0);
+        Await.until("no leader", () -> metric(alone, "tenure_server_has_leader") == 0);
         try (RespClient redis = new RespClient(cluster.redisPort(alone));
                 RawHttp watch = new RawHttp(cluster.httpPort(alone))) {
             watch.send("GET /watch HTTP/1.1\r\n\r\n");

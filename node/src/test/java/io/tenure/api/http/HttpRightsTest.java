@@ -8,8 +8,8 @@ import io.tenure.api.SecuredPorts.Visitor;
 import io.tenure.api.http.route.Route;
 import io.tenure.client.logic.PositionToken;
 import io.tenure.protocol.tls.Tokens;
-import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.SecuredCluster;
+import io.tenure.transport.Await;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -325,8 +325,7 @@ final class HttpRightsTest {
             secured.root().set("app/k", "later");
             assertThat(ofApp.readToEnd()).contains("event: denied").doesNotContain("later");
             secured.root().set("other/k", "allowed");
-            ClusterWithPorts.await(
-                    "the change", () -> ofOther.readBlock().toString().contains("allowed"));
+            Await.until("the change", () -> ofOther.readBlock().toString().contains("allowed"));
             secured.removeToken("leaver");
             secured.root().set("other/k", "later");
             assertThat(ofOther.readToEnd()).contains("event: denied").doesNotContain("later");

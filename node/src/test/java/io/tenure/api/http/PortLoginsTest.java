@@ -6,7 +6,7 @@ import io.tenure.api.SecuredPorts;
 import io.tenure.api.SecuredPorts.Visitor;
 import io.tenure.api.redis.RespClient;
 import io.tenure.protocol.tls.Tokens;
-import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -106,7 +106,7 @@ final class PortLoginsTest {
             }
             assertThat(overTls(secured, late, get("/", "Bearer " + token))).startsWith("HTTP/1.1 503");
             secured.cluster().start(other);
-            ClusterWithPorts.await("a login", () -> {
+            Await.until("a login", () -> {
                 String response = overTls(secured, late, get("/", "Bearer " + token));
                 assertThat(response).matches("(?s)HTTP/1.1 (200|503).*");
                 return response.startsWith("HTTP/1.1 200");

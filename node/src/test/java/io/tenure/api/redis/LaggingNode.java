@@ -15,6 +15,7 @@ import io.tenure.gateway.GatewayFixture;
 import io.tenure.gateway.GatewayLimits;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.protocol.HostPort;
+import io.tenure.transport.Await;
 import io.tenure.transport.ClientMemory;
 import io.tenure.transport.NettyStageRunner;
 import io.tenure.transport.Network;
@@ -29,7 +30,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The Redis port of a follower that never applies another entry. It forwards requests to a real leader. */
 final class LaggingNode implements AutoCloseable {
-    static final int PATIENCE_MILLIS = 60_000;
     private static final int VALUE_BYTES_MAX = 1 << 20;
 
     final GatewayFixture follower;
@@ -60,7 +60,8 @@ final class LaggingNode implements AutoCloseable {
                 new RedisNode.Store(new StateMachine(), () -> 1, () -> 0),
                 new RedisNode.PubSub(Planning.broker(network), OtherNodes.NONE),
                 new RedisNode.Scripting(new LoadedScripts(), null));
-        RedisLimits limits = new RedisLimits(ClientServerLimits.of(10_000, VALUE_BYTES_MAX), PATIENCE_MILLIS, 1000);
+        RedisLimits limits =
+                new RedisLimits(ClientServerLimits.of(10_000, VALUE_BYTES_MAX), Await.TIMEOUT_MILLIS, 1000);
         port = new RedisPort(new PortState(node, limits, false, bind));
         port.open(bind);
     }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -253,7 +254,7 @@ final class LuaScriptsTest {
                     .mapToObj(number ->
                             threads.submit(() -> countAt((leader + 1 + number % 2) % 3, any -> hasStopped.get())))
                     .toList();
-            ClusterWithPorts.await("a hot key", () -> scriptsSentToLeader() > sentBefore + 50);
+            Await.until("a hot key", () -> scriptsSentToLeader() > sentBefore + 50);
             cluster.stop(leader);
             hasStopped.set(true);
             for (Future<List<String>> job : jobs) {
@@ -302,7 +303,7 @@ final class LuaScriptsTest {
             List<Future<Void>> writers = writes.stream()
                     .map(write -> threads.submit(() -> repeat(write, isDone)))
                     .toList();
-            ClusterWithPorts.await("the writers", () -> increments.get() > 20);
+            Await.until("the writers", () -> increments.get() > 20);
             for (RespClient each : List.of(atLeader, client, atLeader, client)) {
                 play(each, eval + "+OK");
                 play(each, "MULTI | +OK\n" + eval + "+QUEUED\nPUBLISH c x | +QUEUED\nEXEC | [+OK, :0]");

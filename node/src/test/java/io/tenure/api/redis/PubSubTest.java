@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.client.members.MemberChange;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ final class PubSubTest {
     /** A node may disconnect subscribers when it first hears from the leader, so this waits until a message has come from each. */
     private RespClient subscribeOnceConnected(int node, int nodes, String channel) throws Exception {
         RespClient[] subscriber = {null};
-        ClusterWithPorts.await("a message from each node", () -> {
+        Await.until("a message from each node", () -> {
             try {
                 subscriber[0] = subscribe(node, channel);
                 for (int from = 0; from < nodes; from++) {
@@ -151,7 +152,7 @@ final class PubSubTest {
                 assertThat(subscriber.read()).contains("subscribe");
             }
         }
-        ClusterWithPorts.await(
+        Await.until(
                 "connections to all peers",
                 () -> client.call("PUBSUB", "NUMPAT").equals(":5"));
         play(client, "PUBSUB NUMSUB all c500 none | [\"all\", :4, \"c500\", :2, \"none\", :0]\nPUBLISH all x | :8");
@@ -176,8 +177,7 @@ final class PubSubTest {
 
         cluster.client().changeMembers(MemberChange.remove(follower));
         assertThatThrownBy(subscriber::read).isInstanceOf(EOFException.class);
-        ClusterWithPorts.await(
-                "the refusal", () -> client.call("PUBLISH", "all", "x").contains("has been removed"));
+        Await.until("the refusal", () -> client.call("PUBLISH", "all", "x").contains("has been removed"));
         assertThat(client.call("SUBSCRIBE", "all")).startsWith("-CLUSTERDOWN node " + follower + " has been removed");
     }
 

@@ -12,6 +12,7 @@ import io.tenure.client.KeyRange;
 import io.tenure.client.Versioned;
 import io.tenure.client.Watch;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -241,7 +243,7 @@ final class RedisPortTest {
         Watch watch = cluster.client().watch(KeyRange.prefix("w"));
         play(atFollower(), "SET w1 v | +OK\nDEL w1 | :1\nSET w2 v PX 20 | +OK");
         List<KeyEntry> changes = new ArrayList<>();
-        ClusterWithPorts.await("four changes", () -> {
+        Await.until("four changes", () -> {
             changes.addAll(watch.next().entries());
             return changes.size() >= 4;
         });
@@ -249,8 +251,17 @@ final class RedisPortTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"UNKNOWN_OUTCOME_IS_REPORTED", "SHUTDOWN_LOSES_NO_REPLY"})
     void ruleHolds(RedisRule rule, @TempDir Path other) throws Exception {
+        rule.check(cluster, other);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNKNOWN_OUTCOME_IS_REPORTED", "SHUTDOWN_LOSES_NO_REPLY"})
+    @Tag("full")
+    void aStoppedNodeDoesNotBreakTheRule(RedisRule rule, @TempDir Path other) throws Exception {
         rule.check(cluster, other);
     }
 
@@ -285,8 +296,7 @@ final class RedisPortTest {
         // The first write delays the replies until the node has seen the end of the input.
         client.send("DEL absent\nDBSIZE\n" + "GET large\n".repeat(150) + "DBSIZE\nSET done 1\n");
         client.endOutput();
-        ClusterWithPorts.await(
-                "the last command", () -> other.call("EXISTS", "done").equals(":1"));
+        Await.until("the last command", () -> other.call("EXISTS", "done").equals(":1"));
 
         assertThat(client.read() + client.read()).isEqualTo(":0:1");
         for (int i = 0; i < 150; i++) {
@@ -550,7 +560,7 @@ final class RedisPortTest {
         RespClient other = connect(cluster.redisPort(cluster.leader()));
 
         // A page has 1 MiB, so only keys that were gathered from several pages come to more than 2 MB.
-        ClusterWithPorts.await("the keys are counted", () -> {
+        Await.until("the keys are counted", () -> {
             client.send("KEYS *aaaaa[0-9]*\n");
             boolean isCounted = false;
             for (int i = 0; i < 200 && !isCounted; i++) {
@@ -567,7 +577,7 @@ final class RedisPortTest {
         int leader = cluster.leader();
         RespClient client = connect(cluster.clusterPort(follower));
         cluster.client().set("a", "1");
-        ClusterWithPorts.await(
+        Await.until(
                 "the follower knows all nodes",
                 () -> client.call("CLUSTER", "SLOTS").split("\"127\\.", -1).length >= 4);
         play(client, """
@@ -585,7 +595,7 @@ final class RedisPortTest {
 
         play(client, "SET a 2 | +OK\nROLE | [\"master\", :<1..999999>, []]");
         RespClient atOld = connect(cluster.clusterPort(leader));
-        ClusterWithPorts.await("MOVED", () -> atOld.call("GET", "a").endsWith(":" + cluster.clusterPort(follower)));
+        Await.until("MOVED", () -> atOld.call("GET", "a").endsWith(":" + cluster.clusterPort(follower)));
     }
 
     @Test

@@ -53,7 +53,7 @@ enum RedisRule {
     },
 
     /** Older data are never older than own writes or a WATCH, though a follower hears of a commit after the writer does. */
-    READS_FOLLOW {
+    READS_SEE_OWN_WRITES {
         @Override
         void check(ClusterWithPorts cluster, Path scratch) throws IOException {
             try (RespClient client = atFollower(cluster)) {
@@ -98,7 +98,7 @@ enum RedisRule {
     },
 
     /** A write that may yet take effect is not called failed, and its connection stays open: clients would send it again. */
-    UNKNOWN_IS_TOLD {
+    UNKNOWN_OUTCOME_IS_REPORTED {
         @Override
         void check(ClusterWithPorts shared, Path scratch) throws IOException {
             try (ClusterWithPorts cluster = new ClusterWithPorts(scratch, 2, "");
@@ -112,7 +112,7 @@ enum RedisRule {
     },
 
     /** A node that is stopped answers what it has begun, and begins nothing that it does not answer. */
-    STOP_ANSWERS {
+    SHUTDOWN_LOSES_NO_REPLY {
         private static final int CLIENTS = 8;
         private static final int BEFORE_STOP = 20;
 
@@ -127,9 +127,9 @@ enum RedisRule {
                     counts.add(CompletableFuture.supplyAsync(() -> count(client), task -> new Thread(task).start()));
                 }
                 cluster.stop(follower);
-                int told = CLIENTS * BEFORE_STOP
+                int acknowledged = CLIENTS * BEFORE_STOP
                         + counts.stream().mapToInt(CompletableFuture::join).sum();
-                expect(cluster.client().get("n").orElseThrow(), Integer.toString(told), "INCR");
+                expect(cluster.client().get("n").orElseThrow(), Integer.toString(acknowledged), "INCR");
             }
         }
 

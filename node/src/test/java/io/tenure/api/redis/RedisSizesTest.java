@@ -8,6 +8,7 @@ import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.Scan;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -80,7 +81,7 @@ final class RedisSizesTest {
             cluster.stop(restarted);
             cluster.start(restarted);
             try (RespClient other = new RespClient(cluster.redisPort(restarted))) {
-                ClusterWithPorts.await(
+                Await.until(
                         "the restarted node has the keys",
                         () -> call(other, "EXISTS" + each(KEYS, " k#")).equals(":10000"));
             }

@@ -24,10 +24,9 @@ import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.format.MetadataFiles;
+import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -227,8 +226,7 @@ final class BackupRestoreTest {
         long token = old.execute(Transaction.of(Step.delete("deleted"), Step.set("last", "2")))
                 .index();
         int survivor = Integer.parseInt(printed.replaceAll("(?s).*from node (\\d).*", "$1"));
-        ClusterWithPorts.await(
-                "the last write", () -> cluster.log(survivor).toString().contains("last"));
+        Await.until("the last write", () -> cluster.log(survivor).toString().contains("last"));
         Path from = directory.resolve("old/logs_node_" + survivor);
         String[] recover = {
             "recover",
@@ -249,7 +247,7 @@ final class BackupRestoreTest {
         wrongPort[6] = "127.0.0.1:" + cluster.httpPort(other);
         assertRefused("does not respond as a node's client port", wrongPort);
         cluster.stop((survivor + 2) % 3);
-        ClusterWithPorts.await("the loss of the leader", () -> {
+        Await.until("the loss of the leader", () -> {
             assertThat(tenure(recover)).as(printed).isEqualTo(Main.REFUSED);
             return printed.contains("are a majority");
         });
@@ -274,7 +272,7 @@ final class BackupRestoreTest {
         ClusterWithPorts cluster = startOld(3, "");
         cluster.client().changeMembers(MemberChange.update(0).withPriority(1));
         Path from = directory.resolve("old/logs_node_2");
-        ClusterWithPorts.await("the change", () -> Files.exists(from.resolve("configuration.txt")));
+        Await.until("the change", () -> Files.exists(from.resolve("configuration.txt")));
         cluster.stop(2);
         cluster.leader();
         String outdated = "127.0.0.1:" + FreePorts.find(1).get(0);
@@ -284,7 +282,7 @@ final class BackupRestoreTest {
 
         cluster.client().changeMembers(MemberChange.remove(2), ChangeOptions.DEFAULT.withFewVotersAllowed(true));
         cluster.start(2);
-        ClusterWithPorts.await(
+        Await.until(
                 "the removal",
                 () -> Files.readString(from.resolve("configuration.txt")).contains("\nremoved\n"));
         cluster.stop(2);
@@ -344,7 +342,7 @@ final class BackupRestoreTest {
         TenureNode node = TenureNode.start(Settings.load(settings(clusterId)));
         running.push(node);
         TenureClient client = TenureClient.connect(
-                ClientOptions.of("127.0.0.1:" + node.clientPort()).withTimeout(Duration.ofSeconds(60)));
+                ClientOptions.of("127.0.0.1:" + node.clientPort()).withTimeout(Await.TIMEOUT));
         running.push(client);
         return client;
     }
@@ -360,13 +358,8 @@ final class BackupRestoreTest {
     }
 
     private int tenure(String... words) {
-        StringWriter text = new StringWriter();
-        PrintWriter writer = new PrintWriter(text, true);
-        int exitCode = Main.commandLine(TenureNode::start)
-                .setOut(writer)
-                .setErr(writer)
-                .execute(words);
-        printed = text.toString();
-        return exitCode;
+        TenureRun run = TenureRun.of(words);
+        printed = run.output();
+        return run.exitCode();
     }
 }

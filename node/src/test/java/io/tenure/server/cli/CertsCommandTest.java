@@ -4,13 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.protocol.tls.TestCertificates;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 final class CertsCommandTest {
     @Test
@@ -19,12 +16,7 @@ final class CertsCommandTest {
         Files.writeString(directory.resolve("ca.key"), certificates.caKey());
         certificates.monitor();
         Files.delete(certificates.root().key());
-        StringWriter out = new StringWriter();
-        assertThat(new CommandLine(new CertsCommand())
-                        .setOut(new PrintWriter(out))
-                        .execute("--out", directory.toString()))
-                .isZero();
-        assertThat(out.toString())
+        assertThat(TenureRun.succeed("certs", "--out", directory.toString()))
                 .contains(
                         "kept root.pem: ",
                         "root.key is missing. If it is lost, add --renew",

@@ -14,11 +14,8 @@ import io.tenure.server.TenureNode;
 import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,15 +40,13 @@ final class DirectoryCopiesTest {
     private List<Integer> ports;
     private TenureClient client;
 
-    private record Ran(int exitCode, String output) {}
-
     private void startCluster(int members) throws IOException {
         size = members;
         ports = FreePorts.find(12);
         for (int id = 0; id < size; id++) {
             start("data", id);
         }
-        client = TenureClient.connect(ClientOptions.of(addresses()).withTimeout(Duration.ofSeconds(60)));
+        client = TenureClient.connect(ClientOptions.of(addresses()).withTimeout(Await.TIMEOUT));
         writeToAll("old");
     }
 
@@ -72,7 +67,7 @@ final class DirectoryCopiesTest {
 
             assertThat(failure).hasMessageContaining("another process is already running as node " + id);
             assertThatThrownBy(() -> start("clone", cloned)).hasMessage(failure.getMessage());
-            assertThat(tenure("--check", "--conf", settings("clone", id)).exitCode())
+            assertThat(TenureRun.of("--check", "--conf", settings("clone", id)).exitCode())
                     .isEqualTo(1);
         }
         stop("data", 0);
@@ -99,7 +94,7 @@ final class DirectoryCopiesTest {
         assertThat(report(1).orElseThrow().numbers()).containsEntry("refused", 1L);
 
         stop("data", 1);
-        assertThat(tenure("verify", directory("data", 1).toString()).output())
+        assertThat(TenureRun.of("verify", directory("data", 1).toString()).output())
                 .contains("a peer has refused this directory");
         assertThat(rejoin(1).exitCode()).isZero();
         start("data", 0);
@@ -124,8 +119,8 @@ final class DirectoryCopiesTest {
 
         for (int id : List.of(3, 4)) {
             stop("data", id);
-            Ran ran = rejoin(id);
-            assertThat(ran.exitCode()).as(ran.output()).isZero();
+            TenureRun run = rejoin(id);
+            assertThat(run.exitCode()).as(run.output()).isZero();
             start("data", id);
         }
         Await.until("both have rejoined", () -> hasRejoined(3) && hasRejoined(4));
@@ -148,7 +143,7 @@ final class DirectoryCopiesTest {
                 root.resolve("recovered.yaml"),
                 ClusterWithPorts.yaml(0, "recovered", root.resolve("recovered"), ports.subList(6, 8), ""));
 
-        Ran ran = tenure(
+        TenureRun run = TenureRun.of(
                 "recover",
                 "--conf",
                 conf.toString(),
@@ -157,7 +152,7 @@ final class DirectoryCopiesTest {
                 "--cluster",
                 addresses());
 
-        assertThat(ran.exitCode()).as(ran.output()).isZero();
+        assertThat(run.exitCode()).as(run.output()).isZero();
         running.put("recovered", TenureNode.start(Settings.load(conf.toString())));
         try (TenureClient recovered = TenureClient.connect("127.0.0.1:" + ports.get(7))) {
             assertThat(recovered.get("k")).hasValue("new");
@@ -170,12 +165,13 @@ final class DirectoryCopiesTest {
         stop("data", 2);
         stop("data", 1);
 
-        Ran refused = rejoin(1);
+        TenureRun refused = rejoin(1);
 
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.output()).contains("node 2 does not respond", "Nothing was changed", "--force");
         assertThat(root.resolve("data/logs_node_1.old-1")).doesNotExist();
-        assertThat(tenure("rejoin", "--force", "--conf", settings("data", 1)).exitCode())
+        assertThat(TenureRun.of("rejoin", "--force", "--conf", settings("data", 1))
+                        .exitCode())
                 .isZero();
 
         start("data", 1);
@@ -187,7 +183,7 @@ final class DirectoryCopiesTest {
         startCluster(3);
         putBackOldCopy(1);
         stop("data", 2);
-        Ran old = rejoin(1);
+        TenureRun old = rejoin(1);
         assertThat(old.exitCode()).as(old.output()).isZero();
         assertThat(old.output()).contains("Warning: node 2 does not respond");
     }
@@ -197,10 +193,10 @@ final class DirectoryCopiesTest {
         startCluster(3);
         stop("data", 1);
 
-        Ran ran = rejoin(1);
+        TenureRun run = rejoin(1);
 
-        assertThat(ran.exitCode()).isZero();
-        assertThat(ran.output()).doesNotContain("Warning");
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.output()).doesNotContain("Warning");
     }
 
     /** Leaves the node stopped, with a directory that lacks its latest boot and write. */
@@ -302,14 +298,7 @@ final class DirectoryCopiesTest {
         }
     }
 
-    private Ran rejoin(int id) throws IOException {
-        return tenure("rejoin", "--conf", settings("data", id));
-    }
-
-    private static Ran tenure(String... args) {
-        StringWriter text = new StringWriter();
-        PrintWriter out = new PrintWriter(text);
-        return new Ran(
-                Main.commandLine(TenureNode::start).setOut(out).setErr(out).execute(args), text.toString());
+    private TenureRun rejoin(int id) throws IOException {
+        return TenureRun.of("rejoin", "--conf", settings("data", id));
     }
 }

@@ -38,16 +38,15 @@ final class MainTest {
     private static final String LABEL_TOO_LONG = "a123456789b123456789c123456789d123456789e123456789f123456789g1234";
 
     /** A command line that is refused, and the one line on standard error. */
-    private record Bad(String args, String message) {}
+    private record BadUsage(String args, String message) {}
 
     @TempDir
     Path folder;
 
     private Path conf;
-    private final AtomicInteger starts = new AtomicInteger();
 
     /** What a run left behind. */
-    private record Ran(int code, String out, String err) {}
+    private record CommandResult(int code, String out, String err) {}
 
     @BeforeEach
     void writeSettings() throws IOException {
@@ -78,47 +77,46 @@ final class MainTest {
     Stream<DynamicTest> badCommandLinesAreRefused() {
         String missing = folder.resolve("no.yaml").toString();
         return Stream.of(
-                        new Bad("", "--conf FILE is missing; see --help"),
-                        new Bad("--check", "--conf FILE is missing; see --help"),
-                        new Bad("--conf", "Missing required parameter for option '--conf' (FILE); see --help"),
-                        new Bad("--conf ", "--conf FILE is missing; see --help"),
-                        new Bad("--cnof x.yaml", "unknown option --cnof; see --help"),
-                        new Bad("-x", "unknown option -x; see --help"),
-                        new Bad("x.yaml", "unexpected argument x.yaml; see --help"),
-                        new Bad("--conf GOOD extra", "unexpected argument extra; see --help"),
-                        new Bad(
+                        new BadUsage("", "--conf FILE is missing; see --help"),
+                        new BadUsage("--check", "--conf FILE is missing; see --help"),
+                        new BadUsage("--conf", "Missing required parameter for option '--conf' (FILE); see --help"),
+                        new BadUsage("--conf ", "--conf FILE is missing; see --help"),
+                        new BadUsage("--cnof x.yaml", "unknown option --cnof; see --help"),
+                        new BadUsage("-x", "unknown option -x; see --help"),
+                        new BadUsage("x.yaml", "unexpected argument x.yaml; see --help"),
+                        new BadUsage("--conf GOOD extra", "unexpected argument extra; see --help"),
+                        new BadUsage(
                                 "--conf GOOD --conf GOOD",
                                 "option '--conf' (FILE) should be specified only once; see --help"),
-                        new Bad(
+                        new BadUsage(
                                 "--conf GOOD --check=maybe",
                                 "Invalid value for option '--check': 'maybe' is not a boolean; see --help"),
-                        new Bad("--conf NO", missing + ": no such file; allowed: a settings file"),
-                        new Bad("--conf NO --check", missing + ": no such file; allowed: a settings file"),
-                        new Bad("--conf FOLDER", folder + ": is a directory; allowed: a settings file"),
-                        new Bad("verify", "name either a backup file or --data DIR; see --help"),
-                        new Bad("verify --data", "Missing required parameter for option '--data' (DIR); see --help"),
-                        new Bad("verify --dat x", "unknown option --dat; see --help"),
-                        new Bad("verify --data NO x", "name either a backup file or --data DIR; see --help"),
-                        new Bad("verify --data NO", missing + " does not exist"),
-                        new Bad("--conf GOOD verify", "name either a backup file or --data DIR; see --help"),
-                        new Bad("start", "unexpected argument start; see --help"))
+                        new BadUsage("--conf NO", missing + ": no such file; allowed: a settings file"),
+                        new BadUsage("--conf NO --check", missing + ": no such file; allowed: a settings file"),
+                        new BadUsage("--conf FOLDER", folder + ": is a directory; allowed: a settings file"),
+                        new BadUsage("verify", "name either a backup file or --data DIR; see --help"),
+                        new BadUsage(
+                                "verify --data", "Missing required parameter for option '--data' (DIR); see --help"),
+                        new BadUsage("verify --dat x", "unknown option --dat; see --help"),
+                        new BadUsage("verify --data NO x", "name either a backup file or --data DIR; see --help"),
+                        new BadUsage("verify --data NO", missing + " does not exist"),
+                        new BadUsage("--conf GOOD verify", "name either a backup file or --data DIR; see --help"),
+                        new BadUsage("start", "unexpected argument start; see --help"))
                 .map(bad -> DynamicTest.dynamicTest("node.jar " + bad.args, () -> {
-                    Ran ran = run(this::neverStarted, args(bad.args));
-                    assertThat(ran.err).isEqualTo("node.jar: " + bad.message + "\n");
-                    assertThat(ran.out).isEmpty();
-                    assertThat(ran.code).isEqualTo(1);
-                    assertThat(run(this::neverStarted, "--conf", conf.toString(), "--check").code)
-                            .isZero();
+                    CommandResult result = run(this::neverStarted, args(bad.args));
+                    assertThat(result.err).isEqualTo("node.jar: " + bad.message + "\n");
+                    assertThat(result.out).isEmpty();
+                    assertThat(result.code).isEqualTo(1);
                 }));
     }
 
     @Test
     void checkSaysWhatIsInForceAndStartsNothing() {
-        Ran ran = run(this::neverStarted, "--check", "--conf", conf.toString());
+        CommandResult result = run(this::neverStarted, "--check", "--conf", conf.toString());
 
-        assertThat(ran.code).isZero();
-        assertThat(ran.err).isEmpty();
-        assertThat(ran.out.lines())
+        assertThat(result.code).isZero();
+        assertThat(result.err).isEmpty();
+        assertThat(result.out.lines())
                 .startsWith(conf + " is valid", "node 0 of cluster test, members:")
                 .anyMatch(line -> line.startsWith("profile lan: heartbeat 50 ms, lease 350 ms"));
     }
@@ -126,10 +124,10 @@ final class MainTest {
     @Test
     void checkRefusesWhatIsWrong() throws IOException {
         Files.writeString(conf, BadSettings.GOOD + "leaseMillis: 20000\n");
-        Ran ran = run(this::neverStarted, "--check", "--conf", conf.toString());
+        CommandResult result = run(this::neverStarted, "--check", "--conf", conf.toString());
 
-        assertThat(ran)
-                .isEqualTo(new Ran(
+        assertThat(result)
+                .isEqualTo(new CommandResult(
                         1,
                         "",
                         "node.jar: " + conf
@@ -138,9 +136,9 @@ final class MainTest {
 
     @Test
     void helpAndVersionAreGiven() {
-        Ran help = run(this::neverStarted, "--help");
-        Ran version = run(this::neverStarted, "--version");
-        Ran verifyHelp = run(this::neverStarted, "verify", "--help");
+        CommandResult help = run(this::neverStarted, "--help");
+        CommandResult version = run(this::neverStarted, "--version");
+        CommandResult verifyHelp = run(this::neverStarted, "verify", "--help");
 
         assertThat(help.code).isZero();
         assertThat(help.out).contains("--conf=FILE", "--check", "--version", "verify");
@@ -153,7 +151,7 @@ final class MainTest {
     @Test
     void nodeRunsUntilItIsStopped() {
         AtomicInteger waits = new AtomicInteger();
-        Ran ran = run(
+        CommandResult result = run(
                 settings -> node(() -> {
                     waits.incrementAndGet();
                     return null;
@@ -161,19 +159,19 @@ final class MainTest {
                 "--conf",
                 conf.toString());
 
-        assertThat(ran).isEqualTo(new Ran(0, "", ""));
+        assertThat(result).isEqualTo(new CommandResult(0, "", ""));
         assertThat(waits).hasValue(1);
     }
 
     @Test
     void whatKeepsANodeFromStartingIsToldInOneLine() {
-        Ran port = run(
+        CommandResult port = run(
                 settings -> {
                     throw settings.notBound(settings.peerBind(), "the address is in use");
                 },
                 "--conf",
                 conf.toString());
-        Ran data = run(
+        CommandResult data = run(
                 settings -> {
                     throw new StorageException("assignment/logs_node_0 is in use by process 1");
                 },
@@ -181,12 +179,13 @@ final class MainTest {
                 conf.toString());
 
         assertThat(port)
-                .isEqualTo(new Ran(
+                .isEqualTo(new CommandResult(
                         1,
                         "",
                         "node.jar: " + conf + ":4: members[0].peer: 127.0.0.1:7100 is not allowed: "
                                 + "the address is in use; allowed: an address of this machine and a free port\n"));
-        assertThat(data).isEqualTo(new Ran(1, "", "node.jar: assignment/logs_node_0 is in use by process 1\n"));
+        assertThat(data)
+                .isEqualTo(new CommandResult(1, "", "node.jar: assignment/logs_node_0 is in use by process 1\n"));
     }
 
     /** At boot it may come later than the node: who starts nodes is told by the code that another start may help. */
@@ -194,23 +193,23 @@ final class MainTest {
     @ValueSource(strings = {"192.0.2.1", LABEL_TOO_LONG + ".example"})
     void anAddressThatIsNotThereHasACodeOfItsOwn(String address) throws IOException {
         Files.writeString(conf, BadSettings.GOOD + "bindAddress: " + address + "\ndataDir: " + folder + "\n");
-        Ran ran = run(TenureNode::start, "--conf", conf.toString());
-        assertThat(ran.err)
+        CommandResult result = run(TenureNode::start, "--conf", conf.toString());
+        assertThat(result.err)
                 .contains("bindAddress: " + address)
                 .endsWith("; allowed: an address of this machine and a free port\n");
-        assertThat(ran.code).isEqualTo(75);
+        assertThat(result.code).isEqualTo(75);
     }
 
     @Test
     void aFailureWhileRunningHasACodeOfItsOwn() {
-        Ran ran = run(
+        CommandResult result = run(
                 settings -> node(() -> {
                     return new JournalFailure("logs.txt: no space left", new IOException("no space left"));
                 }),
                 "--conf",
                 conf.toString());
 
-        assertThat(ran).isEqualTo(new Ran(2, "", "node.jar: logs.txt: no space left\n"));
+        assertThat(result).isEqualTo(new CommandResult(2, "", "node.jar: logs.txt: no space left\n"));
     }
 
     @Test
@@ -226,7 +225,7 @@ final class MainTest {
                 .close();
         List<Path> before = files(data);
 
-        Ran good = run(this::neverStarted, "verify", "--data", data);
+        CommandResult good = run(this::neverStarted, "verify", "--data", data);
         assertThat(good.code).isZero();
         assertThat(good.err).isEmpty();
         assertThat(good.out)
@@ -235,14 +234,14 @@ final class MainTest {
                                 + " cluster 'test', boot 1, term -1, committed 0\ngood\n");
         assertThat(files(data)).isEqualTo(before);
 
-        Ran parent = run(this::neverStarted, "verify", "--data", folder.toString());
+        CommandResult parent = run(this::neverStarted, "verify", "--data", folder.toString());
         assertThat(parent.code).isEqualTo(1);
         assertThat(parent.err).contains("is not a node's data directory, but contains one. Use " + data);
 
         for (String name : List.of("metadata.txt", "metadata.copy.txt")) {
             Files.deleteIfExists(Path.of(data, name));
         }
-        Ran damaged = run(this::neverStarted, "verify", "--data", data);
+        CommandResult damaged = run(this::neverStarted, "verify", "--data", data);
         assertThat(damaged.code).isEqualTo(1);
         assertThat(damaged.out).contains("corrupt: ").endsWith("damaged\n");
     }
@@ -254,7 +253,6 @@ final class MainTest {
     }
 
     private NodeProcess neverStarted(Settings settings) {
-        starts.incrementAndGet();
         throw new AssertionError("nothing is to be started");
     }
 
@@ -293,13 +291,13 @@ final class MainTest {
         return args;
     }
 
-    private static Ran run(NodeProcess.Starter starter, String... args) {
+    private static CommandResult run(NodeProcess.Starter starter, String... args) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         CommandLine line = Main.commandLine(starter);
         line.setOut(new PrintWriter(out));
         line.setErr(new PrintWriter(err));
         int code = line.execute(args);
-        return new Ran(code, out.toString(), err.toString());
+        return new CommandResult(code, out.toString(), err.toString());
     }
 }

@@ -10,10 +10,9 @@ import io.tenure.client.TenureClient;
 import io.tenure.config.Settings;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
+import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +53,7 @@ final class ReleasedFilesTest {
                 Files.copy(file, data.resolve(file.getFileName()));
             }
         }
-        tenure("verify", "--data", data.toString());
+        TenureRun.succeed("verify", "--data", data.toString());
         start(settings);
         return data;
     }
@@ -72,9 +71,9 @@ final class ReleasedFilesTest {
 
     private void restore(Path original) throws IOException {
         Path settings = writeSettingsAndConnect("restored");
-        tenure("verify", original + ".backup");
+        TenureRun.succeed("verify", original + ".backup");
         // The test must not depend on this machine's date.
-        tenure("restore", "--ignore-clock", "--conf", settings.toString(), original + ".backup");
+        TenureRun.succeed("restore", "--ignore-clock", "--conf", settings.toString(), original + ".backup");
         start(settings);
     }
 
@@ -132,22 +131,12 @@ final class ReleasedFilesTest {
     private Path writeSettingsAndConnect(String clusterId) throws IOException {
         List<Integer> ports = FreePorts.find(2);
         client = TenureClient.connect(
-                ClientOptions.of("127.0.0.1:" + ports.get(1)).withTimeout(Duration.ofMinutes(1)));
+                ClientOptions.of("127.0.0.1:" + ports.get(1)).withTimeout(Await.TIMEOUT));
         return Files.writeString(
                 directory.resolve("node0.yaml"), ClusterWithPorts.yaml(0, clusterId, directory, ports, ""));
     }
 
     private void start(Path settings) throws IOException {
         node = TenureNode.start(Settings.parse("node0.yaml", Files.readString(settings)));
-    }
-
-    private static void tenure(String... words) {
-        StringWriter text = new StringWriter();
-        PrintWriter writer = new PrintWriter(text, true);
-        int exitCode = Main.commandLine(TenureNode::start)
-                .setOut(writer)
-                .setErr(writer)
-                .execute(words);
-        assertThat(exitCode).as(text.toString()).isZero();
     }
 }

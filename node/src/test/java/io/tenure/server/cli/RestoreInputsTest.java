@@ -10,15 +10,13 @@ import io.tenure.config.Settings;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
+import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import io.tenure.transport.LoggedLines;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -65,7 +63,7 @@ final class RestoreInputsTest {
                 .isZero();
         try (TenureNode node = TenureNode.start(Settings.load(settings));
                 TenureClient client = TenureClient.connect(
-                        ClientOptions.of("127.0.0.1:" + node.clientPort()).withTimeout(Duration.ofSeconds(60)))) {
+                        ClientOptions.of("127.0.0.1:" + node.clientPort()).withTimeout(Await.TIMEOUT))) {
             assertThat(client.get("large").orElseThrow()).hasSize(600_000);
             assertThat(client.get("small")).contains("1");
         }
@@ -176,13 +174,8 @@ final class RestoreInputsTest {
     }
 
     private int tenure(String... words) {
-        StringWriter text = new StringWriter();
-        PrintWriter writer = new PrintWriter(text, true);
-        int exitCode = Main.commandLine(TenureNode::start)
-                .setOut(writer)
-                .setErr(writer)
-                .execute(words);
-        printed = text.toString();
-        return exitCode;
+        TenureRun run = TenureRun.of(words);
+        printed = run.output();
+        return run.exitCode();
     }
 }

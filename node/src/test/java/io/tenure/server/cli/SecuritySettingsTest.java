@@ -14,8 +14,6 @@ import io.tenure.server.SecuredCluster;
 import io.tenure.server.TenureNode;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -261,13 +259,8 @@ final class SecuritySettingsTest {
     }
 
     private int tenure(String... words) {
-        StringWriter text = new StringWriter();
-        PrintWriter writer = new PrintWriter(text, true);
-        int exitCode = Main.commandLine(TenureNode::start)
-                .setOut(writer)
-                .setErr(writer)
-                .execute(words);
-        printed = text.toString();
-        return exitCode;
+        TenureRun run = TenureRun.of(words);
+        printed = run.output();
+        return run.exitCode();
     }
 }

@@ -18,8 +18,6 @@ import io.tenure.server.join.Joiner;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -127,17 +125,8 @@ final class TwoClustersTest {
     /** Returns the identity of the new cluster, once it serves. */
     private String restore(int host) throws IOException {
         String settings = settings(host, "new");
-        StringWriter printed = new StringWriter();
-        PrintWriter writer = new PrintWriter(printed, true);
-        int exitCode = Main.commandLine(TenureNode::start)
-                .setOut(writer)
-                .setErr(writer)
-                .execute(
-                        "restore",
-                        "--conf",
-                        settings,
-                        directory.resolve("backup").toString());
-        assertThat(exitCode).as(printed.toString()).isZero();
+        TenureRun.succeed(
+                "restore", "--conf", settings, directory.resolve("backup").toString());
         nodes.put(host, TenureNode.start(Settings.load(settings)));
         try (TenureClient client = TenureClient.connect(options(address(host)))) {
             client.confirmLeader();

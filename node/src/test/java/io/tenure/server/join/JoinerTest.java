@@ -16,13 +16,13 @@ import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.tls.Dialer;
 import io.tenure.protocol.tls.TestCertificates;
 import io.tenure.protocol.tls.TlsFiles;
-import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.NodeSecurity;
 import io.tenure.server.TenureNode;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.disk.ForwardingDisk;
 import io.tenure.storage.format.MetadataFiles;
+import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import io.tenure.transport.LoggedLines;
 import java.io.Closeable;
@@ -33,7 +33,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +70,7 @@ final class JoinerTest {
         ports = FreePorts.find(2 * MACHINES);
         client = TenureClient.connect(
                 ClientOptions.of(clients(3).stream().map(HostPort::toString).collect(Collectors.joining(",")))
-                        .withTimeout(Duration.ofSeconds(60)));
+                        .withTimeout(Await.TIMEOUT));
     }
 
     @AfterEach
@@ -104,7 +103,7 @@ final class JoinerTest {
         moreSettings = "security: {ca: ca.pem, certificate: node.pem, key: node.key}\n";
         client.close();
         client = TenureClient.connect(
-                ClientOptions.of(clients(1).get(0).toString()).withTimeout(Duration.ofSeconds(60)),
+                ClientOptions.of(clients(1).get(0).toString()).withTimeout(Await.TIMEOUT),
                 Credentials.trusting(root.ca()).withCertificate(root.certificate(), root.key()));
 
         startAutomatically(0, 1, 2);
@@ -138,7 +137,7 @@ final class JoinerTest {
                 new Joiner(new FileDisk(), settings(1, "test"), new Joiner.Options(clients(2), List.of(), true));
         Future<Settings> registered = threads.submit(joiner::register);
         try (LeaderCalls calls = new LeaderCalls("test", List.of(clients(2).get(1)), Dialer.PLAINTEXT)) {
-            ClusterWithPorts.await(
+            Await.until(
                     "the node to wait",
                     () -> calls.call(MembersRequest.getDefaultInstance()).isEmpty() && calls.allHaveNeverJoined());
         }
@@ -150,7 +149,7 @@ final class JoinerTest {
         moreSettings = "";
         found();
         running.put(1, TenureNode.start(registered.get()));
-        ClusterWithPorts.await("the node to be ready", () -> httpStatus(httpPort, "/readyz") == 200);
+        Await.until("the node to be ready", () -> httpStatus(httpPort, "/readyz") == 200);
     }
 
     /** The old process listens at another address than its own, as it does once its name resolves to a new machine. */
@@ -171,7 +170,7 @@ final class JoinerTest {
                 new AddressWatch(moved).run(running.get(machine));
                 return null;
             });
-            ClusterWithPorts.await("another leader", () -> leader().id() != leader.id());
+            Await.until("another leader", () -> leader().id() != leader.id());
             watch.cancel(true);
             replacement.onClusterFound();
             assertThat(new AddressWatch(moved).isTaken(Dialer.PLAINTEXT)).isTrue();
@@ -262,8 +261,7 @@ final class JoinerTest {
         client.changeMembers(MemberChange.remove(1));
         running.put(1, TenureNode.start(learner));
         Path file = Path.of(learner.nodeFolder(), "configuration.txt");
-        ClusterWithPorts.await(
-                "the record of the removal", () -> Files.readString(file).contains("\nremoved\n"));
+        Await.until("the record of the removal", () -> Files.readString(file).contains("\nremoved\n"));
         running.remove(1).close();
         assertThatThrownBy(() -> TenureNode.start(learner)).hasMessageContaining("has been removed from the cluster");
     }
@@ -283,7 +281,7 @@ final class JoinerTest {
             Files.delete(metadata.resolveSibling("configuration.txt"));
         }
         running.put(0, TenureNode.start(founder));
-        ClusterWithPorts.await("new metadata", () -> Files.exists(metadata));
+        Await.until("new metadata", () -> Files.exists(metadata));
         assertThat(Files.readString(metadata)).contains("\nrejoining true\n");
     }
 

@@ -1,6 +1,5 @@
 package io.tenure.server.recipes;
 
-import static io.tenure.server.ClusterWithPorts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +16,7 @@ import io.tenure.client.recipes.FencedLock;
 import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.KeepAlive;
 import io.tenure.client.recipes.Registry;
+import io.tenure.transport.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,9 +113,9 @@ final class LockQueueTest extends SingleNode {
 
         client.execute(Transaction.of(queue.stream().map(Step::delete).toList()));
 
-        await("the third waiter has joined again", () -> client.count(QUEUES) > 0);
+        Await.until("the third waiter has joined again", () -> client.count(QUEUES) > 0);
         first.close();
-        await("one of them has the lock", () -> second.isDone() || third.isDone());
+        Await.until("one of them has the lock", () -> second.isDone() || third.isDone());
         List<Future<HeldKey>> inOrder = second.isDone() ? List.of(second, third) : List.of(third, second);
         for (Future<HeldKey> waiter : inOrder) {
             waiter.get().close();
@@ -150,7 +150,7 @@ final class LockQueueTest extends SingleNode {
             assertThat(alive.claim("app/lock", "first")).isPresent();
             var unused = enqueue(alive, "app/lock");
             client.set("app/z", "1");
-            await("the listener has both keys", () -> reported.size() >= 2);
+            Await.until("the listener has both keys", () -> reported.size() >= 2);
 
             assertThat(reported).map(KeyEntry::key).containsExactly("app/lock", "app/z");
             assertThat(view.snapshot().values()).containsOnlyKeys("app/lock", "app/z");

@@ -1,6 +1,5 @@
 package io.tenure.server.recipes;
 
-import static io.tenure.server.ClusterWithPorts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -13,6 +12,7 @@ import io.tenure.client.recipes.FencedLock;
 import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.KeepAlive;
 import io.tenure.client.recipes.Registry;
+import io.tenure.transport.Await;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -69,7 +69,7 @@ final class RecipeCleanupTest extends SingleNode {
             thread.interrupt();
 
             assertThat(keptFlag.get()).isTrue();
-            await("no key is left", () -> keys(KeyRange.all()).equals(List.of("taken")));
+            Await.until("no key is left", () -> keys(KeyRange.all()).equals(List.of("taken")));
         }
     }
 

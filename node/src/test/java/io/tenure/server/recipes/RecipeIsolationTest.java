@@ -1,6 +1,5 @@
 package io.tenure.server.recipes;
 
-import static io.tenure.server.ClusterWithPorts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import io.tenure.client.recipes.CachedView;
 import io.tenure.client.recipes.FencedLock;
 import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.KeepAlive;
+import io.tenure.transport.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +52,9 @@ final class RecipeIsolationTest extends SingleNode {
                     .toList();
             assertThatThrownBy(() -> busy.set("row", "x")).hasMessageContaining("too many outstanding");
 
-            await("a whole time to live has passed", () -> client.get("trigger").isEmpty());
+            Await.until(
+                    "a whole time to live has passed",
+                    () -> client.get("trigger").isEmpty());
 
             assertThat(held.isHeld()).isTrue();
             held.close();
@@ -73,7 +75,7 @@ final class RecipeIsolationTest extends SingleNode {
                 .hasMessageContaining("a blocking call in a callback");
         inCallback(client, held::close).get();
 
-        await("the key is deleted", () -> client.get("lock").isEmpty());
+        Await.until("the key is deleted", () -> client.get("lock").isEmpty());
     }
 
     @Test
@@ -121,7 +123,7 @@ final class RecipeIsolationTest extends SingleNode {
                 assertThat(heard.poll(1, TimeUnit.MINUTES)).isEqualTo(order);
             }
             client.set("order", "read");
-            await("the view moves on", () -> view.get("order").equals(Optional.of("read")));
+            Await.until("the view moves on", () -> view.get("order").equals(Optional.of("read")));
             unblock.countDown();
             assertThat(List.of(heard.take(), heard.take())).containsOnly("read");
             client.set("order", "close");

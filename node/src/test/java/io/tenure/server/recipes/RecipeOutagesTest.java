@@ -1,6 +1,5 @@
 package io.tenure.server.recipes;
 
-import static io.tenure.server.ClusterWithPorts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +11,7 @@ import io.tenure.client.recipes.FencedLock;
 import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.KeepAlive;
 import io.tenure.client.recipes.Registry;
+import io.tenure.transport.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -79,13 +79,13 @@ final class RecipeOutagesTest extends SingleNode {
         HeldKey first = terms.take();
 
         stopNode();
-        await("the loop has resigned or failed", () -> resigned.getCount() == 0 || loop.isDone());
+        Await.until("the loop has resigned or failed", () -> resigned.getCount() == 0 || loop.isDone());
         // The first request of the next campaign has timed out by the time these have.
         assertThatThrownBy(election::leader).isInstanceOf(NotDoneException.class);
         assertThatThrownBy(election::leader).isInstanceOf(NotDoneException.class);
         startNode();
 
-        await("it leads again or has failed", () -> terms.stream().anyMatch(HeldKey::isHeld) || loop.isDone());
+        Await.until("it leads again or has failed", () -> terms.stream().anyMatch(HeldKey::isHeld) || loop.isDone());
         assertThat(loop).isNotDone();
         assertThat(terms.take().token()).isGreaterThan(first.token());
     }
@@ -99,7 +99,7 @@ final class RecipeOutagesTest extends SingleNode {
         held.close();
         startNode();
 
-        await("the key is deleted", () -> keys(KeyRange.all()).isEmpty());
+        Await.until("the key is deleted", () -> keys(KeyRange.all()).isEmpty());
     }
 
     @Test
@@ -109,7 +109,7 @@ final class RecipeOutagesTest extends SingleNode {
 
         client.delete("up/a");
 
-        await("it is listed again", () -> registry.instances().containsKey("a"));
+        Await.until("it is listed again", () -> registry.instances().containsKey("a"));
         listed.close();
         assertThat(registry.instances()).isEmpty();
     }

@@ -7,10 +7,8 @@ import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
 import io.tenure.client.recipes.KeepAlive;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -68,7 +66,7 @@ abstract class SingleNode {
     }
 
     ClientOptions options() {
-        return ClientOptions.of(cluster.addresses()).withTimeout(Duration.ofMinutes(1));
+        return ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT);
     }
 
     TenureClient connect(ClientOptions options) {
@@ -96,19 +94,15 @@ abstract class SingleNode {
     }
 
     void awaitWaiters(int count) throws Exception {
-        ClusterWithPorts.await(count + " queue keys", () -> client.count(QUEUES) == count);
+        Await.until(count + " queue keys", () -> client.count(QUEUES) == count);
     }
 
     /** How many requests the node has served. */
     long requests() throws IOException {
-        try (InputStream metrics = URI.create("http://127.0.0.1:" + cluster.httpPort(0) + "/metrics")
-                .toURL()
-                .openStream()) {
-            return new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> line.startsWith("tenure_requests_total"))
-                    .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-                    .sum();
-        }
+        return cluster.httpGet(0, "/metrics")
+                .lines()
+                .filter(line -> line.startsWith("tenure_requests_total"))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .sum();
     }
 }

@@ -21,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 final class CapabilitiesTest {
-    private static final int PATIENCE_MILLIS = 20_000;
 
     @Test
     void aNodeThatAnnouncesNothingKnowsTheFirstTwelveMessages() {
@@ -38,10 +37,10 @@ final class CapabilitiesTest {
                         new TreeMap<>(Map.of(2, new HostPort("127.0.0.1", server.getLocalPort()))),
                         PeerNode.ANY_PORT,
                         PeerLinkLimits.of(64 << 20))) {
-            server.setSoTimeout(PATIENCE_MILLIS);
+            server.setSoTimeout(Await.TIMEOUT_MILLIS);
             node.links.open();
             try (Socket socket = server.accept()) {
-                socket.setSoTimeout(PATIENCE_MILLIS);
+                socket.setSoTimeout(Await.TIMEOUT_MILLIS);
                 DataInputStream in = new DataInputStream(socket.getInputStream());
                 in.skipNBytes(in.readInt());
                 HelloReply hello = HelloReply.newBuilder()

@@ -29,7 +29,6 @@ import java.util.TreeMap;
 
 /** A peer whose handshake is that of an older version, on a real socket. It is sent all of its own format, and nothing of the next. */
 public final class OldPeer {
-    private static final int PATIENCE_MILLIS = 20_000;
     private static final EntryId LAST = new EntryId(9, 3);
 
     private OldPeer() {}
@@ -42,10 +41,10 @@ public final class OldPeer {
                         new TreeMap<>(Map.of(2, new HostPort("127.0.0.1", server.getLocalPort()))),
                         PeerNode.ANY_PORT,
                         PeerLinkLimits.of(64 << 20))) {
-            server.setSoTimeout(PATIENCE_MILLIS);
+            server.setSoTimeout(Await.TIMEOUT_MILLIS);
             one.links.open();
             try (Socket socket = server.accept()) {
-                socket.setSoTimeout(PATIENCE_MILLIS);
+                socket.setSoTimeout(Await.TIMEOUT_MILLIS);
                 return listen(
                         format,
                         one,

@@ -10,7 +10,7 @@ import io.tenure.api.redis.script.ScriptAbortedException;
 import io.tenure.api.redis.script.ScriptEngine;
 import io.tenure.api.redis.script.ScriptValues;
 import io.tenure.protocol.proto.ScriptCall;
-import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.Await;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -102,7 +102,7 @@ final class LuaEngineTest {
                 if a == 'more' then redis.pcall('get', a) end
                 return reply""";
         try (LuaEngine engine = engine(folder)) {
-            ClusterWithPorts.await("two quick runs", () -> {
+            Await.until("two quick runs", () -> {
                 run(engine, call(script, "a"), () -> {});
                 return engine.predictCalls("owner", call(script, "b")) != null;
             });
@@ -124,7 +124,7 @@ final class LuaEngineTest {
             FutureTask<List<ByteString>> batch = new FutureTask<>(() -> engine.runBatch(
                     "owner", List.of(new ScriptEngine.Predicted(call("while true do end", ""), List.of(), List.of()))));
             engine.scriptThread().execute(batch);
-            ClusterWithPorts.await("a batch to kill", () -> engine.kill("owner"));
+            Await.until("a batch to kill", () -> engine.kill("owner"));
             assertThatThrownBy(batch::get).hasMessageContaining("SCRIPT KILL");
             assertThat(engine.kill("owner")).isFalse();
         }
@@ -226,12 +226,10 @@ final class LuaEngineTest {
             workers = node.children().toList();
             ProcessHandle worker = workers.get(0);
             Duration before = cpuTime(worker);
-            ClusterWithPorts.await(
-                    "the script's loop", () -> cpuTime(worker).minus(before).toMillis() >= 100);
+            Await.until("the script's loop", () -> cpuTime(worker).minus(before).toMillis() >= 100);
             node.destroyForcibly();
             // A process that has ended has no command, even if nothing has collected its exit code yet.
-            ClusterWithPorts.await(
-                    "the worker's end", () -> worker.info().command().isEmpty());
+            Await.until("the worker's end", () -> worker.info().command().isEmpty());
         } finally {
             node.destroyForcibly();
             workers.forEach(ProcessHandle::destroyForcibly);
