@@ -42,7 +42,7 @@ public final class SecuredPorts implements AutoCloseable {
         OTHER_WRITER(Rights.NONE.withWrite("other/"), Need.IDENTITY),
         READER_OF_ALL(Rights.NONE.withRead("").withScripts(), Need.IDENTITY, Need.READ, Need.READ_ALL),
         ADMIN(Rights.NONE.withAdmin(), Need.values()),
-        /** By its certificate, as is root. */
+        /** The monitor and root authenticate with certificates instead of tokens. */
         MONITOR(null, Need.IDENTITY, Need.MONITOR),
         ROOT(null, Need.values());
 
@@ -103,7 +103,7 @@ public final class SecuredPorts implements AutoCloseable {
         }
     }
 
-    /** Null if the visitor has none. */
+    /** Returns the visitor's token, or null if it has none. */
     public String token(Visitor visitor) {
         return tokens.get(visitor);
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kv check} and the reports of the automatic check, with whole nodes. */
+/** {@code kv check} and the reports of the automatic check, with real nodes. */
 @Tag("full")
 @Timeout(180)
 final class CheckCommandTest {

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kv export} and {@code kv import} with whole nodes. */
+/** {@code kv export} and {@code kv import} with real nodes. */
 @Timeout(120)
 @Tag("full")
 final class ExportImportTest {
@@ -45,7 +45,7 @@ final class ExportImportTest {
     private final StringWriter err = new StringWriter();
     private InputStream in = InputStream.nullInputStream();
     private OutputStream target = out;
-    /** Of the cluster that was started last, which kv uses. */
+    /** The client of the most recently started cluster, which kv also connects to. */
     private TenureClient client;
 
     private ClusterWithPorts start(int nodes, String settings) throws IOException {
@@ -114,7 +114,7 @@ final class ExportImportTest {
     }
 
     @Test
-    void anExportHasExactlyWhatWasImportedHoweverOftenThatWas() throws IOException {
+    void anExportEqualsTheInputEvenAfterARepeatedImport() throws IOException {
         start(1, "");
         String binary = "{\"keyBase64\":\"/w==\",\"valueBase64\":\"wyg=\"}\n";
         String text = line("", "")

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** The result of running {@code kv} in this process. */
 public record KvRun(int exitCode, String out, String err) {
-    /** Runs it with this standard input, and calls {@code beforeOutput} whenever it writes to standard output. */
+    /** Runs kv with this standard input, and calls {@code beforeOutput} whenever it writes to standard output. */
     static KvRun of(String addresses, String input, Runnable beforeOutput, List<String> words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream() {
             @Override
@@ -35,7 +35,7 @@ public record KvRun(int exitCode, String out, String err) {
         return new KvRun(exitCode, out.toString(StandardCharsets.UTF_8), err.toString());
     }
 
-    /** Runs it against the cluster of {@code client}, with that client's timeout. */
+    /** Runs kv against the cluster of {@code client}, with that client's timeout. */
     public static KvRun of(TenureClient client, String... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StringWriter err = new StringWriter();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Feeds what {@code kv} and the HTTP API print back to them, with whole nodes. */
+/** Feeds what {@code kv} and the HTTP API print back to them, with real nodes. */
 @Timeout(120)
 @Tag("full")
 final class PrintedValuesTest {

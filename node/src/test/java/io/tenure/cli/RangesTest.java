@@ -1,5 +1,6 @@
 package io.tenure.cli;
 
+import io.tenure.transport.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -41,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Scans, expiry and watches, with a whole node, through the SDK and {@code kv}. */
+/** Scans, expiry and watches, with a real node, through the SDK and {@code kv}. */
 @Timeout(60)
 @Tag("full")
 final class RangesTest {
@@ -76,7 +77,7 @@ final class RangesTest {
     }
 
     @Test
-    void pagesGoByUnsignedBytesBothWaysInEveryMode() throws IOException {
+    void scansSortByUnsignedBytesInBothDirectionsAndEveryReadMode() throws IOException {
         start("");
         List<String> keys =
                 List.of("", "00", "61", "6100", "61ff", "61ffff", "62", "efbca1", "f09f9880", "ff", "ff".repeat(4096));
@@ -103,7 +104,7 @@ final class RangesTest {
     }
 
     @Test
-    void largeAnswersEndBetweenKeysOfAScanAndBetweenTransactionsOfAWatch() throws IOException {
+    void largeResponsesSplitScansByKeyAndWatchesByTransaction() throws IOException {
         start("");
         Watch watch = client.watch(KeyRange.all());
         for (String prefix : List.of("a", "b", "c")) {
@@ -127,7 +128,7 @@ final class RangesTest {
     }
 
     @Test
-    void scansAndWatchesKeepTheWayBackAndADeletionTakesKeysFromBeforeTheSwitch() throws IOException {
+    void scansAndWatchesWorkInFormat1AndItsKeysCanBeDeletedAfterTheUpgrade() throws IOException {
         start("formatMax: 1");
         Watch watch = client.watch(KeyRange.key("k7"));
         IntStream.range(0, 700)
@@ -143,7 +144,7 @@ final class RangesTest {
     }
 
     @Test
-    void whoWasAwayLongerThanTheLogReachesIsToldTheDifferencesOrAll() throws IOException {
+    void aWatcherBehindTheCompactedLogGetsADiffOrAFullListing() throws IOException {
         String shortLog = "limits: {segmentBytes: 4KiB}\nsnapshots: {everyLogBytes: 4KiB, keepLogBytes: 0KiB}";
         start(shortLog);
         setMany("k/a", 1000, "v");
@@ -175,7 +176,7 @@ final class RangesTest {
     }
 
     @Test
-    void aTimeToLiveIsKeptByAdditionsEndedBySetsAndOutlastsADamagedNote() throws IOException {
+    void aTtlSurvivesAnAddAndACorruptTimeFileButNotASet() throws IOException {
         start("");
         long begin = System.nanoTime();
         Duration life = Duration.ofSeconds(1);
@@ -205,7 +206,7 @@ final class RangesTest {
     }
 
     @Test
-    void aWriteFindsAKeyAbsentThatTheSweepHasNotReached() throws IOException {
+    void aWriteTreatsAnExpiredKeyAsAbsentBeforeItIsDeleted() throws IOException {
         start("");
         client.execute(Transaction.of());
         Watch watch = client.watch(KeyRange.key("k0"));
@@ -280,7 +281,7 @@ final class RangesTest {
     }
 
     @Test
-    void eachLineOfJsonHasThePlaceFromWhichNothingIsLostAndTransactionsAreWhole() throws IOException {
+    void aWatchResumesFromAnyJsonLineWithoutLosingOrSplittingTransactions() throws IOException {
         start("");
         client.set("k/old", "0");
         assertThat(kv("scan", "k/", "-o", "json"))
@@ -343,7 +344,7 @@ final class RangesTest {
         }
     }
 
-    /** The exit code, and all that is printed. */
+    /** Runs kv, and returns its exit code followed by all its output. */
     private String kv(String... words) {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         CommandOutput out = new CommandOutput(printed);

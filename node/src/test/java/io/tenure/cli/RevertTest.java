@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kv history}, {@code kv revert} and {@code --at}, with whole nodes. */
+/** {@code kv history}, {@code kv revert} and {@code --at}, with real nodes. */
 @Timeout(120)
 @Tag("full")
 final class RevertTest {

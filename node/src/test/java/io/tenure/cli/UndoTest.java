@@ -119,7 +119,7 @@ final class UndoTest {
         for (int i = 0; i < 2 * KEYS; i++) {
             String key = DATABASE + i;
             String found = repaired.get(key);
-            // Their write may have been lost to the mistake itself, and the key is then a conflict.
+            // The mistake may have overwritten the other client's write, and the key is then a conflict.
             boolean isRight = theirs.containsKey(key)
                     ? Objects.equals(found, theirs.get(key)) || Objects.equals(found, damaged.get(key))
                     : Objects.equals(found, original.get(key));

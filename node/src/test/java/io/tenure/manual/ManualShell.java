@@ -33,7 +33,7 @@ record ManualShell(Path directory, String addresses) {
         return Files.readString(directory.resolve("output"));
     }
 
-    /** Expects success. */
+    /** Runs one command, which must succeed. */
     void run(String command) throws Exception {
         Process process = start(command);
         try {

@@ -1,5 +1,6 @@
 package io.tenure.server;
 
+import java.net.URI;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
@@ -21,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The fixture for tests that run whole nodes in this JVM, on a real disk and with all their ports on 127.0.0.1. Unless a test names a
+ * The fixture for tests that run real nodes in this JVM, on a real disk and with all their ports on 127.0.0.1. Unless a test names a
  * profile, the timing is slow, so that the leader stays the same on a busy machine. {@link SecuredCluster} adds TLS. A test that needs
  * a settings file, or chooses its own ports, uses {@link #yaml}.
  */
@@ -51,7 +52,7 @@ public class ClusterWithPorts implements AutoCloseable {
         this(dataDir, nodes, moreSettings, DATABASES);
     }
 
-    /** The same, with these further settings in the group {@code redis}. */
+    /** Starts the nodes with additional settings in the group {@code redis} too, and waits for a leader. */
     @SuppressWarnings("this-escape") // The subclass uses the constructor that starts nothing.
     public ClusterWithPorts(Path dataDir, int nodes, String moreSettings, String redisSettings) throws IOException {
         this("ports", dataDir, nodes);

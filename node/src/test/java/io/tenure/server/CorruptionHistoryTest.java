@@ -16,7 +16,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Repairs that lead nowhere come to an end; others go on for ever. */
+/**
+ * A node gives up when the same location stays corrupt after repairs, but keeps repairing as long as it makes progress.
+ */
 class CorruptionHistoryTest {
     private static final SnapshotVisitor NOBODY = new SnapshotVisitor() {
         @Override
@@ -35,8 +37,8 @@ class CorruptionHistoryTest {
     private final CorruptionHistory record = new CorruptionHistory();
 
     @Test
-    void thePlaceThatIsDamagedAgainAndAgainEndsIt() throws IOException {
-        CorruptionException damage = damageOf("a");
+    void repeatedCorruptionOfOneLocationStopsTheRepairs() throws IOException {
+        CorruptionException damage = corruptionIn("a");
         for (int i = 0; i < 3; i++) {
             record.add(damage, false);
         }
@@ -48,9 +50,9 @@ class CorruptionHistoryTest {
     }
 
     @Test
-    void otherPlacesAndCleanPassesInBetweenAreProgress() throws IOException {
-        CorruptionException one = damageOf("a");
-        CorruptionException other = damageOf("b");
+    void repairsContinueIfTheLocationChangesOrAScrubSucceeds() throws IOException {
+        CorruptionException one = corruptionIn("a");
+        CorruptionException other = corruptionIn("b");
         assertThatCode(() -> {
                     for (int i = 0; i < 10; i++) {
                         record.add(one, false);
@@ -63,13 +65,13 @@ class CorruptionHistoryTest {
                 .doesNotThrowAnyException();
     }
 
-    /** As a running node comes upon it, when it loads a snapshot. */
-    private CorruptionException damageOf(String node) throws IOException {
+    /** Returns the exception that a node gets when it loads a corrupt snapshot. */
+    private CorruptionException corruptionIn(String node) throws IOException {
         Path snapshot = Files.createDirectories(folder.resolve(node)).resolve("snapshot.txt");
-        Files.writeString(snapshot, "rotten\n");
+        Files.writeString(snapshot, "corrupt\n");
         try {
             Snapshots.readInstalled(new FileDisk(), folder.resolve(node).toString(), NOBODY);
-            throw new AssertionError("a rotten snapshot was read");
+            throw new AssertionError("a corrupt snapshot was read");
         } catch (CorruptionException e) {
             return e;
         }

@@ -31,12 +31,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Bits flip in files of nodes that run, on a real disk with real sockets: the scrub finds them, and the node mends itself from
- * its peers in the same process, unaided.
+ * Flips bits in the files of running nodes. The scrubber must find the corruption, and the node must repair it from its
+ * peers.
  */
 @Tag("full")
 class CorruptionWhileRunningTest {
-    /** So much log that the last of three members has written a snapshot, too. */
+    /** Enough writes for all three members to take a snapshot. */
     private static final int WRITES = 800;
 
     @TempDir
@@ -52,14 +52,14 @@ class CorruptionWhileRunningTest {
 
     @ParameterizedTest
     @EnumSource(Settings.Threading.class)
-    void aNodeMendsItsFilesWhileItRuns(Settings.Threading threading) throws Exception {
+    void aNodeRepairsItsFilesWhileItRuns(Settings.Threading threading) throws Exception {
         start(3, threading);
         try (TenureClient client = TenureClient.connect(cluster.addresses())) {
             fill(client);
             for (int node = 0; node < 3; node++) {
                 awaitFile(node, "snapshot.txt");
             }
-            // Of the leader, and of followers: whoever it is then.
+            // Every node is corrupted in turn, so this covers both the leader and followers.
             corruptAndAwaitRepair(0, "logs-1.txt", 1);
             corruptAndAwaitRepair(1, "logs-1.idx", 1);
             corruptAndAwaitRepair(2, "logs-1.txt", 1);
@@ -100,9 +100,9 @@ class CorruptionWhileRunningTest {
                 .anyMatch(problem -> problem.file().endsWith("configuration.txt") && problem.isRepairedAtStart());
     }
 
-    /** Nobody has a good copy: the node stops, having changed nothing, and says what is wrong and where. */
+    /** Without an intact copy, the node must stop, leave the file unchanged, and name the corrupt line. */
     @Test
-    void anOnlyMemberStopsInsteadOfServingWhatIsDamaged() throws Exception {
+    void aSingleMemberStopsInsteadOfServingCorruptData() throws Exception {
         start(1, Settings.Threading.SHARED);
         fill(cluster.client());
         Path file = pathOf(0, "logs-1.txt");
@@ -116,7 +116,7 @@ class CorruptionWhileRunningTest {
         assertThat(Files.readAllBytes(file)).isEqualTo(bad);
     }
 
-    /** A node that is to be closed does not wait for peers that never come. */
+    /** Closing must not wait for the stopped peers that the repair needs. */
     @Test
     void aNodeThatRepairsItselfCanBeClosed() throws Exception {
         start(3, Settings.Threading.SHARED);
@@ -128,7 +128,7 @@ class CorruptionWhileRunningTest {
         cluster.stop(0);
     }
 
-    /** The same when its folder is damaged as it starts: the start has returned then, so that it can be told to stop. */
+    /** {@code start} must return before the repair ends, or the caller could not close the node. */
     @Test
     void aNodeThatRepairsItselfAtItsStartCanBeClosed() throws Exception {
         start(3, Settings.Threading.SHARED);
@@ -142,10 +142,10 @@ class CorruptionWhileRunningTest {
         assertThat(node.awaitStop()).isNull();
     }
 
-    /** Every member stops, for the same reason, and says what would help. */
+    /** Each member's error must also explain how to recover. */
     @Test
-    void nobodyGoesOnWithAnEntryOfWhichAllCopiesAreDamaged() throws Exception {
-        everyLogBytes = "1 GiB"; // A snapshot of one that happens to reach the end of another's log would help.
+    void allNodesStopIfEveryCopyOfAnEntryIsCorrupt() throws Exception {
+        everyLogBytes = "1 GiB"; // Prevents snapshots, from which a node could repair its log.
         start(3, Settings.Threading.SHARED);
         fill(cluster.client());
         cluster.stopAll();
@@ -174,9 +174,12 @@ class CorruptionWhileRunningTest {
         }
     }
 
-    /** On all nodes somebody copies the log and empties it, under the processes that write it: they take it back from the copies. */
+    /**
+     * Copies and truncates the logs of all running nodes, as logrotate does. The nodes must restore them from the
+     * copies.
+     */
     @Test
-    void aLogThatIsRotatedByMistakeComesBack() throws Exception {
+    void aLogThatIsRotatedByMistakeIsRestored() throws Exception {
         start(3, Settings.Threading.SHARED);
         try (TenureClient client = TenureClient.connect(cluster.addresses())) {
             fill(client);
@@ -207,7 +210,7 @@ class CorruptionWhileRunningTest {
         }
     }
 
-    /** Empty while a log that has grown enough is put aside. */
+    /** Returns the active log segment, or an empty string while the segment is being rolled over. */
     private String currentLog(int node) throws IOException {
         try {
             return Files.readString(pathOf(node, "logs.txt"));
@@ -224,7 +227,10 @@ class CorruptionWhileRunningTest {
         }
     }
 
-    /** Flips a bit, waits until the file is as it was, and the node serves again. */
+    /**
+     * Flips a bit, and waits until the file is repaired and the node serves again after {@code boots} internal
+     * restarts.
+     */
     private void corruptAndAwaitRepair(int node, String name, int boots) throws Exception {
         Path file = pathOf(node, name);
         long bootsBefore = boots(node);
@@ -256,7 +262,7 @@ class CorruptionWhileRunningTest {
     private static byte[] flip(Path file, int at) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         bytes[at] ^= 1;
-        // In place: the node has the file open.
+        // Overwrite the file in place, because the node has it open.
         Files.write(file, bytes, StandardOpenOption.WRITE);
         return bytes;
     }
@@ -266,7 +272,7 @@ class CorruptionWhileRunningTest {
         for (int i = 0; i < WRITES; i++) {
             writes.add(client.setAsync("key" + i, "value" + i));
             if (i % 50 == 49) {
-                // Several groups, as the log rolls between them.
+                // Write in several batches, because the log rolls over only between batches.
                 CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new))
                         .join();
             }

@@ -9,7 +9,7 @@ final class HeapBudgetTest {
     private static final long MIB = 1 << 20;
 
     @Test
-    void keysAndValuesGetWhatTheOthersLeave() {
+    void keysAndValuesGetTheHeapThatOtherBudgetsLeave() {
         MemoryBounds small = new HeapBudget(128 * MIB, 0, 0).forReplica(1, 16 * MIB);
         assertThat(small.dataBytesMax()).isBetween(48 * MIB, 64 * MIB);
         assertThat(small.heldBytesMax()).isEqualTo(96 * MIB);

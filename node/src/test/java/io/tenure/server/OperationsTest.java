@@ -1,5 +1,6 @@
 package io.tenure.server;
 
+import io.tenure.transport.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -36,9 +37,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every kind of write, with a whole node and the SDK. */
+/** Every kind of write, with a real node and the SDK. */
 final class OperationsTest {
-    /** The first that the first leader of a cluster issues, but for those of clients here. */
+    /** A session ID from the first leader's range, high enough not to collide with the clients of this test. */
     private static final long SESSION = (1L << 32) + 1000;
 
     @TempDir
@@ -65,7 +66,7 @@ final class OperationsTest {
     }
 
     @Test
-    void theExamplesPrintWhatTheirPageSaysAndTheLogTellsEffects() throws IOException {
+    void theSdkExampleMatchesTheManualAndTheLogRecordsItsEffects() throws IOException {
         start("");
         checkExample("java-sdk.md", "OperationsExample", OperationsExample::run);
         // A slow machine may add NO-OPs, by resends and elections.
@@ -109,7 +110,7 @@ final class OperationsTest {
     }
 
     @Test
-    void aFolderOfTheFirstReleaseGoesOnAsItIsAndThenSwitches() throws IOException {
+    void aDirectoryOfTheFirstReleaseWorksInFormat1AndThenUpgrades() throws IOException {
         Files.createDirectories(file(""));
         for (String name : List.of("logs.txt", "logs.idx", "metadata.txt", "metadata.copy.txt", "snapshot.txt")) {
             Files.copy(Path.of("src/test/resources/folders/3c7dadc", name), file(name));
@@ -189,7 +190,7 @@ final class OperationsTest {
         assertThat(client.members().get(0).region()).isEqualTo("eu");
     }
 
-    /** Writes until a snapshot has all that was written before. */
+    /** Writes until a snapshot covers all earlier writes, and returns its text. */
     private String nextSnapshot() throws IOException {
         String mark = "mark" + client.set("filler", "").index() + "x".repeat(200);
         Await.until("a snapshot with the mark", () -> {
@@ -201,7 +202,7 @@ final class OperationsTest {
     }
 
     @Test
-    void whoAsksAgainGetsTheFirstAnswerAfterASnapshotAndARestart() throws Exception {
+    void aRetryGetsTheOriginalResultAfterASnapshotAndARestart() throws Exception {
         start("snapshots: {everyLogBytes: 1KiB}");
         List<RequestId> asked = new ArrayList<>();
         for (Transaction each : List.of(
@@ -244,7 +245,7 @@ final class OperationsTest {
     }
 
     @Test
-    void whatIsNoNumberOrTooMuchChangesNothing() throws IOException {
+    void invalidNumbersAndOversizedRequestsChangeNothing() throws IOException {
         start("");
         for (String value :
                 List.of("", "-", "x", "01", "+1", "-0", "1.0", " 1", "9223372036854775807", "18446744073709551617")) {

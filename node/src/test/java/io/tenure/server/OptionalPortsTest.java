@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What becomes of a start whose port for Redis or HTTP is another program's. */
+/** Tests the start of a node whose Redis or HTTP port is already in use. */
 @Tag("full")
 final class OptionalPortsTest {
     @TempDir
@@ -30,7 +30,7 @@ final class OptionalPortsTest {
 
     @ParameterizedTest
     @CsvSource({"redis, port", "redis, clusterPort", "http, port"})
-    void aTakenPortIsRefusedByItsLineUnlessItIsOptional(String group, String key) throws Exception {
+    void aPortInUseFailsTheStartUnlessItIsOptional(String group, String key) throws Exception {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String named = group + ": {" + key + ": " + other.getLocalPort();
             assertThatThrownBy(() -> TenureNode.start(settings(named + "}")))
@@ -47,7 +47,7 @@ final class OptionalPortsTest {
     }
 
     @Test
-    void portsAreOffUntilNamedAndOnLoopbackWhateverPeersAreBoundTo() throws Exception {
+    void redisAndHttpPortsAreOffByDefaultAndBindToLoopback() throws Exception {
         assertThat(settings("").listeners()).isOne();
         Settings named = settings("bindAddress: 0.0.0.0\nredis: {port: 1}\nhttp: {port: 2}");
         assertThat(named.summary()).contains("Redis on 127.0.0.1:1, HTTP on 127.0.0.1:2");

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Read leases on whole nodes, through the commands and ports that users have. */
+/** Read leases on real nodes, through the commands and ports that users have. */
 final class ReadLeasesTest {
     @Test
-    void aHolderIsSwitchedOnServesRedisReadsAndIsSwitchedOff(@TempDir Path folder) throws Exception {
+    void aFollowerServesRedisReadsWhileItsReadLeaseIsEnabled(@TempDir Path folder) throws Exception {
         try (ClusterWithPorts cluster = new ClusterWithPorts(folder, 3, "")) {
             int holder = cluster.follower();
             assertThat(KvRun.of(cluster.client(), "members", "update", "" + holder, "--read-lease", "maybe")

@@ -1,5 +1,6 @@
 package io.tenure.server;
 
+import io.tenure.transport.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads that a follower answers, with whole nodes and the SDK. */
+/** Reads that a follower answers, with real nodes and the SDK. */
 @Tag("full")
 class ReadsNearbyTest {
     private static final int NODES = 3;
@@ -59,7 +60,7 @@ class ReadsNearbyTest {
     }
 
     @Test
-    void aSessionSeesWhatItHasSeenAtAnotherNode() {
+    void aSessionReadSeesWritesMadeThroughAnotherNode() {
         for (int i = 0; i < 50; i++) {
             writer.set("k", "v" + i);
             near.continueSession(writer.sessionIndex());
@@ -70,7 +71,7 @@ class ReadsNearbyTest {
     }
 
     @Test
-    void aFollowerThatIsAloneServesUntilTheBoundPasses() {
+    void anIsolatedFollowerServesReadsUntilTheStalenessBoundIsExceeded() {
         Duration bound = Duration.ofSeconds(3);
         assertThat(near.read("k", ReadOptions.notOlderThan(bound)).value()).contains("first");
         for (int id = 0; id < NODES; id++) {
@@ -78,7 +79,7 @@ class ReadsNearbyTest {
                 cluster.stop(id);
             }
         }
-        // Who stops hands over: for a moment this node leads, and answers with what is no moment old.
+        // A stopping leader transfers leadership, so this node may lead briefly and report an age of zero.
         Await.until("a read with a positive age", () -> {
             ReadResult read = near.read("k", ReadOptions.notOlderThan(Duration.ofMinutes(10)));
             assertThat(read.value()).contains("first");

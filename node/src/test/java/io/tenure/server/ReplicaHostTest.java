@@ -9,22 +9,25 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a run tells of its end. */
+/** Tests which failures a {@link ReplicaHost} reports. */
 final class ReplicaHostTest {
-    /** Damage is repaired, and the next run begins: that must not hide that a force has failed. */
+    /**
+     * A replica restarts after a repair, so an earlier failure must not hide a failed fsync, which has to stop the
+     * node.
+     */
     @Test
-    void aFailedDiskIsToldEvenAfterAnotherFailure() {
-        List<Throwable> told = new ArrayList<>();
+    void aDiskFailureIsReportedEvenAfterAnotherFailure() {
+        List<Throwable> reported = new ArrayList<>();
         Throwable first = new IllegalStateException("first");
-        Throwable disk = new JournalFailure("no force", new IOException("today"));
+        Throwable disk = new JournalFailure("fsync failed", new IOException("I/O error"));
         try (ProcessResources process = new ProcessResources(1, 1)) {
             Settings settings = Settings.parse(
                     "node0.yaml", "{nodeId: 0, clusterId: test, members: [{id: 0, peer: 'a:1', client: 'a:2'}]}");
-            ReplicaHost run = new ReplicaHost(settings, new NodeSecurity(settings), process, null, told::add);
+            ReplicaHost run = new ReplicaHost(settings, new NodeSecurity(settings), process, null, reported::add);
             run.fail(first);
             run.fail(new IllegalStateException("second"));
             run.fail(disk);
         }
-        assertThat(told).containsExactly(first, disk);
+        assertThat(reported).containsExactly(first, disk);
     }
 }

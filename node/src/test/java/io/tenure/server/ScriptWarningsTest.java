@@ -18,7 +18,7 @@ final class ScriptWarningsTest {
     Path directory;
 
     @Test
-    void warnsIfStrangersCanRunScripts() throws IOException {
+    void warnsIfUnauthenticatedRemoteClientsCanRunScripts() throws IOException {
         for (String open : List.of(
                 EXPOSED,
                 EXPOSED.replace("port", "clusterPort"),

@@ -44,7 +44,7 @@ public final class SecuredCluster extends ClusterWithPorts {
     }
 
     /**
-     * The same with further settings.
+     * Starts the nodes with additional settings, and waits for a leader.
      *
      * @param moreSecurity further keys of {@code security}, such as {@code "stage: connect, openMetrics: true"}
      * @param moreSettings further lines of the settings file
@@ -69,7 +69,7 @@ public final class SecuredCluster extends ClusterWithPorts {
         }
     }
 
-    /** For sockets and HTTP clients of the JDK. */
+    /** Returns a TLS context for the JDK's sockets and HTTP clients. */
     public static SSLContext sslContext(TlsFiles files) {
         try {
             TlsKeys keys = files.load();

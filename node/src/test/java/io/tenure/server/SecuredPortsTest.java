@@ -51,7 +51,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All ports of a cluster in the stage require. */
+/** Tests all ports of a cluster with {@code security.stage: require}. */
 @Timeout(120)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("full")
@@ -68,7 +68,7 @@ final class SecuredPortsTest {
     static void start(@TempDir Path folder) throws Exception {
         cluster = new SecuredCluster(folder, 3);
         root = SecuredCluster.sslContext(cluster.root());
-        // Their ten seconds pass while the other tests run.
+        // Open the idle connections now, so that their 10 s authentication timeout passes during the other tests.
         overloaded = new EchoPort(folder.resolve("echo"), false, PortRules.Kind.CLIENTS, 1, Long.MAX_VALUE);
         SSLSocket waiting = overloaded.connect(overloaded.certificates.root());
         waiting.setSoTimeout(0);
@@ -111,7 +111,7 @@ final class SecuredPortsTest {
     }
 
     @Test
-    void reportsTheStageAndTheExpiry() throws Exception {
+    void statusAndMetricsReportTheSecurityStageAndCertificateExpiry() throws Exception {
         long expiry = TlsFiles.readCertificates(cluster.nodeFiles().certificate())
                 .get(0)
                 .getNotAfter()
@@ -238,9 +238,9 @@ final class SecuredPortsTest {
 
     @Test
     @Order(Integer.MAX_VALUE)
-    void theWaitForAHandshakeThreadIsNotHeldAgainstAClient() throws Exception {
+    void waitingForAHandshakeThreadDoesNotCountTowardTheLoginTimeout() throws Exception {
         Await.until(
-                "its ten seconds are over",
+                "the authentication timeout to pass",
                 () -> System.nanoTime() - silentSinceNanos > TimeUnit.MILLISECONDS.toNanos(10_500));
 
         overloaded.runHandshakes();

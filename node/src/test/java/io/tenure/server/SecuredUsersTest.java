@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users on whole nodes: what their files reveal. */
+/** Tests what a secured node writes to its files, and that it disconnects a removed user. */
 final class SecuredUsersTest {
     private static final Rights APP = Rights.NONE.withWrite("app/");
 

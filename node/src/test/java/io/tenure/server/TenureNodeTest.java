@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whole nodes in one JVM, on a real disk and real sockets, with both kinds of threading. */
+/** Real nodes in one JVM, on a real disk and real sockets, with both kinds of threading. */
 class TenureNodeTest {
     @TempDir
     private Path folder;
@@ -97,10 +97,10 @@ class TenureNodeTest {
         }
     }
 
-    /** Two new members would elect each other, and answer "absent" for all that the one with the data holds. */
+    /** Otherwise, the two empty members would form a majority and report the first member's keys as absent. */
     @Test
     @Tag("full")
-    void newMembersElectNobodyBesideOneThatHoldsData() throws Exception {
+    void emptyMembersAddedToTheSettingsCannotElectALeader() throws Exception {
         start(1, Settings.Threading.SHARED);
         try (TenureClient client = TenureClient.connect(cluster.addresses())) {
             client.set("name1", "Sam");
@@ -119,7 +119,7 @@ class TenureNodeTest {
     }
 
     @Test
-    void aTakenPortIsRefusedByFileLineAndAddress() throws Exception {
+    void theErrorForAPortInUseNamesTheFileLineAndAddress() throws Exception {
         configure(1, "threading: shared");
         try (ServerSocket other = new ServerSocket(cluster.clientPort(0), 1, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(() -> cluster.start(0))
@@ -130,12 +130,12 @@ class TenureNodeTest {
                                     + " for clients: the address is already in use;"
                                     + " allowed: an address of this machine and a free port");
         }
-        // Nothing is left behind: the folder is free for the next one.
+        // The failed start must have released the data directory.
         cluster.start(0);
     }
 
     @Test
-    void aFolderServesOneNodeAtATime() throws Exception {
+    void aSecondNodeCannotOpenADataDirectoryInUse() throws Exception {
         start(1, Settings.Threading.SHARED);
         assertThatThrownBy(() -> new ClusterWithPorts("test", folder, 1).start(0))
                 .isInstanceOf(StorageException.class)
@@ -145,7 +145,7 @@ class TenureNodeTest {
         }
     }
 
-    /** Nobody has to start it again: systemd would not, and an operator makes room first. */
+    /** The node must wait for free space instead of exiting, because systemd would not restart it. */
     @Test
     void aNodeThatIsStartedOnAFullDiskServesOnceThereIsRoom() throws Exception {
         configure(1, "threading: shared\nlimits: {dataBytesMax: 1 MiB, diskReserveBytes: 64 KiB}");
@@ -169,7 +169,7 @@ class TenureNodeTest {
 
     /** Long before the usual time for a snapshot, the log alone would fill a small disk. */
     @Test
-    void aNodeWhoseOwnLogFillsTheDiskMakesRoom() throws Exception {
+    void aNodeCompactsEarlyWhenItsLogFillsTheDisk() throws Exception {
         configure(
                 1, "threading: shared\nlimits: {dataBytesMax: 4 MiB, diskReserveBytes: 1 MiB, segmentBytes: 256 KiB}");
         cluster.start(0);

@@ -209,7 +209,7 @@ final class CertificateReloadTest {
         replace(port.files.key(), Files.readString(next.key()));
     }
 
-    /** The time of the last change stays the same, so only the contents show it. */
+    /** Keeps the file's modification time, so that only its contents reveal the change. */
     private void replace(Path file, String contents) throws IOException {
         Path next = Files.setLastModifiedTime(
                 Files.writeString(folder.resolve("next.tmp"), contents), Files.getLastModifiedTime(file));

@@ -39,7 +39,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 
-/** A port with TLS that sends its identity for a connection as a line, and then echoes it. The byte '!' stands for a valid token. */
+/**
+ * A TLS port that sends each client's identity as one line, and then echoes its input. The byte '!' stands for a valid
+ * token.
+ */
 public final class EchoPort implements AutoCloseable {
     static final String REALM = "test";
 
@@ -175,7 +178,7 @@ public final class EchoPort implements AutoCloseable {
             ByteBuf bytes = (ByteBuf) message;
             receivedBytes.addAndGet(bytes.readableBytes());
             if (bytes.bytesBefore((byte) '!') >= 0) {
-                // Like the real ports, it gets to the token in a later turn.
+                // Like the real ports, this one checks the token in a later turn of the event loop.
                 ctx.executor().execute(ChannelSecurity.of(ctx.channel())::onAuthenticated);
             }
             ctx.writeAndFlush(bytes);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 final class KeyUpdatesTest {
     @Test
-    void busyConnectionsOfPeersAndClientsOutlastManyKeys(@TempDir Path directory) throws Exception {
+    void busyConnectionsSurviveManyTlsKeyUpdates(@TempDir Path directory) throws Exception {
         Path output = directory.resolve("output.txt");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -26,7 +26,7 @@ class NettyStageRunnerTest {
     private final AtomicInteger closes = new AtomicInteger();
     private volatile int turnsWanted;
 
-    /** A stage that counts. */
+    /** A stage that counts its turns and how often it is closed. */
     private final class Counting implements Stage {
         private final Runnable work;
         private final LongSupplier wakeAtNanos;
@@ -67,7 +67,7 @@ class NettyStageRunnerTest {
     }
 
     @Test
-    void theFirstTurnComesByItselfAndTheNextByTheBell() throws Exception {
+    void aStageRunsOnceAtStartAndAgainWhenWoken() throws Exception {
         runner.wake();
         runner.start(new Counting(() -> {}, () -> Stage.NEVER));
         Await.until("the first turn", () -> turns.get() == 1);
@@ -79,7 +79,7 @@ class NettyStageRunnerTest {
     }
 
     @Test
-    void ringsThatComeTogetherMakeOneTurn() throws Exception {
+    void simultaneousWakeUpsCauseOneTurn() throws Exception {
         runner.start(new Counting(() -> {}, () -> Stage.NEVER));
         onLoop(() -> {
             for (int i = 0; i < 100; i++) {
@@ -92,7 +92,7 @@ class NettyStageRunnerTest {
     }
 
     @Test
-    void aRingDuringATurnMakesAnother() throws Exception {
+    void aWakeUpDuringATurnCausesAnotherTurn() throws Exception {
         runner.start(new Counting(
                 () -> {
                     if (turns.get() < 5) {
@@ -114,10 +114,13 @@ class NettyStageRunnerTest {
         assertThat(turns).hasValue(5);
     }
 
-    /** As the applier has after a large snapshot; the timer is that of heartbeats. Counted in turns, which a busy machine makes no more. */
+    /**
+     * The applier has such work after a large snapshot, and must not delay the heartbeat timer. The delay is measured
+     * in turns, so that a busy machine does not affect it.
+     */
     @ParameterizedTest
     @CsvSource({"false, " + NettyStageRunner.TURNS_IN_A_ROW_MAX, "true, 22"})
-    void aStageWithEndlessWorkKeepsNoTimerWaiting(boolean isRungMeanwhile, int turnsMax) {
+    void aStageWithEndlessWorkKeepsNoTimerWaiting(boolean isWokenMeanwhile, int turnsMax) {
         turnsWanted = Integer.MAX_VALUE;
         AtomicInteger turnsBeforeTimer = new AtomicInteger();
         runner.start(new Counting(
@@ -125,7 +128,7 @@ class NettyStageRunnerTest {
                     if (turns.get() == 1) {
                         var unused = loop.schedule(() -> turnsBeforeTimer.set(turns.get()), 0, TimeUnit.MILLISECONDS);
                     }
-                    if (isRungMeanwhile && turnsWanted > 0) {
+                    if (isWokenMeanwhile && turnsWanted > 0) {
                         runner.wake();
                     }
                     long end = System.nanoTime() + TimeUnit.MICROSECONDS.toNanos(50);
@@ -140,25 +143,25 @@ class NettyStageRunnerTest {
     }
 
     @Test
-    void noRingIsLostHoweverManyThreadsRing() throws Exception {
+    void noWakeUpFromConcurrentThreadsIsLost() throws Exception {
         AtomicInteger put = new AtomicInteger();
         AtomicInteger seen = new AtomicInteger();
         runner.start(new Counting(() -> seen.set(put.get()), () -> Stage.NEVER));
-        Thread[] ringers = new Thread[3];
-        for (int i = 0; i < ringers.length; i++) {
-            ringers[i] = new Thread(() -> {
+        Thread[] wakers = new Thread[3];
+        for (int i = 0; i < wakers.length; i++) {
+            wakers[i] = new Thread(() -> {
                 for (int j = 0; j < 20_000; j++) {
                     put.incrementAndGet();
                     runner.wake();
                 }
             });
-            ringers[i].start();
+            wakers[i].start();
         }
-        for (Thread ringer : ringers) {
-            ringer.join();
+        for (Thread waker : wakers) {
+            waker.join();
         }
 
-        Await.until("the last ring's turn", () -> seen.get() == 60_000);
+        Await.until("the turn after the last wake-up", () -> seen.get() == 60_000);
     }
 
     @Test
@@ -203,7 +206,7 @@ class NettyStageRunnerTest {
     }
 
     @Test
-    void whatATurnThrowsIsFatalAndEndsTheTurns() throws Exception {
+    void anExceptionInATurnIsFatalAndStopsTheStage() throws Exception {
         IllegalStateException broken = new IllegalStateException("broken");
         runner.start(new Counting(
                 () -> {
@@ -236,7 +239,7 @@ class NettyStageRunnerTest {
         CountDownLatch done = new CountDownLatch(1);
         loop.execute(() -> {
             task.run();
-            // After whatever the task has put behind itself.
+            // Signal only after the tasks that this task has queued.
             loop.execute(done::countDown);
         });
         assertThat(done.await(10, TimeUnit.SECONDS)).isTrue();

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Whom node 2 admits once the members have changed. The cluster was founded by nodes 0, 1 and 2, and node 3 has replaced node 1. */
+/** Tests which peers node 2 admits once the members have changed. The cluster was founded by nodes 0, 1 and 2, and node 3 has replaced node 1. */
 final class PeerAdmissionTest {
     private static final long UID = 77;
     private static final Configuration FOUNDING = Configuration.ofVoters(List.of(0, 1, 2));
@@ -62,7 +62,7 @@ final class PeerAdmissionTest {
     }
 
     @Test
-    void aStrangerWithANewerConfigurationIsAdmittedAndDialed() {
+    void anUnknownNodeWithANewerConfigurationIsAdmittedAndDialed() {
         Membership stale = node(2, MemberView.of(FOUNDING));
         Membership stranger = node(3, MemberView.of(CHANGED));
         assertThat(connect(stranger, stale).getAccepted()).isTrue();
@@ -151,7 +151,7 @@ final class PeerAdmissionTest {
     }
 
     @Test
-    void aStrangerWithoutANewerConfigurationIsRefused() {
+    void anUnknownNodeWithoutANewerConfigurationIsRefused() {
         HelloReply reply = connect(node(7, MemberView.of(CHANGED)), node(2, MemberView.of(CHANGED)));
         assertThat(reply.getReason()).isEqualTo("node 7 is not a member; members are [0, 2, 3]");
         assertThat(reply.getRemoved()).isFalse();

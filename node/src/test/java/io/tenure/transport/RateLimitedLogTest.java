@@ -13,7 +13,7 @@ class RateLimitedLogTest {
     private long nowNanos;
 
     @Test
-    void whatComesTooOftenIsCountedInsteadOfLogged() {
+    void linesAboveTheRateLimitAreCountedInsteadOfLogged() {
         Logger logger = new LoggerContext().getLogger("strangers");
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();

@@ -20,7 +20,7 @@ import java.net.SocketException;
 import java.util.HashSet;
 import java.util.Set;
 
-/** A plain socket that says whatever a test wants it to. */
+/** A blocking socket with which a test sends arbitrary frames and bytes. */
 public final class RawConnection implements AutoCloseable {
     private static final int ANSWER_MILLIS_MAX = 10_000;
 
@@ -54,7 +54,7 @@ public final class RawConnection implements AutoCloseable {
         return parser.parseFrom(message);
     }
 
-    /** Ids of the next {@code count} answers, all of which say that their request is done. */
+    /** Returns the IDs of the next {@code count} responses, which must all be DONE. */
     public Set<Long> doneIds(int count) {
         Set<Long> ids = new HashSet<>();
         try {
@@ -74,15 +74,15 @@ public final class RawConnection implements AutoCloseable {
         return receive(HelloReply.parser());
     }
 
-    /** Whether the other side closes, whatever it sends before. */
+    /** Reads until the remote side closes the connection, and throws if that times out. */
     public boolean isClosedByOtherSide() throws IOException {
         try {
             while (input.read() >= 0) {
-                // What it had to say.
+                // Discard the remaining input.
             }
             return true;
         } catch (SocketException e) {
-            // Closed, with bytes of ours unread.
+            // The remote side closed with unread input, which resets the connection.
             return true;
         }
     }

@@ -191,7 +191,7 @@ final class SecuredListenerTest {
     }
 
     @Test
-    void aStrangerGetsOnlyFourKibibytesThrough() throws Exception {
+    void anUnauthenticatedClientMaySendOnlyFourKibibytes() throws Exception {
         port = EchoPort.start(folder);
         List<Socket> strangers = List.of(port.connect(port.certificates.anonymous()), port.plaintext());
 
@@ -207,7 +207,7 @@ final class SecuredListenerTest {
     }
 
     @Test
-    void whatFollowsATokenArrivesWholeAndBeforeTheEndOfTheInput() throws Exception {
+    void dataAfterATokenArrivesCompletelyBeforeTheEndOfInput() throws Exception {
         port = EchoPort.start(folder);
         String sent = "!" + "abcdefg".repeat(10_000);
         SSLSocket socket = port.connect(port.certificates.anonymous());
@@ -265,7 +265,7 @@ final class SecuredListenerTest {
     }
 
     @Test
-    void dataPaysForABurstOfKeyUpdatesButNotForAFlood() throws Exception {
+    void sendingDataAllowsMoreKeyUpdatesButNotAFlood() throws Exception {
         port = EchoPort.start(folder);
         SSLSocket socket = port.connect(port.certificates.root());
         EchoPort.greet(socket);
@@ -304,7 +304,7 @@ final class SecuredListenerTest {
     }
 
     @Test
-    void strangersMakeRoomOnAFullPort() throws Exception {
+    void aFullPortEvictsUnauthenticatedConnections() throws Exception {
         port = new EchoPort(folder, false, PortRules.Kind.CLIENTS, 3, Long.MAX_VALUE).runHandshakes();
         TlsFiles root = port.certificates.root();
         SSLSocket first = port.connect(root);
@@ -323,7 +323,7 @@ final class SecuredListenerTest {
     }
 
     @Test
-    void theCertificateOfAUserKeepsNoPlaceUntilThePortHasFoundTheUser() throws Exception {
+    void aConnectionWithAUserCertificateCanBeEvictedUntilTheUserIsVerified() throws Exception {
         port = new EchoPort(folder, false, PortRules.Kind.CLIENTS, 3, Long.MAX_VALUE).runHandshakes();
         SSLSocket removed = port.connect(port.certificates.user("removed"));
         EchoPort.greet(removed);
@@ -336,7 +336,7 @@ final class SecuredListenerTest {
     }
 
     @Test
-    void onThePeerPortOnlyANodeKeepsItsPlace() throws Exception {
+    void aFullPeerPortEvictsAllConnectionsButThoseOfNodes() throws Exception {
         port = new EchoPort(folder, false, PortRules.Kind.PEERS, 3, 0).runHandshakes();
         SSLSocket node = port.connect(port.files);
         EchoPort.greet(node);

@@ -66,7 +66,7 @@ final class StrangersTest {
     }
 
     @Test
-    void aStrangerThatThePortServesYieldsToANewcomerButAnAuthenticatedClientDoesNot() throws IOException {
+    void aNewConnectionEvictsAnUnauthenticatedClientButNotAnAuthenticatedOne() throws IOException {
         strangers = strangers(2, 8);
         List<Channel> channels = connect("10.0.0.1", 3);
         strangers.remove(channels.get(0));

@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A connection in memory, on which nothing may go wrong that is not declared, and nothing be told that spoils a log. */
+/**
+ * An in-memory channel that fails the test on an unexpected exception or close, or on an error text that is unsafe to
+ * log.
+ */
 public final class WatchedChannel implements AutoCloseable {
     private final EmbeddedChannel channel;
     private boolean refused;
@@ -26,21 +29,21 @@ public final class WatchedChannel implements AutoCloseable {
             @Override
             protected void initChannel(Channel opened) {
                 pipeline.accept(opened);
-                // Whoever comes last handles errors, his own among them.
+                // The last handler consumes all exceptions, so the watcher must come before it.
                 opened.pipeline().addBefore(opened.pipeline().lastContext().name(), "watch", new Watch());
             }
         });
     }
 
-    /** What was wrong in itself, with the bytes or with who sent them, is written to a log that people read. */
+    /** Fails if an error text has control characters or line separators, because such texts are logged. */
     public static void requireReadable(String text) {
         if (!text.codePoints().allMatch(c -> c >= ' ' && !Character.isISOControl(c) && c != 0x2028 && c != 0x2029)) {
             throw new AssertionError("unreadable in a log: " + text);
         }
     }
 
-    /** The other side says this, in two pieces. */
-    public void say(byte[] bytes, int cut) {
+    /** Delivers bytes from the remote side in two chunks, split at {@code cut}. */
+    public void receive(byte[] bytes, int cut) {
         int first = Math.min(cut, bytes.length);
         channel.writeInbound(Unpooled.copiedBuffer(bytes, 0, first));
         if (channel.isOpen()) {
@@ -49,12 +52,12 @@ public final class WatchedChannel implements AutoCloseable {
         settle();
     }
 
-    /** Runs what has been put off. */
+    /** Runs the pending tasks, and fails on an unexpected exception or close. */
     public void settle() {
         channel.runPendingTasks();
         channel.checkException();
         if (failure != null) {
-            throw new AssertionError("an undeclared error", failure);
+            throw new AssertionError("an unexpected exception", failure);
         }
         boolean mayClose = refused || malformed;
         if (!channel.isOpen() && !mayClose) {
@@ -66,8 +69,8 @@ public final class WatchedChannel implements AutoCloseable {
         return channel.isOpen();
     }
 
-    /** The node closed it for what the frame says, not for its form. */
-    public void closesForItsMeaning() {
+    /** Allows the node to close the channel because of a frame that parses but has invalid contents. */
+    public void allowClose() {
         malformed = true;
     }
 
@@ -88,7 +91,7 @@ public final class WatchedChannel implements AutoCloseable {
         channel.finishAndReleaseAll();
     }
 
-    /** Errors of handlers are caught before they get here, so they are kept. */
+    /** Records a failed check for {@link #settle}, because Netty catches whatever a handler throws. */
     private void watchFor(Runnable check) {
         try {
             check.run();
@@ -100,9 +103,9 @@ public final class WatchedChannel implements AutoCloseable {
     private final class Watch extends ChannelInboundHandlerAdapter {
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-            if (event instanceof HandshakeEvent.Refused told) {
+            if (event instanceof HandshakeEvent.Refused refusal) {
                 refused = true;
-                watchFor(() -> requireReadable(told.reason()));
+                watchFor(() -> requireReadable(refusal.reason()));
             }
             ctx.fireUserEventTriggered(event);
         }
@@ -110,7 +113,7 @@ public final class WatchedChannel implements AutoCloseable {
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             if (cause instanceof IOException) {
-                return; // The connection's end, on which an answer comes too late.
+                return; // A response was written after the connection had closed.
             }
             malformed = true;
             if (cause instanceof FrameException) {

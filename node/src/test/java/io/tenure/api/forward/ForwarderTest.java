@@ -176,7 +176,7 @@ final class ForwarderTest {
     }
 
     @Test
-    void eachRequestPassesTheGateWithItsOriginalCallerBeforeItLeaves() throws Exception {
+    void eachRequestIsAuthorizedForItsCallerBeforeItIsForwarded() throws Exception {
         local.users = TestUsers.ALL;
         forwarder =
                 stage.onBehalfOf(new Caller(Caller.Port.REDIS, "127.0.0.1:2", TestUsers.identityOf(TestUsers.READER)));

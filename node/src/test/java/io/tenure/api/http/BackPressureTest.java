@@ -37,7 +37,7 @@ final class BackPressureTest {
     private static final int CONNECTIONS = 40;
     private static final int VALUE_BYTES = 1 << 20;
 
-    /** So many values, with what is around them, fit into an eighth of the budget. */
+    /** The number of values that fit into an eighth of the budget, including their overhead. */
     private static final int VALUES_PER_QUOTA = 3;
 
     private static final KeyVersion VERSION = KeyVersion.newBuilder()

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A port for two connections, at a node that never finishes starting. */
+/** Tests an HTTP port that is limited to two connections, on a node that never finishes starting. */
 public final class HttpAvailabilityTest {
     private final Network network = HttpPort.openNetwork(
             Thread::new,

@@ -15,15 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Bytes on a connection of an HTTP client; the first says in pieces of what size they arrive. The same requests are read however the
- * bytes are split, no body exceeds the limit, and bad input causes nothing but a refusal.
+ * Fuzzes the HTTP parser. The first input byte sets the size of the chunks in which the rest arrives. Parsing must not
+ * depend on the chunks, no body may exceed the limit, and bad input may cause only a refusal.
  */
 public final class HttpPortTarget {
     private static final int BODY_BYTES_MAX = 64;
 
     private HttpPortTarget() {}
 
-    /** Runs it. */
     public static void run(byte[] input) {
         Choices choices = Choices.of(input);
         int pieceBytes = 1 + choices.below(256);
@@ -36,7 +35,7 @@ public final class HttpPortTarget {
         }
     }
 
-    /** The same bytes as the body of a transaction. */
+    /** Also parses the input as the JSON body of a transaction. */
     private static void parseTransaction(byte[] body) {
         try {
             Transactions.parse(JsonObject.parse(ByteString.copyFrom(body)));

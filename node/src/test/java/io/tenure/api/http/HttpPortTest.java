@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests over sockets, at a cluster of three. */
+/** Tests HTTP requests over sockets against a three-node cluster. */
 @Tag("full")
 final class HttpPortTest {
     private static final HttpClient HTTP =
@@ -67,7 +67,7 @@ final class HttpPortTest {
                 .timeout(Duration.ofSeconds(30));
     }
 
-    /** Text is a letter for each byte. */
+    /** Sends a request. Both bodies are ISO-8859-1, so each character stands for one byte. */
     private static HttpResponse<String> send(int node, String method, String path, String body, String... headers)
             throws Exception {
         HttpRequest.Builder request = request(node, path)
@@ -77,7 +77,7 @@ final class HttpPortTest {
                 HttpResponse.BodyHandlers.ofString(StandardCharsets.ISO_8859_1));
     }
 
-    /** Status and body, of a follower. */
+    /** Sends a request to a follower, and returns the status and the body. */
     private static String ask(String method, String path, String body, String... headers) throws Exception {
         HttpResponse<String> response = send(cluster.follower(), method, path, body, headers);
         return response.statusCode() + " " + response.body().strip().replace('"', '\'');
@@ -131,7 +131,7 @@ final class HttpPortTest {
     }
 
     @Test
-    void whatUsersStoreStaysData() throws Exception {
+    void keysAndValuesCannotInjectHeadersOrHtml() throws Exception {
         ask("PUT", "/keys/a+b/%0D%0AX:%20%C3%A9", "<script>\"\n");
         assertThat(cluster.client().get("a+b/\r\nX: é")).contains("<script>\"\n");
         HttpResponse<String> raw = send(cluster.follower(), "GET", "/keys/a+b/%0D%0AX:%20%C3%A9?raw", "");
@@ -147,7 +147,7 @@ final class HttpPortTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void pagesLeadOnToTheLastKey(boolean reverse) throws Exception {
+    void followingTheNextLinksListsEveryKey(boolean reverse) throws Exception {
         List<String> keys = new ArrayList<>(List.of("page/ ", "page/&", "page/+", "page/a", "page/é"));
         keys.forEach(key -> cluster.client().set(key, "v"));
         cluster.client().set("page0", "v");
@@ -165,7 +165,7 @@ final class HttpPortTest {
     }
 
     @Test
-    void mistakesAreToldWithWhatIsRight() throws Exception {
+    void errorsForBadRequestsNameTheAllowedValues() throws Exception {
         assertThat(ask("GET", "/keys?prefx=a", "")).startsWith("400 ").contains("'prefx'", "allowed: prefix");
         assertThat(ask("GET", "/keys?limit=1001", "")).startsWith("400 ").containsPattern("\\b0\\.\\.1000\\b");
         assertThat(ask("GET", "/keys?start=b&end=a", "")).startsWith("400 ");
@@ -195,7 +195,7 @@ final class HttpPortTest {
                 .containsSubsequence("{\"key\":\"order\",\"revision\"", "Tenure: /metrics", "\"value\":\"first\"");
     }
 
-    /** The fields of the next event that tells of changes. */
+    /** Returns the lines of the next {@code changes} event. */
     private static List<String> nextChanges(Iterator<String> lines) {
         for (int events = 0; events < 30; events++) {
             List<String> event = List.of(lines.next(), lines.next(), lines.next(), lines.next());
@@ -208,7 +208,7 @@ final class HttpPortTest {
     }
 
     @Test
-    void aWatchGoesOnAtAnotherNodeWhereItWas() throws Exception {
+    void aWatchResumesAtAnotherNodeFromItsLastEventId() throws Exception {
         String id;
         try (Stream<String> lines = HTTP.send(
                         request(0, "/watch?prefix=w/").build(), HttpResponse.BodyHandlers.ofLines())
@@ -248,7 +248,7 @@ final class HttpPortTest {
     }
 
     @Test
-    void metricsCountWhatHappens() throws Exception {
+    void metricsCountRequestsAndLeaderChanges() throws Exception {
         int leader = cluster.leader();
         List<String> names = List.of(
                 "tenure_mvcc_put_total",
@@ -284,7 +284,7 @@ final class HttpPortTest {
     }
 
     @Test
-    void theWayOfAWriteIsRecorded(@TempDir Path other) throws Exception {
+    void slowWritesRecordTheTimeOfEachPhase(@TempDir Path other) throws Exception {
         try (ClusterWithPorts pair = new ClusterWithPorts(other, 2, "")) {
             long beginNanos = System.nanoTime();
             WriteResult write = pair.client().set("only", "1");
@@ -329,7 +329,7 @@ final class HttpPortTest {
 
         List<Integer> others = List.of(3 - leader - alone, leader);
         others.forEach(cluster::stop);
-        // The last leader has handed over to it.
+        // The stopping leader has transferred leadership to this node, which must step down first.
         Await.until("no leader", () -> metric(alone, "tenure_server_has_leader") == 0);
         try (RespClient redis = new RespClient(cluster.redisPort(alone));
                 RawHttp watch = new RawHttp(cluster.httpPort(alone))) {

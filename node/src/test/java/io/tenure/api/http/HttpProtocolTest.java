@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What RFC 9110 and RFC 9112 ask of the port, byte by byte, at a single node. */
+/** Tests the conformance of a single node to RFC 9110 and RFC 9112, with raw requests. */
 @Tag("full")
 final class HttpProtocolTest {
     private static final String LAST = "GET / HTTP/1.1\r\nConnection: close\r\n\r\n";
@@ -41,7 +41,7 @@ final class HttpProtocolTest {
         cluster.close();
     }
 
-    /** Leaves it to the node to close the connection. */
+    /** Sends the requests, and reads until the node closes the connection. */
     private static String ask(String requests) throws IOException {
         try (RawHttp http = new RawHttp(cluster.httpPort(0))) {
             return http.send(requests).readToEnd();

@@ -74,7 +74,7 @@ final class HttpRightsTest {
         secured.storeSecrets();
     }
 
-    /** The switch has no default, so a new route does not compile until it is walked. */
+    /** The switch has no default, so a new route does not compile until this test covers it. */
     private static List<Use> uses(Route route) {
         return switch (route) {
             case LIVE, READY, LEADER, CONSOLE -> reads(Need.NOTHING, route.path());

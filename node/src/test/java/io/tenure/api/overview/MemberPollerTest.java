@@ -55,7 +55,7 @@ final class MemberPollerTest {
     }
 
     @Test
-    void theRunsStayBoundedWhenTheOldestReturnsInThePollThatEvictsIt() throws Exception {
+    void theListOfNodeRunsStaysBoundedWhenAnEvictedRunReappears() throws Exception {
         poll(SILENT, status(1, 1));
         for (int run = 1; run < MemberPoller.RUNS_MAX; run++) {
             poll(status(0, run), SILENT);

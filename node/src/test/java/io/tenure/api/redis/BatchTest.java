@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What commands are told when the answer to their request is lost, or there is none. */
+/** Tests the replies to batched commands whose request has failed, or whose results were lost in a retry. */
 final class BatchTest {
     private static final String LOST = "-UNKNOWN done, but its answer is lost";
 
@@ -56,7 +56,7 @@ final class BatchTest {
     }
 
     @Test
-    void afterALostAnswerNothingIsMadeUp() throws Exception {
+    void commandsWhoseResultsAreLostReplyUnknown() throws Exception {
         assertThat(answers(
                         forgotten(true),
                         "SET a 1",
@@ -103,7 +103,7 @@ final class BatchTest {
     }
 
     @Test
-    void aLoneLockLearnsWhetherItIsTaken() throws Exception {
+    void aSingleLockCommandGetsItsReplyEvenIfStepResultsAreLost() throws Exception {
         assertThat(answers(forgotten(true), "SET lock me NX PX 100")).containsExactly("+OK");
         assertThat(answers(forgotten(false), "SET lock me NX PX 100")).containsExactly("$-1");
         assertThat(answers(forgotten(true), "DELEX lock IFEQ me")).containsExactly(":1");
@@ -115,11 +115,11 @@ final class BatchTest {
     }
 
     @Test
-    void aWatchThatWasPassedOverAbortsItsTransaction() {
+    void anOversizedWatchAbortsItsTransaction() {
         Session session = Planning.session(false);
         List<Request> requests = new ArrayList<>();
-        String said = RespClient.encode("WATCH", "k".repeat(65)) + "MULTI\nSET a 1\nEXEC\n";
-        RedisPortTarget.read(said.getBytes(StandardCharsets.UTF_8), 1, requests);
+        String sent = RespClient.encode("WATCH", "k".repeat(65)) + "MULTI\nSET a 1\nEXEC\n";
+        RedisPortTarget.read(sent.getBytes(StandardCharsets.UTF_8), 1, requests);
 
         List<Plan> plans = requests.stream()
                 .map(request -> (Plan) Planning.plan(session, request))
@@ -130,7 +130,7 @@ final class BatchTest {
     }
 
     @Test
-    void theFirstWordSaysWhetherItMayBeSentAgain() throws Exception {
+    void theErrorPrefixShowsWhetherARetryIsSafe() throws Exception {
         assertThat(answers(failed(Result.Failure.NOT_DONE, Outcome.NOT_LEADER), "INCR n"))
                 .containsExactly("-CLUSTERDOWN no leader; why");
         assertThat(answers(failed(Result.Failure.NOT_DONE, Outcome.BUSY), "INCR n"))

@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Plays scripts with a line for each command: the command, {@code " | "}, and its whole reply. In a reply, {@code <1..9>} stands
+ * Runs scripts with a line for each command: the command, {@code " | "}, and its whole reply. In a reply, {@code <1..9>} stands
  * for an integer in that range, and {@code <text>} for the rest of an error message or string.
  */
 final class Dialogue {
@@ -21,14 +21,14 @@ final class Dialogue {
     }
 
     /** Sends each command after the reply to the previous one. */
-    static void play(RespClient client, String script) throws IOException {
+    static void assertReplies(RespClient client, String script) throws IOException {
         for (String line : script.lines().toList()) {
-            playAtOnce(client, line);
+            assertPipelinedReplies(client, line);
         }
     }
 
     /** Sends all commands as one pipeline. */
-    static void playAtOnce(RespClient client, String script) throws IOException {
+    static void assertPipelinedReplies(RespClient client, String script) throws IOException {
         List<String> commands = column(script, 0);
         List<String> replies = column(script, 1);
         client.send(String.join("\r\n", commands) + "\r\n");

@@ -1,6 +1,6 @@
 package io.tenure.api.redis;
 
-import static io.tenure.api.redis.Dialogue.play;
+import static io.tenure.api.redis.Dialogue.assertReplies;
 
 import io.tenure.protocol.HostPort;
 import io.tenure.server.ClusterWithPorts;
@@ -32,7 +32,7 @@ final class LaggingFollowerTest {
         node.follower.map.put("k", "old");
         node.follower.confirmFreshness();
         client = new RespClient(redis.port());
-        play(client, "READONLY | +OK\nGET k | \"old\"");
+        assertReplies(client, "READONLY | +OK\nGET k | \"old\"");
     }
 
     @AfterEach
@@ -44,11 +44,11 @@ final class LaggingFollowerTest {
 
     @Test
     void aConnectionReadsItsOwnWrite() throws IOException {
-        play(client, "SET k mine | +OK\nGET k | \"mine\"");
+        assertReplies(client, "SET k mine | +OK\nGET k | \"mine\"");
     }
 
     @Test
     void aReadAfterWatchIsNotOlderThanTheWatchedRevision() throws IOException {
-        play(client, "WATCH k | +OK\nGET k | \"new\"");
+        assertReplies(client, "WATCH k | +OK\nGET k | \"new\"");
     }
 }

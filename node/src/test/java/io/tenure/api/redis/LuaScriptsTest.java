@@ -1,8 +1,8 @@
 package io.tenure.api.redis;
 
 import static io.tenure.api.redis.Dialogue.expect;
-import static io.tenure.api.redis.Dialogue.play;
-import static io.tenure.api.redis.Dialogue.playAtOnce;
+import static io.tenure.api.redis.Dialogue.assertReplies;
+import static io.tenure.api.redis.Dialogue.assertPipelinedReplies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.client.ReadMode;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Lua scripts over sockets, at a cluster of three with real workers. */
+/** Tests Lua scripts over sockets against a three-node cluster with real worker processes. */
 @Tag("full")
 final class LuaScriptsTest {
     private static final String LIMITER =
@@ -63,7 +63,7 @@ final class LuaScriptsTest {
     @BeforeEach
     void connect() throws IOException {
         client = new RespClient(cluster.redisPort(cluster.follower()));
-        play(client, "FLUSHALL | +OK");
+        assertReplies(client, "FLUSHALL | +OK");
     }
 
     @AfterEach
@@ -86,7 +86,7 @@ final class LuaScriptsTest {
 
     @Test
     void scriptsReadAndWriteKeys() throws IOException {
-        playAtOnce(client, """
+        assertPipelinedReplies(client, """
                 SET a 1 EX 1000 | +OK
                 EVAL "redis.call('incr', KEYS[1]) redis.call('set', 'b', ARGV[1], 'px', 500000) return redis.call('mget', 'a', 'b', 'c')" 1 a x | ["2", "x", nil]
                 TTL a | :<900..1000>
@@ -123,7 +123,7 @@ final class LuaScriptsTest {
 
     @Test
     void scriptsUseTheSelectedDatabase() throws IOException {
-        play(client, """
+        assertReplies(client, """
                 SELECT 2 | +OK
                 SET a abc EX 1000 | +OK
                 EVAL "redis.call('rename', KEYS[1], 'b') redis.call('setrange', 'b', 1, 'X') return {KEYS[1], redis.call('get', 'b')}" 1 a | ["a", "aXc"]
@@ -143,16 +143,16 @@ final class LuaScriptsTest {
                 EVAL "error('alone')" 0 | +QUEUED
                 SET other 1 | +QUEUED
                 """;
-        play(client, "WATCH n | +OK\n" + multi + "EXEC | [:1, :2, -ERR user_script:1: alone <text>, +OK]");
+        assertReplies(client, "WATCH n | +OK\n" + multi + "EXEC | [:1, :2, -ERR user_script:1: alone <text>, +OK]");
         assertThat(cluster.client().read("n", QUORUM).revision())
                 .isEqualTo(cluster.client().read("other", QUORUM).revision());
-        play(client, "WATCH n | +OK\nEXPIRE n 1000 | :1\n" + multi + "EXEC | nil\nGET n | \"2\"");
+        assertReplies(client, "WATCH n | +OK\nEXPIRE n 1000 | :1\n" + multi + "EXEC | nil\nGET n | \"2\"");
     }
 
     @Test
     void aMultiThatReadsTooManyKeysIsRefusedWholeEvenIfTheyAreAbsent() throws IOException {
         String keys = IntStream.range(0, 500).mapToObj(number -> "k" + number).collect(Collectors.joining(" "));
-        play(client, """
+        assertReplies(client, """
                 MULTI | +OK
                 EVAL "return redis.call('exists', unpack(KEYS))" 500 %s | +QUEUED
                 SET written 1 | +QUEUED
@@ -166,7 +166,7 @@ final class LuaScriptsTest {
     void onlyAScriptThatCommitsPublishes() throws IOException {
         try (RespClient subscriber = new RespClient(cluster.redisPort(cluster.follower()))) {
             subscriber.call("SUBSCRIBE", "news");
-            play(client, """
+            assertReplies(client, """
                     EVAL "redis.call('publish', 'news', 'aborted') for i = 1, 2 do redis.call('set', i, string.rep('x', 60000)) end" 0 | -ERR the script needs<text>
                     MULTI | +OK
                     PUBLISH news first | +QUEUED
@@ -185,7 +185,7 @@ final class LuaScriptsTest {
         try (ClusterWithPorts single = new ClusterWithPorts(own, 1, "", "scripts: false");
                 RespClient locker = new RespClient(single.redisPort(0))) {
             String digest = locker.call("SCRIPT", "LOAD", release);
-            play(locker, """
+            assertReplies(locker, """
                     SET lock me | +OK
                     EVAL "return redis.call('del', 'lock')" 0 | -NOPERM Lua scripts are turned off<text>
                     SCRIPT LOAD "return 1" | -NOPERM Lua scripts are turned off<text>
@@ -218,7 +218,7 @@ final class LuaScriptsTest {
             assertThat(client.call("EVAL", "return loadstring('return " + name + "')()", "0"))
                     .contains("nonexistent global variable '" + name + "'");
         }
-        play(client, """
+        assertReplies(client, """
                 EVAL "\\x1bLuaQ" 0 | -ERR Error compiling script (new function): only Lua source text can be loaded
                 EVAL "return {type(string.dump), (select(2, loadstring('\\\\27LuaQ')))}" 0 | ["nil", "only Lua source text can be loaded"]
                 EVAL "rawset(_G, 'kept', 1)" 0 | -ERR user_script:1: Attempt to modify a readonly table<text>
@@ -231,7 +231,7 @@ final class LuaScriptsTest {
     void aScriptThatExceedsALimitHasNoEffectAndCausesNoElection() throws IOException {
         long term = cluster.client().read("", QUORUM).term();
         try (RespClient atLeader = new RespClient(cluster.redisPort(cluster.leader()))) {
-            play(atLeader, """
+            assertReplies(atLeader, """
                     EVAL "redis.call('set', 'a', 1) while true do pcall(redis.call, 'ping') end" 0 | -ERR the script ran for more than 1000 ms<text>
                     EVAL "redis.call('set', 'a', 1) local s = 'x' while true do s = s .. s end" 0 | -ERR the script used more than 67108864 bytes of memory<text>
                     EVAL "redis.call('set', 'a', 1) string.find(string.rep('a', 9999), string.rep('.*', 9) .. 'b')" 0 | -ERR the script ran for more than 1000 ms<text>
@@ -266,7 +266,7 @@ final class LuaScriptsTest {
             threads.shutdownNow();
         }
         assertThat(replies).filteredOn(reply -> !reply.startsWith(":")).isEmpty();
-        play(client, "GET hot | \"" + replies.size() + '"');
+        assertReplies(client, "GET hot | \"" + replies.size() + '"');
     }
 
     @Test
@@ -280,8 +280,8 @@ final class LuaScriptsTest {
         AtomicLong increments = new AtomicLong();
         ExecutorService threads = Executors.newCachedThreadPool();
         try (RespClient atLeader = new RespClient(cluster.redisPort(cluster.leader()))) {
-            play(atLeader, eval + "+OK");
-            play(client, eval + "+OK");
+            assertReplies(atLeader, eval + "+OK");
+            assertReplies(client, eval + "+OK");
             HttpClient http = HttpClient.newHttpClient();
             HttpRequest put = HttpRequest.newBuilder(
                             URI.create("http://127.0.0.1:" + cluster.httpPort(cluster.follower()) + "/keys/http"))
@@ -305,8 +305,8 @@ final class LuaScriptsTest {
                     .toList();
             Await.until("the writers", () -> increments.get() > 20);
             for (RespClient each : List.of(atLeader, client, atLeader, client)) {
-                play(each, eval + "+OK");
-                play(each, "MULTI | +OK\n" + eval + "+QUEUED\nPUBLISH c x | +QUEUED\nEXEC | [+OK, :0]");
+                assertReplies(each, eval + "+OK");
+                assertReplies(each, "MULTI | +OK\n" + eval + "+QUEUED\nPUBLISH c x | +QUEUED\nEXEC | [+OK, :0]");
             }
             isDone.set(true);
             for (Future<Void> writer : writers) {
@@ -319,7 +319,7 @@ final class LuaScriptsTest {
                 connection.close();
             }
         }
-        play(client, "GET n | \"" + (increments.get() + 10) + '"');
+        assertReplies(client, "GET n | \"" + (increments.get() + 10) + '"');
     }
 
     private static Void repeat(Callable<?> write, AtomicBoolean isDone) throws Exception {
@@ -331,7 +331,7 @@ final class LuaScriptsTest {
 
     @Test
     void evalNeverEvictsAScriptThatScriptLoadHasStored() throws IOException {
-        play(client, """
+        assertReplies(client, """
                 EVAL "return 1" 0 | :1
                 EVAL "return 'loaded'" 0 | "loaded"
                 MULTI | +OK
@@ -342,7 +342,7 @@ final class LuaScriptsTest {
         for (int i = 2; i <= 1002; i++) {
             assertThat(client.call("EVAL", "return " + i, "0")).isEqualTo(":" + i);
         }
-        play(client, """
+        assertReplies(client, """
                 EVALSHA e0e1f9fabfc9d4800c877a703b823ac0578ff8db 0 | -NOSCRIPT <text>
                 EVALSHA b534286061d4b9e4026607613b95c06c06015ae8 0 | "loaded"
                 SCRIPT FLUSH | +OK
@@ -391,6 +391,6 @@ final class LuaScriptsTest {
                 .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, clients * calls)
                         .mapToObj(sum -> ":" + sum)
                         .toList());
-        play(client, "GET hot | \"" + clients * calls + '"');
+        assertReplies(client, "GET hot | \"" + clients * calls + '"');
     }
 }

@@ -39,7 +39,7 @@ final class Planning {
         return session(isCluster, 0);
     }
 
-    /** Of a node that knows this leader, or none if it is -1. */
+    /** Returns a session on a node that knows this leader, or no leader if it is -1. */
     static Session session(boolean isCluster, int leader) {
         PortState port = port(new Network(null, Transport.NIO, () -> 1, Runnable::run), isCluster, leader);
         Session session = new Session(port, 1, "127.0.0.1:2");
@@ -68,12 +68,12 @@ final class Planning {
         return new PortState(node, limits, isCluster, address);
     }
 
-    /** Of a node without peers and without keyspace notifications. */
+    /** Returns the broker of a node without peers and without keyspace notifications. */
     static Broker broker(Network network) {
         return new Broker(new Broker.Node(network, Databases.ONLY_ZERO, publication -> {}, () -> 0, () -> 0, null));
     }
 
-    /** Plans a command to the end. */
+    /** Plans a command completely, even if that takes several steps. */
     static Task plan(Session session, Request request) {
         Task task = session.port().commands().plan(session, request);
         while (task instanceof Task.Unfinished unfinished) {

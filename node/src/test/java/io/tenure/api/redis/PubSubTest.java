@@ -1,7 +1,7 @@
 package io.tenure.api.redis;
 
-import static io.tenure.api.redis.Dialogue.play;
-import static io.tenure.api.redis.Dialogue.playAtOnce;
+import static io.tenure.api.redis.Dialogue.assertReplies;
+import static io.tenure.api.redis.Dialogue.assertPipelinedReplies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -50,7 +50,7 @@ final class PubSubTest {
 
     private RespClient subscribe(int node, String channel) throws IOException {
         RespClient subscriber = connect(node);
-        play(subscriber, "SUBSCRIBE " + channel + " | [\"subscribe\", \"" + channel + "\", :1]");
+        assertReplies(subscriber, "SUBSCRIBE " + channel + " | [\"subscribe\", \"" + channel + "\", :1]");
         return subscriber;
     }
 
@@ -82,7 +82,7 @@ final class PubSubTest {
         List<String> log = cluster.log(leader);
         String large = "0123456789".repeat(100_000);
         assertThat(publisher.call("PUBLISH", "news", large)).isEqualTo(":1");
-        playAtOnce(
+        assertPipelinedReplies(
                 publisher,
                 IntStream.range(0, 5000)
                         .mapToObj(i -> "PUBLISH news " + i + " | :1\n")
@@ -93,25 +93,25 @@ final class PubSubTest {
         }
         assertThat(cluster.log(leader)).isEqualTo(log);
 
-        play(publisher, "SET k older | +OK");
+        assertReplies(publisher, "SET k older | +OK");
         RespClient ofKey = subscribe(follower, "__keyspace@0__:k");
-        play(publisher, "DEL k | :1");
+        assertReplies(publisher, "DEL k | :1");
         int other = 3 - leader - follower;
         cluster.stop(other);
         cluster.start(other);
         subscribeOnceConnected(other, 3, "other");
         cluster.stop(leader);
-        play(connect(follower), "PUBLISH news after | :1");
+        assertReplies(connect(follower), "PUBLISH news after | :1");
         assertThat(subscriber.read()).isEqualTo(message("news", "after"));
         cluster.client().set("k", "new");
-        play(connect(follower), "PEXPIRE k 20 | :1");
+        assertReplies(connect(follower), "PEXPIRE k 20 | :1");
         for (String event : List.of("del", "set", "expired")) {
             assertThat(ofKey.read()).isEqualTo(message("__keyspace@0__:k", event));
         }
     }
 
     @Test
-    void theLastMessageIsTheStoredValue() throws Exception {
+    void concurrentWritersPublishInCommitOrder() throws Exception {
         cluster = new ClusterWithPorts(directory, 3, "", "scripts: true");
         RespClient subscriber = subscribeOnceConnected(cluster.follower(), 3, "c");
         List<RespClient> writers = List.of(connect(0), connect(1), connect(2));
@@ -155,12 +155,12 @@ final class PubSubTest {
         Await.until(
                 "connections to all peers",
                 () -> client.call("PUBSUB", "NUMPAT").equals(":5"));
-        play(client, "PUBSUB NUMSUB all c500 none | [\"all\", :4, \"c500\", :2, \"none\", :0]\nPUBLISH all x | :8");
+        assertReplies(client, "PUBSUB NUMSUB all c500 none | [\"all\", :4, \"c500\", :2, \"none\", :0]\nPUBLISH all x | :8");
         assertThat(client.call("PUBSUB", "CHANNELS", "c*0").split(", "))
                 .hasSize(250)
                 .doesNotHaveDuplicates();
         try (RespClient ofCluster = new RespClient(cluster.clusterPort(follower))) {
-            play(ofCluster, "PUBSUB NUMSUB all | [\"all\", :1]\nPUBLISH all x | :2");
+            assertReplies(ofCluster, "PUBSUB NUMSUB all | [\"all\", :1]\nPUBLISH all x | :2");
         }
 
         RespClient subscriber = subscribe(follower, "large");
@@ -187,7 +187,7 @@ final class PubSubTest {
         int leader = cluster.leader();
         RespClient subscriber = subscribeOnceConnected(leader, 2, "news");
         RespClient publisher = connect(leader);
-        playAtOnce(publisher, """
+        assertPipelinedReplies(publisher, """
                 WATCH k | +OK
                 SET k 1 | +OK
                 MULTI | +OK
@@ -212,19 +212,19 @@ final class PubSubTest {
                 .isEqualTo(message("news", "alone") + message("news", "committed"));
 
         RespClient ofDatabase = connect(leader);
-        play(ofDatabase, "PSUBSCRIBE __keyevent@2__:* | [\"psubscribe\", \"__keyevent@2__:*\", :1]");
-        play(publisher, "SET outside 1 | +OK\nSELECT 2 | +OK\nSET inside 1 | +OK");
+        assertReplies(ofDatabase, "PSUBSCRIBE __keyevent@2__:* | [\"psubscribe\", \"__keyevent@2__:*\", :1]");
+        assertReplies(publisher, "SET outside 1 | +OK\nSELECT 2 | +OK\nSET inside 1 | +OK");
         assertThat(ofDatabase.read())
                 .isEqualTo("[\"pmessage\", \"__keyevent@2__:*\", \"__keyevent@2__:set\", \"inside\"]");
 
         // Within its lease the leader appends the transaction, and cannot commit it.
         cluster.stop(1 - leader);
-        playAtOnce(publisher, "MULTI | +OK\nSET k 3 | +QUEUED\nPUBLISH news unknown | +QUEUED");
+        assertPipelinedReplies(publisher, "MULTI | +OK\nSET k 3 | +QUEUED\nPUBLISH news unknown | +QUEUED");
         publisher.send("EXEC\r\n");
         assertThatThrownBy(subscriber::read).isInstanceOf(EOFException.class);
         RespClient again = subscribeOnceConnected(leader, 0, "news");
         assertThat(publisher.read()).startsWith("-UNKNOWN ");
-        play(publisher, "PUBLISH news leaderless | -CLUSTERDOWN <text>");
+        assertReplies(publisher, "PUBLISH news leaderless | -CLUSTERDOWN <text>");
         assertThatThrownBy(again::read).isInstanceOf(EOFException.class);
     }
 
@@ -233,7 +233,7 @@ final class PubSubTest {
         cluster = new ClusterWithPorts(directory, 1, "", "keyspaceNotifications: false");
         subscribe(0, "news");
         RespClient publisher = connect(0);
-        play(publisher, "SUBSCRIBE __keyevent@0__:del | -ERR keyspace notifications are turned off <text>");
+        assertReplies(publisher, "SUBSCRIBE __keyevent@0__:del | -ERR keyspace notifications are turned off <text>");
         String large = "v".repeat(1 << 20);
         int delivered = 0;
         while (delivered < 50 && publisher.call("PUBLISH", "news", large).equals(":1")) {

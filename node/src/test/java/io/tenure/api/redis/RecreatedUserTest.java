@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a new user shares with a removed one that had the same name. */
+/** A new user must inherit nothing from a removed user of the same name. */
 @Tag("full")
 @Timeout(120)
 final class RecreatedUserTest {

@@ -68,7 +68,7 @@ final class RedisConnectionTest {
         channel.writeInbound(Unpooled.copiedBuffer(bytes, StandardCharsets.ISO_8859_1));
     }
 
-    /** Returns how many were needed. */
+    /** Runs all pending work, and returns the number of time slices that it took. */
     private int runSlices() {
         long before = nowNanos;
         while (loop.runScheduledPendingTasks() >= 0) {

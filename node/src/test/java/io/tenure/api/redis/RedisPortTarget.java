@@ -25,25 +25,24 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Bytes on a connection of a Redis client: the first says which listener it is, the second in pieces of what size they come. The
- * same commands are read however they are cut; each gets a plan; no error is more than a line; and a client without an
- * identity is refused.
+ * Fuzzes the Redis port. The first input byte selects the listener, and the second the size of the chunks in which the
+ * rest arrives. Parsing must not depend on the chunks, every command must get a plan, an error must be one line, and an
+ * unauthenticated client must be refused.
  */
 public final class RedisPortTarget {
-    /** Jobs that need no node. */
-    private static final Set<String> IN_TURN = Set.of("hello", "reset", "quit");
+    /** The commands whose jobs can run without a node. */
+    private static final Set<String> LOCAL_JOBS = Set.of("hello", "reset", "quit");
 
     private RedisPortTarget() {}
 
-    /** Runs it. */
     public static void run(byte[] input) {
         Choices choices = Choices.of(input);
         Session session = Planning.session(choices.below(2) == 1);
         int pieceBytes = 1 + choices.below(256);
-        byte[] said = choices.rest();
+        byte[] sent = choices.rest();
         List<Request> requests = new ArrayList<>();
-        List<String> whole = read(said, Math.max(1, said.length), requests);
-        if (!whole.equals(read(said, pieceBytes, new ArrayList<>()))) {
+        List<String> whole = read(sent, Math.max(1, sent.length), requests);
+        if (!whole.equals(read(sent, pieceBytes, new ArrayList<>()))) {
             throw new AssertionError("other commands in pieces of " + pieceBytes + " than " + whole);
         }
         for (Request request : requests) {
@@ -54,10 +53,10 @@ public final class RedisPortTarget {
                 throw new AssertionError("an error of several lines: " + text);
             }
         }
-        assertStrangerIsRefused(requests);
+        assertAnonymousClientIsRefused(requests);
     }
 
-    private static void assertStrangerIsRefused(List<Request> requests) {
+    private static void assertAnonymousClientIsRefused(List<Request> requests) {
         Session stranger = Planning.session(false);
         stranger.login().attach(() -> Identity.NOBODY, () -> {});
         for (Request request : requests) {
@@ -66,22 +65,22 @@ public final class RedisPortTarget {
                     && !plan.needsData()
                     && Planning.written(plan.reply(Results.NONE), false).startsWith("-NOAUTH ");
             if (!isRefused && !Set.of("auth", "hello", "reset", "quit").contains(request.word(0))) {
-                throw new AssertionError("a stranger may send " + request.shown(0));
+                throw new AssertionError("an unauthenticated client may send " + request.shown(0));
             }
         }
     }
 
-    /** Each command with its words, then why reading ended, if it did. */
-    public static List<String> read(byte[] said, int pieceBytes, List<Request> requests) {
+    /** Returns each parsed command as text, followed by the protocol error if there was one. */
+    public static List<String> read(byte[] sent, int pieceBytes, List<Request> requests) {
         RequestReader reader = new RequestReader(64, 256);
         ByteBuf in = Unpooled.buffer();
-        List<String> told = new ArrayList<>();
+        List<String> parsed = new ArrayList<>();
         try {
-            for (int from = 0; from < said.length; from += pieceBytes) {
-                in.discardReadBytes().writeBytes(said, from, Math.min(pieceBytes, said.length - from));
+            for (int from = 0; from < sent.length; from += pieceBytes) {
+                in.discardReadBytes().writeBytes(sent, from, Math.min(pieceBytes, sent.length - from));
                 for (Request request = next(reader, in); request != null; request = next(reader, in)) {
                     requests.add(request);
-                    told.add(
+                    parsed.add(
                             request.refusal() != null
                                     ? request.refusal()
                                     : request.from(0).stream()
@@ -90,9 +89,9 @@ public final class RedisPortTarget {
                 }
             }
         } catch (ProtocolException e) {
-            told.add(e.getMessage());
+            parsed.add(e.getMessage());
         }
-        return told;
+        return parsed;
     }
 
     private static Request next(RequestReader reader, ByteBuf in) throws ProtocolException {
@@ -112,7 +111,7 @@ public final class RedisPortTarget {
                     new Results(Collections.nCopies(plan.steps().size(), StepReply.getDefaultInstance()), null, 0));
         }
         try {
-            return IN_TURN.contains(request.word(0)) ? ((Task.Job) task).run().join() : Reply.OK;
+            return LOCAL_JOBS.contains(request.word(0)) ? ((Task.Job) task).run().join() : Reply.OK;
         } catch (CommandException e) {
             return e.reply();
         }

@@ -1,8 +1,8 @@
 package io.tenure.api.redis;
 
 import static io.tenure.api.redis.Dialogue.column;
-import static io.tenure.api.redis.Dialogue.play;
-import static io.tenure.api.redis.Dialogue.playAtOnce;
+import static io.tenure.api.redis.Dialogue.assertReplies;
+import static io.tenure.api.redis.Dialogue.assertPipelinedReplies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,9 +32,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Commands over sockets, at a cluster of three. */
+/** Tests Redis commands over sockets against a three-node cluster. */
 final class RedisPortTest {
-    /** Commands with their replies. Each of them may stand in a transaction. */
+    /** Commands with their expected replies. All of them are also allowed inside MULTI. */
     private static final String STRINGS = """
             GET a | nil
             SET a 1 XX | nil
@@ -176,27 +176,27 @@ final class RedisPortTest {
     }
 
     @Test
-    void commandsOneByOneAtTheLeader() throws IOException {
-        play(connect(cluster.redisPort(cluster.leader())), STRINGS);
+    void singleCommandsWorkAtTheLeader() throws IOException {
+        assertReplies(connect(cluster.redisPort(cluster.leader())), STRINGS);
     }
 
     @Test
-    void commandsOneByOneAtAFollower() throws IOException {
-        play(atFollower(), STRINGS);
+    void singleCommandsWorkAtAFollower() throws IOException {
+        assertReplies(atFollower(), STRINGS);
     }
 
     @Test
-    void commandsInAPipeline() throws IOException {
-        playAtOnce(atFollower(), STRINGS);
+    void pipelinedCommandsGetTheSameReplies() throws IOException {
+        assertPipelinedReplies(atFollower(), STRINGS);
     }
 
     @Test
     void commandsInATransactionAreOneLineOfTheLog() throws IOException {
         RespClient client = atFollower();
         int linesBefore = cluster.log(cluster.leader()).size();
-        play(client, "MULTI | +OK\n" + STRINGS.replaceAll(" \\| .*", " | +QUEUED"));
+        assertReplies(client, "MULTI | +OK\n" + STRINGS.replaceAll(" \\| .*", " | +QUEUED"));
 
-        play(client, "EXEC | [" + String.join(", ", column(STRINGS, 1)) + "]");
+        assertReplies(client, "EXEC | [" + String.join(", ", column(STRINGS, 1)) + "]");
         assertThat(client.call("KEYS", "*")).isEqualTo("[\"n\", \"\377\0\"]");
         assertThat(cluster.client().getAll(List.of("n")).stream().map(Versioned::revision))
                 .containsExactly(linesBefore + 1L);
@@ -234,14 +234,14 @@ final class RedisPortTest {
                 SELECT 0 | +OK
                 DBSIZE | :0
                 """;
-        play(connect(cluster.redisPort(cluster.leader())), script);
-        playAtOnce(atFollower(), script);
+        assertReplies(connect(cluster.redisPort(cluster.leader())), script);
+        assertPipelinedReplies(atFollower(), script);
     }
 
     @Test
     void aWatchReportsWhetherAKeyHasExpired() throws Exception {
         Watch watch = cluster.client().watch(KeyRange.prefix("w"));
-        play(atFollower(), "SET w1 v | +OK\nDEL w1 | :1\nSET w2 v PX 20 | +OK");
+        assertReplies(atFollower(), "SET w1 v | +OK\nDEL w1 | :1\nSET w2 v PX 20 | +OK");
         List<KeyEntry> changes = new ArrayList<>();
         Await.until("four changes", () -> {
             changes.addAll(watch.next().entries());
@@ -309,7 +309,7 @@ final class RedisPortTest {
         RespClient client = atFollower();
         List<String> keys =
                 IntStream.range(0, 2500).mapToObj(i -> "user:" + i).sorted().toList();
-        playAtOnce(
+        assertPipelinedReplies(
                 client,
                 keys.stream().map(key -> "SET " + key + " v | +OK\n").collect(Collectors.joining()) + "SET z v | +OK");
 
@@ -323,7 +323,7 @@ final class RedisPortTest {
         } while (!cursor.equals("0"));
 
         assertThat(found).isEqualTo(keys);
-        play(client, """
+        assertReplies(client, """
                 DBSIZE | :2501
                 KEYS *r:2?99 | ["user:2099", "user:2199", "user:2299", "user:2399", "user:2499"]
                 SCAN 17 | -ERR invalid cursor: <text>
@@ -335,9 +335,9 @@ final class RedisPortTest {
     }
 
     @Test
-    void whatClientsSendWhenTheyConnect() throws IOException {
+    void theConnectionSetupCommandsOfClientLibrariesWork() throws IOException {
         RespClient client = atFollower();
-        playAtOnce(client, """
+        assertPipelinedReplies(client, """
                 HELLO 4 | -NOPROTO unsupported protocol version
                 CONFIG GET appendonly | ["appendonly", "yes"]
                 SUBSCRIBE news | ["subscribe", "news", :1]
@@ -400,13 +400,13 @@ final class RedisPortTest {
                 RESET | +RESET
                 GET a | "1"
                 """.formatted(select, error);
-        play(connect(cluster.clusterPort(cluster.leader())), script);
-        playAtOnce(atFollower(), script);
+        assertReplies(connect(cluster.clusterPort(cluster.leader())), script);
+        assertPipelinedReplies(atFollower(), script);
     }
 
     @Test
     void aSelectInATransactionCountsOnceItIsExecuted() throws IOException {
-        playAtOnce(atFollower(), """
+        assertPipelinedReplies(atFollower(), """
                 MULTI | +OK
                 SELECT 1 | +QUEUED
                 DISCARD | +OK
@@ -440,19 +440,19 @@ final class RedisPortTest {
         String exists = "SCRIPT EXISTS %s %s | ".formatted(hash, Sha1.of(other.getBytes(StandardCharsets.UTF_8)));
         String unchanged = "CLIENT GETNAME | nil\nSET w 1 | +OK\n" + exists + "[:1, :0]";
         RespClient client = atFollower();
-        play(client, "SCRIPT FLUSH | +OK\nSCRIPT LOAD \"" + script + "\" | \"" + hash + '"');
+        assertReplies(client, "SCRIPT FLUSH | +OK\nSCRIPT LOAD \"" + script + "\" | \"" + hash + '"');
 
-        playAtOnce(client, "WATCH w | +OK\nSET w 1 | +OK\n" + queue + "EXEC | nil\n" + unchanged);
-        playAtOnce(
+        assertPipelinedReplies(client, "WATCH w | +OK\nSET w 1 | +OK\n" + queue + "EXEC | nil\n" + unchanged);
+        assertPipelinedReplies(
                 client,
                 queue + "CLIENT LIST | +QUEUED\nEXEC | -EXECABORT Transaction discarded because of: <text>\n"
                         + unchanged);
-        playAtOnce(
+        assertPipelinedReplies(
                 client,
                 queue + "SELECT 0 | +QUEUED\nGET " + "k".repeat(4097)
                         + " | +QUEUED\nEXEC | -ERR step 2: a key of 4097 bytes; at most 4096 are allowed\n"
                         + unchanged);
-        playAtOnce(
+        assertPipelinedReplies(
                 client,
                 queue + "EXEC | [+OK, +OK, +OK, :0, -ERR DB index is out of range]\nCLIENT GETNAME | \"changed\"\n"
                         + exists + "[:0, :1]");
@@ -473,7 +473,7 @@ final class RedisPortTest {
         assertThat(client.call("CLIENT", "LIST", "TYPE", "normal"))
                 .contains("flags=N")
                 .doesNotContain("flags=P");
-        playAtOnce(client, """
+        assertPipelinedReplies(client, """
                 CLIENT LIST TYPE replica | ""
                 CLIENT LIST TYPE other | -ERR Unknown client type 'other'
                 CLIENT LIST ID x | -ERR Invalid client ID
@@ -549,9 +549,9 @@ final class RedisPortTest {
     }
 
     @Test
-    void theKeysThatKeysGathersAreCounted() throws Exception {
+    void theResultOfKeysCountsTowardClientMemory() throws Exception {
         RespClient client = connect(cluster.redisPort(cluster.leader()));
-        playAtOnce(
+        assertPipelinedReplies(
                 client,
                 IntStream.range(0, 1000)
                         .mapToObj(i -> "SET " + "a".repeat(4000) + i + " v | +OK\n")
@@ -580,7 +580,7 @@ final class RedisPortTest {
         Await.until(
                 "the follower knows all nodes",
                 () -> client.call("CLUSTER", "SLOTS").split("\"127\\.", -1).length >= 4);
-        play(client, """
+        assertReplies(client, """
                 SET a 2 | -MOVED 15495 127.0.0.1:%1$d
                 GET a | -MOVED 15495 127.0.0.1:%1$d
                 CLUSTER SLOTS | [[:0, :16383, ["127.0.0.1", :%1$d, "<text>", []], %2$s, %2$s]]
@@ -589,20 +589,20 @@ final class RedisPortTest {
                 MGET a | ["1"]
                 DEL a | -MOVED 15495 127.0.0.1:%1$d
                 """.formatted(cluster.clusterPort(leader), "[\"127.0.0.1\", :<1024..65535>, \"<text>\", []]"));
-        play(atFollower(), "CLIENT CAPA redirect | +OK\nDEL a | -REDIRECT 127.0.0.1:" + cluster.redisPort(leader));
+        assertReplies(atFollower(), "CLIENT CAPA redirect | +OK\nDEL a | -REDIRECT 127.0.0.1:" + cluster.redisPort(leader));
 
         cluster.client().transfer(follower);
 
-        play(client, "SET a 2 | +OK\nROLE | [\"master\", :<1..999999>, []]");
+        assertReplies(client, "SET a 2 | +OK\nROLE | [\"master\", :<1..999999>, []]");
         RespClient atOld = connect(cluster.clusterPort(leader));
         Await.until("MOVED", () -> atOld.call("GET", "a").endsWith(":" + cluster.clusterPort(follower)));
     }
 
     @Test
-    void setsOfTextNeedNoSwitchOfFormats(@TempDir Path other) throws Exception {
+    void textSetsNeedNoFormatUpgrade(@TempDir Path other) throws Exception {
         try (ClusterWithPorts old = new ClusterWithPorts(other, 1, "formatMax: 1");
                 RespClient client = new RespClient(old.redisPort(0))) {
-            playAtOnce(client, """
+            assertPipelinedReplies(client, """
                     SET a 1 | +OK
                     SET b 2 | +OK
                     TTL a | :-1
@@ -619,9 +619,9 @@ final class RedisPortTest {
         try (ClusterWithPorts old = new ClusterWithPorts(other, 1, "formatMax: 1");
                 RespClient subscriber = new RespClient(old.redisPort(0));
                 RespClient client = new RespClient(old.redisPort(0))) {
-            playAtOnce(client, "SET a 1 | +OK");
-            playAtOnce(subscriber, "SUBSCRIBE c | [\"subscribe\", \"c\", :1]");
-            playAtOnce(client, """
+            assertPipelinedReplies(client, "SET a 1 | +OK");
+            assertPipelinedReplies(subscriber, "SUBSCRIBE c | [\"subscribe\", \"c\", :1]");
+            assertPipelinedReplies(client, """
                     MULTI | +OK
                     SET a 2 | +QUEUED
                     PUBLISH c 2 | +QUEUED

@@ -142,7 +142,7 @@ final class RedisRightsTest {
     }
 
     @Test
-    void theWalkUsesEveryCommand() throws IOException {
+    void theRightsTestCoversEveryCommand() throws IOException {
         try (RespClient client = connect(Visitor.ADMIN)) {
             List<String> used = Stream.of(Need.values())
                     .flatMap(need -> uses(need).stream())
@@ -185,7 +185,7 @@ final class RedisRightsTest {
         String prefix = visitor == Visitor.NOBODY ? "-NOAUTH " : "-NOPERM No permissions to access a " + object;
         assertThat(call(client, use)).as(use).startsWith(prefix).doesNotContain("secret");
         if (visitor != Visitor.NOBODY && !use.startsWith("watch") && !use.startsWith("pubsub")) {
-            Dialogue.playAtOnce(client, """
+            Dialogue.assertPipelinedReplies(client, """
                     multi | +OK
                     %s | %s<text>
                     exec | -EXECABORT <text>""".formatted(use, prefix));
@@ -203,9 +203,9 @@ final class RedisRightsTest {
     }
 
     @Test
-    void aStrangerCanOnlyTryToLogInOrLeave() throws IOException {
+    void anUnauthenticatedClientCanOnlyLogInOrQuit() throws IOException {
         try (RespClient client = connect(Visitor.NOBODY)) {
-            Dialogue.play(client, """
+            Dialogue.assertReplies(client, """
                     get app/k | -NOAUTH Authentication required.
                     hello 3 | -NOAUTH HELLO must be called with the client already authenticated<text>
                     auth wrong | -WRONGPASS invalid username-password pair or user is disabled.
@@ -235,7 +235,7 @@ final class RedisRightsTest {
     @Test
     void eachCommandOfAPipelineRunsAsTheUserWhoSentIt() throws IOException {
         try (RespClient client = connect(Visitor.WRITER)) {
-            Dialogue.playAtOnce(
+            Dialogue.assertPipelinedReplies(
                     client, """
                     set app/a 1 | +OK
                     set other/a 1 | -NOPERM <text>
@@ -264,7 +264,7 @@ final class RedisRightsTest {
     @Test
     void resetReturnsToTheIdentityOfTheCertificate() throws IOException {
         try (RespClient client = new RespClient(secured.connectWithCertificate("reader", followerPort()))) {
-            Dialogue.playAtOnce(client, """
+            Dialogue.assertPipelinedReplies(client, """
                     set app/a 1 | -NOPERM <text>
                     auth %s | +OK
                     set app/a 1 | +OK
@@ -277,7 +277,7 @@ final class RedisRightsTest {
     @Test
     void aTransactionCannotChangeItsUserOrKeepAnotherUsersWatch() throws IOException {
         try (RespClient client = connect(Visitor.WRITER)) {
-            Dialogue.play(client, """
+            Dialogue.assertReplies(client, """
                     multi | +OK
                     set app/k 1 | +QUEUED
                     auth %1$s | +QUEUED
@@ -299,13 +299,13 @@ final class RedisRightsTest {
     void aTransactionFailsWholeIfARightEndsAfterItWasQueued() throws Exception {
         String token = secured.addUser("queuer", "app/", "other/");
         try (RespClient client = connect(Visitor.NOBODY)) {
-            Dialogue.play(client, """
+            Dialogue.assertReplies(client, """
                     auth %s | +OK
                     multi | +OK
                     set other/q 1 | +QUEUED
                     set app/k 1 | +QUEUED""".formatted(token));
             secured.setWritePrefixes("queuer", "other/");
-            Dialogue.play(client, """
+            Dialogue.assertReplies(client, """
                     exec | -NOPERM <text>
                     exists other/q | :0
                     get app/k | -NOPERM <text>""");
@@ -315,7 +315,7 @@ final class RedisRightsTest {
     @Test
     void staleReadsAreCheckedAndWaitCountsTheFollowers() throws IOException {
         try (RespClient client = connect(Visitor.OTHER_WRITER)) {
-            Dialogue.play(client, """
+            Dialogue.assertReplies(client, """
                     set other/s 1 | +OK
                     wait 2 20000 | :2
                     readonly | +OK
@@ -349,7 +349,7 @@ final class RedisRightsTest {
     @Test
     void aDatabaseNeedsTheRightsOfItsPrefix() throws IOException {
         try (RespClient client = connect(Visitor.WRITER)) {
-            Dialogue.play(client, """
+            Dialogue.assertReplies(client, """
                     select 2 | +OK
                     set k 1 | +OK
                     get k | "1"
@@ -377,7 +377,7 @@ final class RedisRightsTest {
         try (RespClient client = connect(Visitor.OTHER_WRITER)) {
             // After a queued SELECT, only the transaction as a whole is checked.
             for (String command : List.of("copy", "rename")) {
-                Dialogue.play(client, """
+                Dialogue.assertReplies(client, """
                         multi | +OK
                         select 0 | +QUEUED
                         %s app/k other/stolen | +QUEUED
@@ -385,7 +385,7 @@ final class RedisRightsTest {
             }
         }
         try (RespClient client = connect(Visitor.READER)) {
-            Dialogue.play(
+            Dialogue.assertReplies(
                     client,
                     "multi | +OK\nselect 0 | +QUEUED\nrename app/k free/stolen | +QUEUED\nexec | -NOPERM <text>");
         }
@@ -400,7 +400,7 @@ final class RedisRightsTest {
         }
         try (RespClient client = connect(Visitor.NOBODY);
                 RespClient root = connect(Visitor.ROOT)) {
-            Dialogue.play(client, """
+            Dialogue.assertReplies(client, """
                     auth %s | +OK
                     subscribe news/a app/k | -NOPERM <text>
                     subscribe __keyspace@0__:app/k | -NOPERM <text>
@@ -408,11 +408,11 @@ final class RedisRightsTest {
                     psubscribe * | -NOPERM <text>
                     subscribe news/a | ["subscribe", "news/a", :1]
                     subscribe __keyevent@0__:set | ["subscribe", "__keyevent@0__:set", :2]""".formatted(token));
-            Dialogue.play(root, "set app/hidden 1 | +OK\nset other/shown 1 | +OK");
+            Dialogue.assertReplies(root, "set app/hidden 1 | +OK\nset other/shown 1 | +OK");
             assertThat(client.read()).isEqualTo("[\"message\", \"__keyevent@0__:set\", \"other/shown\"]");
 
             secured.setWritePrefixes("listener", "other/");
-            Dialogue.play(root, "exists news/a | :0\npublish news/a secret | :0");
+            Dialogue.assertReplies(root, "exists news/a | :0\npublish news/a secret | :0");
             assertClosed(client);
         }
     }
@@ -436,18 +436,18 @@ final class RedisRightsTest {
                     TestUsers.named("publisher")
                             .addWritePrefixes(ByteString.copyFromUtf8("news/"))
                             .build());
-            Dialogue.play(subscriber, "subscribe news/a | [\"subscribe\", \"news/a\", :1]");
+            Dialogue.assertReplies(subscriber, "subscribe news/a | [\"subscribe\", \"news/a\", :1]");
             try (RespClient publisher = new RespClient(secured.connectWithCertificate("publisher", bind.port()))) {
-                Dialogue.play(publisher, "publish news/a before | :1");
+                Dialogue.assertReplies(publisher, "publish news/a before | :1");
                 secured.setWritePrefixes("publisher", "other/");
-                Dialogue.play(publisher, """
+                Dialogue.assertReplies(publisher, """
                         publish news/a after | -NOPERM <text>
                         multi | +OK
                         publish news/a after | +QUEUED
                         exec | -NOPERM <text>""");
             }
             assertThat(subscriber.read()).isEqualTo("[\"message\", \"news/a\", \"before\"]");
-            Dialogue.play(subscriber, "unsubscribe | [\"unsubscribe\", \"news/a\", :0]");
+            Dialogue.assertReplies(subscriber, "unsubscribe | [\"unsubscribe\", \"news/a\", :0]");
         } finally {
             handshakes.shutdownNow();
         }
@@ -456,7 +456,7 @@ final class RedisRightsTest {
     @Test
     void aCopyToAnUnknownDatabaseDiscardsTheTransactionOfAUser() throws IOException {
         try (RespClient client = connect(Visitor.WRITER)) {
-            Dialogue.play(client, """
+            Dialogue.assertReplies(client, """
                     multi | +OK
                     copy app/k app/c db 9 | -ERR <text>
                     del app/k | +QUEUED
@@ -469,10 +469,10 @@ final class RedisRightsTest {
         try (RespClient reader = connect(Visitor.READER);
                 RespClient writer = connect(Visitor.WRITER);
                 RespClient withoutRight = connect(Visitor.OTHER_WRITER)) {
-            Dialogue.play(withoutRight, """
+            Dialogue.assertReplies(withoutRight, """
                     eval "return 1" 0 | -NOPERM user other_writer may not run Lua scripts<text>
                     eval "%s" 1 other/lock me | :0""".formatted(RELEASE));
-            Dialogue.play(reader, """
+            Dialogue.assertReplies(reader, """
                     eval "redis.call('set', 'free/k', 'kept') return redis.pcall('set', 'app/k', 1)" 0 | -NOPERM <text>
                     mget free/k app/k | ["kept", "secret"]
                     eval "return redis.call('get', 'other/k')" 0 | -NOPERM <text>
@@ -510,7 +510,7 @@ final class RedisRightsTest {
                 RespClient reader = connect(Visitor.READER)) {
             String next = "scan " + call(writer, "scan 0 match app/* count 1").split("\"", -1)[1] + " match app/*";
             assertThat(writer.call("script", "load", RELEASE)).contains(sha1(RELEASE));
-            Dialogue.play(reader, """
+            Dialogue.assertReplies(reader, """
                     %s | -ERR invalid cursor<text>
                     script exists %s | [:0]
                     script flush | +OK

@@ -1,8 +1,8 @@
 package io.tenure.api.redis;
 
 import static io.tenure.api.redis.Dialogue.expect;
-import static io.tenure.api.redis.Dialogue.play;
-import static io.tenure.api.redis.Dialogue.playAtOnce;
+import static io.tenure.api.redis.Dialogue.assertReplies;
+import static io.tenure.api.redis.Dialogue.assertPipelinedReplies;
 
 import io.tenure.server.ClusterWithPorts;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** What clients of the Redis port rely on for their data. {@link RedisPortTest} checks each. */
+/** The data safety guarantees of the Redis port. {@link RedisPortTest} checks each one. */
 enum RedisRule {
     /** EXEC does nothing if a watched key has changed or got a deadline, or if the WATCH has failed. */
     WATCH_GUARDS {
@@ -23,12 +23,12 @@ enum RedisRule {
             try (RespClient client = atFollower(cluster);
                     RespClient other = atFollower(cluster)) {
                 for (String change : List.of("SET w 1 | +OK", "SET w 1 | +OK", "EXPIRE w 100 | :1", "DEL w | :1")) {
-                    play(client, "WATCH w | +OK");
-                    play(other, change);
-                    playAtOnce(client, "INCR before | :<1..4>\nMULTI | +OK\nINCR n | +QUEUED\nEXEC | nil\nGET n | nil");
+                    assertReplies(client, "WATCH w | +OK");
+                    assertReplies(other, change);
+                    assertPipelinedReplies(client, "INCR before | :<1..4>\nMULTI | +OK\nINCR n | +QUEUED\nEXEC | nil\nGET n | nil");
                 }
                 String tooMany = IntStream.range(0, 501).mapToObj(i -> "k" + i).collect(Collectors.joining(" "));
-                playAtOnce(client, """
+                assertPipelinedReplies(client, """
                         SET w 1 | +OK
                         WATCH w | +OK
                         MULTI | +OK
@@ -52,16 +52,19 @@ enum RedisRule {
         }
     },
 
-    /** Older data are never older than own writes or a WATCH, though a follower hears of a commit after the writer does. */
+    /**
+     * A READONLY read is never older than the connection's own writes or WATCH, although followers learn of commits
+     * late.
+     */
     READS_SEE_OWN_WRITES {
         @Override
         void check(ClusterWithPorts cluster, Path scratch) throws IOException {
             try (RespClient client = atFollower(cluster)) {
-                play(client, "READONLY | +OK");
+                assertReplies(client, "READONLY | +OK");
                 for (int i = 0; i < 100; i++) {
-                    play(client, "SET own " + i + " | +OK\nGET own | \"" + i + '"');
+                    assertReplies(client, "SET own " + i + " | +OK\nGET own | \"" + i + '"');
                     cluster.client().set("other", "v" + i);
-                    play(client, "WATCH other | +OK\nGET other | \"v" + i + "\"\nUNWATCH | +OK");
+                    assertReplies(client, "WATCH other | +OK\nGET other | \"v" + i + "\"\nUNWATCH | +OK");
                 }
             }
         }
@@ -73,7 +76,7 @@ enum RedisRule {
         void check(ClusterWithPorts cluster, Path scratch) throws IOException {
             try (RespClient client = atFollower(cluster)) {
                 client.call("SET", "large", "v".repeat(64 << 10));
-                playAtOnce(client, """
+                assertPipelinedReplies(client, """
                         INCR n | :1
                         APPEND large v | -ERR the value would have 65537 bytes; at most 65536 are allowed
                         INCR n | :2
@@ -97,21 +100,23 @@ enum RedisRule {
         }
     },
 
-    /** A write that may yet take effect is not called failed, and its connection stays open: clients would send it again. */
+    /**
+     * A write that may still commit gets UNKNOWN. Its connection stays open, because clients resend after a disconnect.
+     */
     UNKNOWN_OUTCOME_IS_REPORTED {
         @Override
         void check(ClusterWithPorts shared, Path scratch) throws IOException {
             try (ClusterWithPorts cluster = new ClusterWithPorts(scratch, 2, "");
                     RespClient client = new RespClient(cluster.redisPort(cluster.leader()))) {
-                play(client, "SET a 1 | +OK");
-                // Within its lease the leader appends it, and can't commit it.
+                assertReplies(client, "SET a 1 | +OK");
+                // The leader still has its lease, so it appends the write, but it cannot commit it.
                 cluster.stop(cluster.follower());
-                play(client, "SET a 2 | -UNKNOWN may or may not have taken effect; <text>\nPING | +PONG");
+                assertReplies(client, "SET a 2 | -UNKNOWN may or may not have taken effect; <text>\nPING | +PONG");
             }
         }
     },
 
-    /** A node that is stopped answers what it has begun, and begins nothing that it does not answer. */
+    /** During a graceful shutdown, a node replies to every command that it executes. */
     SHUTDOWN_LOSES_NO_REPLY {
         private static final int CLIENTS = 8;
         private static final int BEFORE_STOP = 20;
@@ -123,7 +128,7 @@ enum RedisRule {
                 List<CompletableFuture<Integer>> counts = new ArrayList<>();
                 for (int i = 0; i < CLIENTS; i++) {
                     RespClient client = new RespClient(cluster.redisPort(follower));
-                    play(client, ("INCR n | :<1.." + Integer.MAX_VALUE + ">\n").repeat(BEFORE_STOP));
+                    assertReplies(client, ("INCR n | :<1.." + Integer.MAX_VALUE + ">\n").repeat(BEFORE_STOP));
                     counts.add(CompletableFuture.supplyAsync(() -> count(client), task -> new Thread(task).start()));
                 }
                 cluster.stop(follower);
@@ -133,7 +138,7 @@ enum RedisRule {
             }
         }
 
-        /** How often it was told a sum before the connection was closed. */
+        /** Increments until the connection closes, and returns the number of acknowledged increments. */
         private int count(RespClient client) {
             int count = 0;
             try (client) {
@@ -142,12 +147,12 @@ enum RedisRule {
                     count += client.read().startsWith(":") ? 1 : 0;
                 }
             } catch (IOException e) {
-                return count; // The end that is waited for.
+                return count; // The stopping node has closed the connection, as expected.
             }
         }
     };
 
-    /** Of the cluster that {@link #check} is given. */
+    /** The settings of the cluster that is passed to {@link #check}. */
     static final String SETTINGS = "limits: {valueBytesMax: 64 KiB}";
 
     private static final String CLOSED = "closed";
@@ -155,8 +160,8 @@ enum RedisRule {
     /**
      * Throws an {@link AssertionError} if the rule is broken.
      *
-     * @param cluster of three, without keys; it stays as it is but for them
-     * @param scratch for a cluster of the rule's own
+     * @param cluster an empty three-node cluster, of which the rule changes only the keys
+     * @param scratch a directory for a rule that starts its own cluster
      */
     abstract void check(ClusterWithPorts cluster, Path scratch) throws IOException;
 

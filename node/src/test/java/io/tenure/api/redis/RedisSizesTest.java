@@ -1,7 +1,7 @@
 package io.tenure.api.redis;
 
-import static io.tenure.api.redis.Dialogue.play;
-import static io.tenure.api.redis.Dialogue.playAtOnce;
+import static io.tenure.api.redis.Dialogue.assertReplies;
+import static io.tenure.api.redis.Dialogue.assertPipelinedReplies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.client.KeyEntry;
@@ -50,7 +50,7 @@ final class RedisSizesTest {
     void tenThousandKeysAreReadAndWrittenAtomicallyThroughAFollower(@TempDir Path directory) throws Exception {
         try (ClusterWithPorts cluster = new ClusterWithPorts(directory, 3, "");
                 RespClient client = new RespClient(cluster.redisPort(cluster.follower()))) {
-            playAtOnce(client, each(1500, "SET k# # | +OK\n") + each(1500, "RENAME k# m# | +OK\n"));
+            assertPipelinedReplies(client, each(1500, "SET k# # | +OK\n") + each(1500, "RENAME k# m# | +OK\n"));
             assertThat(call(client, "MSET" + each(1000, " k# #"))).isEqualTo("+OK");
             assertThat(call(client, "EXISTS" + each(KEYS, " m#"))).isEqualTo(":1500");
             assertThat(call(client, "DEL" + each(KEYS, " m#"))).isEqualTo(":1500");
@@ -89,7 +89,7 @@ final class RedisSizesTest {
     }
 
     @Test
-    void whatExceedsALimitIsRefusedWhole(@TempDir Path directory) throws IOException {
+    void aCommandThatExceedsALimitHasNoEffect(@TempDir Path directory) throws IOException {
         try (ClusterWithPorts cluster =
                         new ClusterWithPorts(directory, 1, "formatMax: 2", "databases: {0: zero/, 1: one/}");
                 RespClient client = new RespClient(cluster.redisPort(0))) {
@@ -98,7 +98,7 @@ final class RedisSizesTest {
                             "-ERR an atomic write of 1001 keys needs storage format 3, which the nodes [0] do not allow");
             assertThat(cluster.log(0)).containsExactly("NO-OP 0", "FORMAT 2 0");
 
-            play(client, "SETRANGE large 1048575 x | :1048576");
+            assertReplies(client, "SETRANGE large 1048575 x | :1048576");
             assertThat(execute(client, "COPY large c\nDEL c\n".repeat(9)))
                     .startsWith("-ERR the transaction copies more than");
             assertThat(execute(client, "SETRANGE c 1048575 x\nDEL c\n".repeat(9)))
@@ -108,7 +108,7 @@ final class RedisSizesTest {
                     .startsWith("-ERR the response would exceed");
 
             cluster.client().set("outside", "v");
-            play(client, "SELECT 1 | +OK\nSET a 1 | +OK\nFLUSHALL | +OK");
+            assertReplies(client, "SELECT 1 | +OK\nSET a 1 | +OK\nFLUSHALL | +OK");
             assertThat(cluster.client().scan(Scan.of(KeyRange.all())).entries())
                     .map(KeyEntry::key)
                     .as("FLUSHALL leaves the keys of no database")

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kv backup}, {@code verify}, {@code restore} and {@code recover}, with whole nodes. */
+/** {@code kv backup}, {@code verify}, {@code restore} and {@code recover}, with real nodes. */
 @Timeout(180)
 @Tag("full")
 final class BackupRestoreTest {

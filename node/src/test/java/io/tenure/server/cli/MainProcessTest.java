@@ -15,7 +15,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command line as a process, in a locale that knows ASCII alone. */
+/** Runs the node's command line as a process in an ASCII-only locale. */
 @Timeout(120)
 @EnabledOnOs(OS.LINUX)
 @Tag("full")
@@ -28,8 +28,8 @@ final class MainProcessTest {
         Files.writeString(folder.resolve("good.yaml"), BadSettings.GOOD);
     }
 
-    /** What a script said, errors too; {@code node} there is the command. */
-    private String said(String script) throws IOException, InterruptedException {
+    /** Returns a shell script's standard output and error. In the script, {@code node} runs the node's main class. */
+    private String output(String script) throws IOException, InterruptedException {
         String begin = "export LC_ALL=C; java=$0 classes=$1 main=$2;"
                 + " node() { \"$java\" -cp \"$classes\" \"$main\" \"$@\"; echo \"exit $?\" >&2; }\n";
         Process process = new ProcessBuilder(
@@ -42,27 +42,27 @@ final class MainProcessTest {
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         process.waitFor();
-        return said;
+        return output;
     }
 
     @Test
-    void foldersAndSettingsMayHaveAnyName() throws Exception {
+    void pathsMayHaveNonAsciiCharacters() throws Exception {
         String script = """
                 folder=$(printf '\\303\\251'); mkdir "$folder"; mv good.yaml "$folder/$folder.yaml"; cd "$folder"
                 node --check --conf "$folder.yaml"
                 node verify --data "$folder"
                 """;
-        assertThat(said(script))
+        assertThat(output(script))
                 .contains("\u00e9.yaml is valid\n")
                 .contains("\nexit 0\n")
                 .endsWith("node.jar: \u00e9 does not exist\nexit 1\n");
     }
 
     @Test
-    void aReportThatIsLostIsNoSuccess() throws Exception {
-        assertThat(said("node --check --conf good.yaml > /dev/full"))
+    void aFailedWriteToStandardOutputExitsWithAnError() throws Exception {
+        assertThat(output("node --check --conf good.yaml > /dev/full"))
                 .contains("node.jar: can't write to standard output: ")
                 .endsWith("\nexit 1\n");
     }

@@ -32,9 +32,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** The command line, with nodes that only pretend. */
+/** Tests the node's command line, mostly with stub nodes. */
 final class MainTest {
-    /** No name service has to be asked to know that it does not resolve. */
+    /** A label that is too long for DNS, so it fails to resolve without a query. */
     private static final String LABEL_TOO_LONG = "a123456789b123456789c123456789d123456789e123456789f123456789g1234";
 
     /** A command line that is refused, and the one line on standard error. */
@@ -45,7 +45,6 @@ final class MainTest {
 
     private Path conf;
 
-    /** What a run left behind. */
     private record CommandResult(int code, String out, String err) {}
 
     @BeforeEach
@@ -111,7 +110,7 @@ final class MainTest {
     }
 
     @Test
-    void checkSaysWhatIsInForceAndStartsNothing() {
+    void checkPrintsTheEffectiveSettingsAndStartsNoNode() {
         CommandResult result = run(this::neverStarted, "--check", "--conf", conf.toString());
 
         assertThat(result.code).isZero();
@@ -122,7 +121,7 @@ final class MainTest {
     }
 
     @Test
-    void checkRefusesWhatIsWrong() throws IOException {
+    void checkRefusesInvalidSettings() throws IOException {
         Files.writeString(conf, BadSettings.GOOD + "leaseMillis: 20000\n");
         CommandResult result = run(this::neverStarted, "--check", "--conf", conf.toString());
 
@@ -164,7 +163,7 @@ final class MainTest {
     }
 
     @Test
-    void whatKeepsANodeFromStartingIsToldInOneLine() {
+    void aStartupFailureIsPrintedAsOneLine() {
         CommandResult port = run(
                 settings -> {
                     throw settings.notBound(settings.peerBind(), "the address is in use");
@@ -188,10 +187,10 @@ final class MainTest {
                 .isEqualTo(new CommandResult(1, "", "node.jar: assignment/logs_node_0 is in use by process 1\n"));
     }
 
-    /** At boot it may come later than the node: who starts nodes is told by the code that another start may help. */
+    /** At boot, an address may appear after the node has started. The exit code tells the service manager to retry. */
     @ParameterizedTest
     @ValueSource(strings = {"192.0.2.1", LABEL_TOO_LONG + ".example"})
-    void anAddressThatIsNotThereHasACodeOfItsOwn(String address) throws IOException {
+    void anUnavailableBindAddressExitsWithCode75(String address) throws IOException {
         Files.writeString(conf, BadSettings.GOOD + "bindAddress: " + address + "\ndataDir: " + folder + "\n");
         CommandResult result = run(TenureNode::start, "--conf", conf.toString());
         assertThat(result.err)
@@ -201,7 +200,7 @@ final class MainTest {
     }
 
     @Test
-    void aFailureWhileRunningHasACodeOfItsOwn() {
+    void aFailureWhileRunningExitsWithCode2() {
         CommandResult result = run(
                 settings -> node(() -> {
                     return new JournalFailure("logs.txt: no space left", new IOException("no space left"));
@@ -213,7 +212,7 @@ final class MainTest {
     }
 
     @Test
-    void verifyTellsGoodFromDamagedData() throws IOException {
+    void verifyDistinguishesIntactFromCorruptData() throws IOException {
         String data = folder.resolve("logs_node_0").toString();
         Journal.open(
                         new FileDisk(),
@@ -253,7 +252,7 @@ final class MainTest {
     }
 
     private NodeProcess neverStarted(Settings settings) {
-        throw new AssertionError("nothing is to be started");
+        throw new AssertionError("no node may be started");
     }
 
     private static NodeProcess node(Supplier<Throwable> run) {

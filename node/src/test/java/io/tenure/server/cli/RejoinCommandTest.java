@@ -53,7 +53,7 @@ final class RejoinCommandTest {
     }
 
     @Test
-    void theOldFolderIsKeptAndTheNewOneKnows() throws IOException {
+    void rejoinKeepsTheOldDirectoryAndMarksTheNewOneAsRejoining() throws IOException {
         open().close();
         assertThat(rejoin()).isZero();
         assertThat(err).isEmpty();
@@ -71,14 +71,14 @@ final class RejoinCommandTest {
     }
 
     @Test
-    void aMissingFolderIsMade() {
+    void rejoinCreatesAMissingDirectory() {
         assertThat(rejoin()).isZero();
         assertThat(out).contains("There was no previous data directory.\n");
         assertThat(data.resolve("metadata.txt")).content().contains("\nrejoining true\n");
     }
 
     @Test
-    void notWhileTheNodeRuns() {
+    void rejoinIsRefusedWhileTheNodeRuns() {
         try (Journal running = open()) {
             assertThat(rejoin()).isEqualTo(1);
             assertThat(err).contains("is in use by process").endsWith("\n");
@@ -90,7 +90,7 @@ final class RejoinCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"12", "2"})
-    void notWithoutAMajorityOfOthers(String missing) throws IOException {
+    void rejoinIsRefusedUnlessTheOtherMembersAreAMajority(String missing) throws IOException {
         Files.writeString(conf, Files.readString(conf).replaceAll(".*id: [" + missing + "],.*\n", ""));
         assertThat(rejoin()).isEqualTo(1);
         assertThat(err)
@@ -100,7 +100,7 @@ final class RejoinCommandTest {
     }
 
     @Test
-    void notWithoutSettings() {
+    void rejoinRequiresASettingsFile() {
         assertThat(run("rejoin")).isEqualTo(1);
         assertThat(err).isEqualTo("node.jar: Missing required option: '--conf=FILE'; see --help\n");
         assertThat(run("rejoin", "--conf", "")).isEqualTo(1);
@@ -125,7 +125,7 @@ final class RejoinCommandTest {
         StringWriter outs = new StringWriter();
         StringWriter errs = new StringWriter();
         CommandLine line = Main.commandLine(settings -> {
-            throw new AssertionError("nothing is to be started");
+            throw new AssertionError("no node may be started");
         });
         line.setOut(new PrintWriter(outs));
         line.setErr(new PrintWriter(errs));

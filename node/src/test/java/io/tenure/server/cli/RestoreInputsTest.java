@@ -120,7 +120,7 @@ final class RestoreInputsTest {
     }
 
     @Test
-    void aBackupInThePlaceOfTheSettingsIsNamed() throws IOException {
+    void aBackupPassedAsTheSettingsFileGetsAClearError() throws IOException {
         Path file = Files.writeString(directory.resolve("backup"), "tenure-backup 1 old\n");
         assertThat(tenure("restore", "--conf", file.toString(), settings("").toString()))
                 .isEqualTo(Main.REFUSED);

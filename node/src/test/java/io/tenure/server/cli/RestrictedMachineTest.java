@@ -27,7 +27,7 @@ final class RestrictedMachineTest {
 
     @Test
     void epollLoadsWithoutAUsableTemporaryDirectory() throws Exception {
-        // Not even root can create a file there.
+        // Not even root can create a file in /proc.
         assertThat(start("-Djava.io.tmpdir=/proc")).contains("transport: epoll").doesNotContain("cannot load");
         assertThat(directory).isDirectoryNotContaining("glob:**.{so,tmp}");
     }

@@ -155,7 +155,7 @@ final class SecuritySettingsTest {
     }
 
     @Test
-    void refusesSettingsThatWouldNotDoWhatTheySay() throws IOException {
+    void invalidSecuritySettingsAreRefused() throws IOException {
         assertSettingsRefused(
                 "security: off",
                 "security: off is not allowed: not a group of settings; allowed: none, or a group of ca, certificate");
@@ -182,7 +182,7 @@ final class SecuritySettingsTest {
     }
 
     @Test
-    void aRestoreKeepsTheCertificatesByTheRealm() throws IOException {
+    void aRestoredClusterCanReuseCertificatesBySettingTheRealm() throws IOException {
         Path backup = folder.resolve("tenure.backup");
         try (ClusterWithPorts old = new ClusterWithPorts(folder.resolve("old"), 1, "")) {
             assertThat(KvRun.of(old.client(), "backup", backup.toString()).exitCode())

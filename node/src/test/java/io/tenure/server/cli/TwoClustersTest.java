@@ -88,7 +88,7 @@ final class TwoClustersTest {
     }
 
     @Test
-    void aNodeJoinsNeither() throws IOException {
+    void aJoinIsRefusedIfItsAddressesBelongToDifferentClusters() throws IOException {
         restore(1);
         Path file = Files.writeString(
                 directory.resolve("join.yaml"), "clusterId: new\ndataDir: '" + directory.resolve("join") + "'\n");

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whole nodes in this JVM that join each other. */
+/** Real nodes in this JVM that join each other. */
 @Timeout(180)
 @Tag("full")
 final class JoinerTest {
@@ -266,7 +266,10 @@ final class JoinerTest {
         assertThatThrownBy(() -> TenureNode.start(learner)).hasMessageContaining("has been removed from the cluster");
     }
 
-    /** Its settings list one member, and a node that is alone would simply start with its votes forgotten. */
+    /**
+     * The founder's settings list only itself. If it trusted them, it would start normally although it has lost its
+     * votes.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aFounderThatLosesItsMetadataRejoins(boolean losesConfigurationFile) throws Exception {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class MetricTextTest {
     @Test
-    void linesOfOneNameStandTogetherAndLabelsStayText() {
+    void samplesAreGroupedByMetricAndLabelsAreEscaped() {
         MetricText text = new MetricText();
         text.counter("sent", "What left.", 3, "to", "a\"} 1\n\\", "kind", "b");
         text.gauge("left", "What stays.", Double.POSITIVE_INFINITY);
@@ -24,7 +24,7 @@ final class MetricTextTest {
     }
 
     @Test
-    void eachBucketCountsThoseBeforeIt() {
+    void histogramBucketsAreCumulative() {
         LatencyHistogram durations = new LatencyHistogram();
         durations.add(1_000_000);
         durations.add(60_000_000_000L);

@@ -172,7 +172,7 @@ final class LockQueueTest extends SingleNode {
     }
 
     @Test
-    void clientsThatQueueAndClientsThatDoNotExcludeEachOther() throws Exception {
+    void queueingAndNonQueueingClientsNeverHoldTheLockTogether() throws Exception {
         int turns = 15;
         List<Long> tokens = new CopyOnWriteArrayList<>();
         Callable<Void> queueing = () -> {
@@ -203,7 +203,7 @@ final class LockQueueTest extends SingleNode {
         assertThat(tokens).isSorted().doesNotHaveDuplicates();
     }
 
-    /** What the SDK sent before it had a queue. */
+    /** Acquires the lock as older SDKs do, which have no queue. */
     private long acquireWithoutQueue() {
         while (true) {
             WriteResult claim = client.execute(Transaction.when(Condition.absent("lock"))

@@ -102,7 +102,7 @@ final class RecipeIsolationTest extends SingleNode {
     }
 
     @Test
-    void aViewOutlastsWhateverItsListenerDoes() throws Exception {
+    void aCachedViewSurvivesAListenerThatThrowsBlocksOrInterrupts() throws Exception {
         BlockingQueue<String> heard = new LinkedBlockingQueue<>();
         CountDownLatch unblock = new CountDownLatch(1);
         CompletableFuture<CachedView> made = new CompletableFuture<>();

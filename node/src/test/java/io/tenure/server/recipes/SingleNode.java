@@ -31,7 +31,7 @@ abstract class SingleNode {
 
     static final KeyRange QUEUES = KeyRange.prefix("__tenure/lock-queue/");
 
-    /** Has a long timeout, and observes what the recipes did. */
+    /** The client with which tests inspect the keys of recipes. It has a long timeout. */
     TenureClient client;
 
     @TempDir

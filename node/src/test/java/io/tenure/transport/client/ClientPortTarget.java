@@ -23,9 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Bytes on a connection to node 1's client port: the first says whether a good handshake goes before them and whether the
- * node leads, the second where they are cut in two. Every request of a plain reading is answered once, in any order, and
- * nothing after a bad frame.
+ * Fuzzes the client port of node 1. The first input byte selects the node's role and whether a valid handshake comes
+ * first, and the second where the rest is split in two. Each request that a reference parser finds must get one
+ * response, and no request after a malformed frame may get any.
  */
 public final class ClientPortTarget {
     private static final int VALUE_BYTES_MAX = 1024;
@@ -33,13 +33,12 @@ public final class ClientPortTarget {
 
     private ClientPortTarget() {}
 
-    /** Runs it. */
     public static void run(byte[] input) {
         Choices choices = Choices.of(input);
         int how = choices.below(4);
-        boolean greets = how > 0;
+        boolean hasHandshake = how > 0;
         int cut = choices.below(256);
-        byte[] said = choices.rest();
+        byte[] sent = choices.rest();
         GatewayFixture fixture = new GatewayFixture(new GatewayLimits(64, VALUE_BYTES_MAX, 6, 3, 8));
         if (how == 1) {
             fixture.lead(4);
@@ -55,19 +54,19 @@ public final class ClientPortTarget {
                 fixture.gateway,
                 ClientServerLimits.of(10_000, VALUE_BYTES_MAX));
         FramedBytes<ClientRequest> expected =
-                new FramedBytes<>(said, ClientRequest.parser(), Limits.clientFrameBytesMax(VALUE_BYTES_MAX));
+                new FramedBytes<>(sent, ClientRequest.parser(), Limits.clientFrameBytesMax(VALUE_BYTES_MAX));
         try (WatchedChannel channel = new WatchedChannel(server::accept)) {
-            byte[] hello = greets ? FramedBytes.of(RawConnection.clientHello().build()) : new byte[0];
-            channel.say(FramedBytes.join(hello, said), cut);
-            List<Long> answered = answers(channel, fixture, choices, greets);
-            if (greets) {
+            byte[] hello = hasHandshake ? FramedBytes.of(RawConnection.clientHello().build()) : new byte[0];
+            channel.receive(FramedBytes.join(hello, sent), cut);
+            List<Long> answered = answers(channel, fixture, choices, hasHandshake);
+            if (hasHandshake) {
                 check(expected, channel, answered);
             }
         }
     }
 
-    /** Has the core answer until there is nothing more to answer; the ids of the requests that were. */
-    private static List<Long> answers(WatchedChannel channel, GatewayFixture fixture, Choices choices, boolean greets) {
+    /** Lets the stub core respond until no request is pending, and returns the IDs of the responses. */
+    private static List<Long> answers(WatchedChannel channel, GatewayFixture fixture, Choices choices, boolean hasHandshake) {
         List<Long> answered = new ArrayList<>();
         boolean welcomed = false;
         boolean more = true;
@@ -91,7 +90,7 @@ public final class ClientPortTarget {
             }
             channel.settle();
             for (byte[] frames : channel.sent()) {
-                FramedBytes<?> read = welcomed || !greets
+                FramedBytes<?> read = welcomed || !hasHandshake
                         ? new FramedBytes<>(frames, ClientReply.parser(), 1 << 20)
                         : new FramedBytes<>(frames, HelloReply.parser(), 1 << 20);
                 for (Object message : read.messages()) {
@@ -109,7 +108,7 @@ public final class ClientPortTarget {
     private static void check(FramedBytes<ClientRequest> expected, WatchedChannel channel, List<Long> answered) {
         if (channel.isOpen() == expected.isMalformed()) {
             throw new AssertionError(
-                    expected.isMalformed() ? "open after a malformed frame" : "closed for good frames");
+                    expected.isMalformed() ? "open after a malformed frame" : "closed although all frames were valid");
         }
         List<Long> asked = new ArrayList<>(
                 expected.messages().stream().flatMap(ClientPortTarget::idsOf).toList());
@@ -118,7 +117,7 @@ public final class ClientPortTarget {
                 throw new AssertionError("an answer to a request that was not made: " + id);
             }
         }
-        // After a bad frame the connection is closed, whatever was under way.
+        // A malformed frame closes the connection, even with requests in flight.
         if (!expected.isMalformed() && !asked.isEmpty()) {
             throw new AssertionError("not answered: " + Arrays.toString(asked.toArray()));
         }

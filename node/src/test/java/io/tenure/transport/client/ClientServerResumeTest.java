@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClientServerResumeTest {
-    /** So that no later answer takes along what waits. */
+    /** With only one request in flight, no later response can hide a missing flush. */
     private static final int TICKETS_MAX = 1;
 
     private final GatewayFixture node = new GatewayFixture(new GatewayLimits(64, 1024, 6, TICKETS_MAX, 8));
@@ -28,23 +28,25 @@ class ClientServerResumeTest {
             node.gateway,
             ClientServerLimits.of(10_000, 1024));
 
-    /** What is held back in the connection while a client is not read from is answered, and sent, without another word of it. */
+    /**
+     * Requests that were buffered during back pressure must get their responses without further input from the client.
+     */
     @Test
-    void requestsThatWereHeldBackAreAnsweredWhenReadingGoesOn() {
+    void bufferedRequestsAreAnsweredWhenReadingResumes() {
         node.lead(4);
         node.lease();
         node.map.put("name1", "Sam");
-        List<byte[]> said = new ArrayList<>();
-        said.add(FramedBytes.of(RawConnection.clientHello().build()));
+        List<byte[]> sent = new ArrayList<>();
+        sent.add(FramedBytes.of(RawConnection.clientHello().build()));
         for (int id = 1; id <= TICKETS_MAX; id++) {
-            said.add(FramedBytes.of(ClientGatewayTest.set(id, "k", "v", id)));
+            sent.add(FramedBytes.of(ClientGatewayTest.set(id, "k", "v", id)));
         }
         for (int id = TICKETS_MAX + 1; id <= TICKETS_MAX + 5; id++) {
-            said.add(FramedBytes.of(ClientGatewayTest.get(id, "name1")));
+            sent.add(FramedBytes.of(ClientGatewayTest.get(id, "name1")));
         }
         try (WatchedChannel channel = new WatchedChannel(server::accept)) {
-            byte[] bytes = FramedBytes.join(said.toArray(byte[][]::new));
-            channel.say(bytes, bytes.length);
+            byte[] bytes = FramedBytes.join(sent.toArray(byte[][]::new));
+            channel.receive(bytes, bytes.length);
             assertThat(channel.sent()).as("the answer to the handshake").hasSize(1);
 
             node.drainRing();

@@ -52,7 +52,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Node 1's client port, over real sockets; the core is in the test's hands. */
+/** Tests the client port of node 1 over real sockets. The test stands in for the Raft core. */
 class ClientServerTest {
     private static final int KEY_BYTES_MAX = 100;
     private static final int VALUE_BYTES_MAX = 1 << 20;
@@ -97,7 +97,7 @@ class ClientServerTest {
     }
 
     @Test
-    void theHandshakeTellsTheLimits() throws Exception {
+    void theHandshakeReportsTheLimits() throws Exception {
         try (RawConnection client = new RawConnection(server.address())) {
             HelloReply reply = client.hello(RawConnection.clientHello().build());
 
@@ -137,16 +137,16 @@ class ClientServerTest {
 
     @ParameterizedTest
     @MethodSource("refusals")
-    void whoIsWrongHereIsToldWhy(UnaryOperator<Hello.Builder> spoil, String reason) throws Exception {
+    void anInvalidHandshakeIsRefusedWithItsReason(UnaryOperator<Hello.Builder> corrupt, String reason) throws Exception {
         try (RawConnection client = new RawConnection(server.address())) {
             HelloReply reply =
-                    client.hello(spoil.apply(RawConnection.clientHello()).build());
+                    client.hello(corrupt.apply(RawConnection.clientHello()).build());
 
             assertThat(reply.getAccepted()).isFalse();
             assertThat(reply.getReason()).isEqualTo(reason);
             assertThat(client.isClosedByOtherSide()).isTrue();
         }
-        aGoodClientIsServed();
+        assertValidClientIsServed();
     }
 
     static Stream<byte[]> garbage() {
@@ -168,7 +168,7 @@ class ClientServerTest {
             other.send(ClientGatewayTest.get(5, "name1"));
             assertThat(receive(other).getValue().toStringUtf8()).isEqualTo("Sam");
         }
-        aGoodClientIsServed();
+        assertValidClientIsServed();
     }
 
     @ParameterizedTest
@@ -184,11 +184,11 @@ class ClientServerTest {
 
             assertThat(client.isClosedByOtherSide()).isTrue();
         }
-        aGoodClientIsServed();
+        assertValidClientIsServed();
     }
 
     @Test
-    void whoSaysNothingIsClosed() throws Exception {
+    void aConnectionWithoutAHandshakeTimesOut() throws Exception {
         ClientServer impatient =
                 server(new ClientServerLimits(CONNECTIONS_MAX, KEY_BYTES_MAX, VALUE_BYTES_MAX, 1 << 20, 50));
         try (RawConnection client = new RawConnection(impatient.address())) {
@@ -199,7 +199,7 @@ class ClientServerTest {
     }
 
     @Test
-    void oneConnectionTooManyIsToldSoAndThereIsRoomAgainLater() throws Exception {
+    void aConnectionAboveTheLimitIsRefusedUntilAnotherCloses() throws Exception {
         try (RawConnection one = connect();
                 RawConnection two = connect()) {
             try (RawConnection three = connect();
@@ -220,14 +220,14 @@ class ClientServerTest {
     }
 
     @Test
-    void aClientWithTooMuchUnderWayIsNotReadFromUntilThereIsRoom() throws Exception {
+    void readingPausesWhileAClientHasTooManyRequestsInFlight() throws Exception {
         int requests = 40;
         try (RawConnection client = connect()) {
             for (int id = 0; id < requests; id++) {
                 client.send(ClientGatewayTest.set(id, "k", "v", 1));
             }
             Await.until(
-                    "all places taken",
+                    "the limit of requests in flight",
                     () -> onLoop(node::drainRing).size() == TICKETS_MAX || node.tickets.size() == TICKETS_MAX);
             assertThat(onLoop(node::drainRing)).as("held back, not refused").isEmpty();
 
@@ -255,17 +255,17 @@ class ClientServerTest {
                 client.send(ClientGatewayTest.get(id, "large"));
             }
             AtomicInteger before = new AtomicInteger(-1);
-            AtomicInteger sameLooks = new AtomicInteger();
+            AtomicInteger unchangedPolls = new AtomicInteger();
             Await.until("the node to stop answering", () -> {
                 int answered = onLoop(node.received::size);
                 boolean same = answered > 0 && before.getAndSet(answered) == answered;
-                return sameLooks.updateAndGet(looks -> same ? looks + 1 : 0) == 50;
+                return unchangedPolls.updateAndGet(polls -> same ? polls + 1 : 0) == 50;
             });
             assertThat(before.get())
                     .as("answered into a socket that nobody reads")
                     .isLessThan(requests / 2);
 
-            aGoodClientIsServed();
+            assertValidClientIsServed();
             assertThat(client.doneIds(requests)).hasSize(requests);
         }
     }
@@ -280,7 +280,7 @@ class ClientServerTest {
                                 TransactionRequest.newBuilder().setSession(1).setNumber(id + 1))
                         .build());
             }
-            Await.until("all places taken", () -> {
+            Await.until("the limit of requests in flight", () -> {
                 onLoop(node::drainRing);
                 return node.tickets.size() == TICKETS_MAX;
             });
@@ -296,7 +296,7 @@ class ClientServerTest {
 
             assertThatThrownBy(() -> client.doneIds(TICKETS_MAX)).hasRootCauseInstanceOf(IOException.class);
         }
-        aGoodClientIsServed();
+        assertValidClientIsServed();
     }
 
     /** A read can be repeated, so refusing it is better than closing the connection. */
@@ -310,7 +310,7 @@ class ClientServerTest {
             for (int id = 0; id < TICKETS_MAX; id++) {
                 client.send(ClientGatewayTest.get(id, "large"));
             }
-            Await.until("all places taken", () -> {
+            Await.until("the limit of requests in flight", () -> {
                 onLoop(node::drainRing);
                 return node.tickets.size() == TICKETS_MAX;
             });
@@ -329,11 +329,11 @@ class ClientServerTest {
             }
             assertThat(outcomes).startsWith(Outcome.DONE).endsWith(Outcome.BUSY);
         }
-        aGoodClientIsServed();
+        assertValidClientIsServed();
     }
 
     @Test
-    void aKeyAboveTheLimitOfThisNodeIsNotWrittenButRead() throws Exception {
+    void aKeyAboveTheNodesSizeLimitCanBeReadButNotWritten() throws Exception {
         try (RawConnection client = connect()) {
             client.send(ClientGatewayTest.get(1, "k".repeat(KEY_BYTES_MAX + 1)));
             client.send(ClientGatewayTest.set(2, "k".repeat(KEY_BYTES_MAX + 1), "v", 1));
@@ -341,11 +341,11 @@ class ClientServerTest {
             assertThat(receive(client).getOutcome()).isNotEqualTo(Outcome.INVALID);
             assertThat(receive(client).getReason()).isEqualTo("a key of 101 bytes; at most 100 are allowed");
         }
-        aGoodClientIsServed();
+        assertValidClientIsServed();
     }
 
     @Test
-    void howeverMuchAClientSendsOthersHaveTheirTurnsBetween() throws Exception {
+    void aBurstFromOneClientDoesNotMonopolizeTheEventLoop() throws Exception {
         int requests = 3_000;
         CountDownLatch held = new CountDownLatch(1);
         AtomicInteger longest = new AtomicInteger();
@@ -360,7 +360,7 @@ class ClientServerTest {
                 request.writeTo(burst);
             }
             client.bytes(burst.toByteArray());
-            // The first look waits behind what holds the loop up: nothing is read before it.
+            // Queue the first sample behind the task that blocks the loop, so that it runs before any read.
             loop.execute(() -> sample(0, requests, longest));
             held.countDown();
             assertThat(client.doneIds(requests)).hasSize(requests);
@@ -368,7 +368,7 @@ class ClientServerTest {
         assertThat(longest).as("requests of one client in a row").hasValueLessThan(requests / 2);
     }
 
-    /** Looks, once a round of the event loop, at how many requests came since the last look. */
+    /** Records the largest number of requests that arrive in one iteration of the event loop. */
     private void sample(int before, int last, AtomicInteger longest) {
         int seen = node.received.size();
         longest.set(Math.max(longest.get(), seen - before));
@@ -378,7 +378,7 @@ class ClientServerTest {
     }
 
     @Test
-    void fieldsThatNobodyKnowsAreForgotten() throws Exception {
+    void unknownProtobufFieldsAreDiscarded() throws Exception {
         ClientRequest request = ClientGatewayTest.get(1, "name1").toBuilder()
                 .setUnknownFields(
                         UnknownFieldSet.newBuilder().mergeVarintField(100, 1).build())
@@ -389,7 +389,7 @@ class ClientServerTest {
     }
 
     @Test
-    void aPortThatIsTakenIsNamed() {
+    void theErrorForAPortInUseNamesTheAddress() {
         HostPort taken = PeerNode.hostPort(server.address());
         ClientServer second =
                 new ClientServer(network, SELF, node.gateway, ClientServerLimits.of(10_000, VALUE_BYTES_MAX));
@@ -414,7 +414,7 @@ class ClientServerTest {
         return client;
     }
 
-    private void aGoodClientIsServed() throws IOException {
+    private void assertValidClientIsServed() throws IOException {
         Await.until("room for a client", () -> isAccepted(server));
         try (RawConnection client = connect()) {
             client.send(ClientGatewayTest.get(9, "name1"));
@@ -442,7 +442,7 @@ class ClientServerTest {
         }
     }
 
-    private static Arguments refusal(UnaryOperator<Hello.Builder> spoil, String reason) {
-        return Arguments.of(spoil, reason);
+    private static Arguments refusal(UnaryOperator<Hello.Builder> corrupt, String reason) {
+        return Arguments.of(corrupt, reason);
     }
 }

@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Connections take file descriptors and memory, which the node itself needs: both have a bound for all of them together. */
+/** Tests the limits on the total file descriptors and memory of all client connections. */
 final class ConnectionCapacityTest {
     private static final int VALUE_BYTES_MAX = 1 << 20;
     private static final int HALF_BYTES = 300_000;
@@ -48,7 +48,7 @@ final class ConnectionCapacityTest {
     }
 
     @Test
-    void onlySoManyAreOpenAndTheOthersWait() throws Exception {
+    void connectionsAboveTheLimitWaitToBeAccepted() throws Exception {
         int openMax = 3;
         AtomicInteger open = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
@@ -71,9 +71,9 @@ final class ConnectionCapacityTest {
         assertThat(most).hasValue(openMax);
     }
 
-    /** Each keeps within its own bounds. */
+    /** Each client stays within the per-connection limits, so only the shared budget can stop them. */
     @Test
-    void clientsThatSendAllButTheEndDoNotTakeAllMemory() throws Exception {
+    void incompleteFramesCannotExhaustTheMemory() throws Exception {
         NettyStageRunner runner = new NettyStageRunner(loop, System::nanoTime, thrown -> {
             throw new AssertionError(thrown);
         });
@@ -100,7 +100,7 @@ final class ConnectionCapacityTest {
             stuck.add(client);
         }
         assertThat(stuck.get(0).isClosedByOtherSide())
-                .as("the first of those that hold most")
+                .as("the oldest of the largest connections")
                 .isTrue();
         try (RawConnection good = new RawConnection(server.address())) {
             good.hello(RawConnection.clientHello().build());

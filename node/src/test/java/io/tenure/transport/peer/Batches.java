@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Random;
 import org.assertj.core.api.recursive.comparison.RecursiveComparisonConfiguration;
 
-/** Entries for tests. */
+/** Builds log entries for tests. */
 final class Batches {
-    /** Entries are equal if their lines and tags are, wherever the bytes lie. */
+    /** Compares entries by their lines and tags, regardless of their backing arrays. */
     static final RecursiveComparisonConfiguration CONTENT = RecursiveComparisonConfiguration.builder()
             .withEqualsForType(Batches::sameContent, Entry.class)
             .build();

@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Node 1 is real, and the test plays node 2 with plain sockets. */
+/**
+ * Tests the control connection, which carries small urgent messages such as pulses (heartbeats). Node 1 is real, and
+ * plain sockets stand in for node 2.
+ */
 final class ControlConnectionTest {
     private static final int TIMEOUT_MILLIS = 20_000;
     private static final Message.Pulse PULSE = new Message.Pulse(3, 350, 1, 9, 0);
@@ -76,7 +79,7 @@ final class ControlConnectionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void itIsClosedWithItsMainConnection(boolean isReplaced) throws IOException {
+    void theControlConnectionClosesWithTheMainConnection(boolean isReplaced) throws IOException {
         RawConnection main = accepted(PeerServerTest.helloOfTwo());
         RawConnection control = accepted(controlHello());
         control.send(PeerFrame.getDefaultInstance());
@@ -115,7 +118,7 @@ final class ControlConnectionTest {
 
     @Test
     @Tag("full")
-    void pulsesUseItWhileItIsUpAndItIsReplacedAloneWhenItIsSilent() throws IOException {
+    void pulsesUseTheControlConnectionWhichReconnectsSeparatelyWhenSilent() throws IOException {
         assumeThat(Transport.best())
                 .as("Java's own sockets open further connections to test the path")
                 .isNotEqualTo(Transport.NIO);
@@ -151,7 +154,7 @@ final class ControlConnectionTest {
     }
 
     @Test
-    void theRefusalThatARejoiningNodeAwaitsOvertakesNoEntries() {
+    void aRefusedPreVoteUsesTheMainConnectionSoThatItOvertakesNoEntries() {
         assertThat(Lane.of(new Message.RequestVoteReply(3, true, false, 0, List.of())))
                 .isEqualTo(Lane.MAIN);
         assertThat(Lane.of(new Message.RequestVoteReply(3, true, true, 4, List.of())))

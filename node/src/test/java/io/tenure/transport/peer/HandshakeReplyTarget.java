@@ -13,18 +13,17 @@ import io.tenure.transport.HandshakeValidator;
 import io.tenure.transport.WatchedChannel;
 import java.util.List;
 
-/** Bytes that the other side of a connection to a peer answers with; nothing is expected after the handshake. */
+/** Fuzzes the response to an outgoing peer handshake. No frames are expected after that response. */
 public final class HandshakeReplyTarget {
     private static final NodeIdentity SELF = new NodeIdentity("test", 1, 101, 5, 9, false);
 
     private HandshakeReplyTarget() {}
 
-    /** Runs it. */
     public static void run(byte[] input) {
         Choices choices = Choices.of(input);
         int cut = choices.below(256);
-        byte[] said = choices.rest();
-        HandshakeValidator doorkeeper = new HandshakeValidator(SELF);
+        byte[] sent = choices.rest();
+        HandshakeValidator validator = new HandshakeValidator(SELF);
         KnownPeers known = new KnownPeers(List.of(), peers -> {}, Format.LATEST);
         Membership membership =
                 new Membership(SELF, PeerPortTarget.PEERS, known, List.copyOf(PeerPortTarget.PEERS.keySet()), "a test");
@@ -39,14 +38,14 @@ public final class HandshakeReplyTarget {
                                     PeerPortTarget.hello(),
                                     PeerFrame.parser(),
                                     0,
-                                    reply -> doorkeeper.wrongWithReply(reply, 2, membership, known.revision())),
+                                    reply -> validator.wrongWithReply(reply, 2, membership, known.revision())),
                             new Closing());
         })) {
-            channel.say(said, cut);
+            channel.receive(sent, cut);
         }
     }
 
-    /** Closes at an error, as links do. */
+    /** Closes the channel on an error, as a real link does. */
     private static final class Closing extends io.netty.channel.ChannelInboundHandlerAdapter {
         @Override
         public void exceptionCaught(io.netty.channel.ChannelHandlerContext ctx, Throwable cause) {

@@ -17,14 +17,14 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Entries of a frame that is not read through the array of the thread: they lie in the frame, after what precedes them. */
+/** A large frame gets its own array instead of the thread's reusable buffer, and its entries point into that array. */
 class LargeBatchTest {
     private final EmbeddedChannel channel =
             new EmbeddedChannel(new FrameDecoder(PeerFrame.parser(), Limits.PEER_FRAME_BYTES_MAX));
 
     @ParameterizedTest
     @ValueSource(ints = {1 << 20, 1460, 1})
-    void entriesLieInTheFrameAtTheirOffset(int pieceBytes) throws Exception {
+    void entriesPointIntoTheArrayOfTheirFrame(int pieceBytes) throws Exception {
         List<Entry> entries = Batches.random(new Random(pieceBytes), 3000);
         List<Entry> next = Batches.random(new Random(-pieceBytes), 400);
 
@@ -40,7 +40,7 @@ class LargeBatchTest {
         List<Entry> first = received();
         List<Entry> second = received();
 
-        // Only now: what came second must not have written over what came first.
+        // Compare only after both have arrived, to show that the second frame has not overwritten the first.
         assertThat(first)
                 .usingRecursiveFieldByFieldElementComparator(Batches.CONTENT)
                 .isEqualTo(entries);

@@ -23,14 +23,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Frames that no correct peer sends: each is a good one with one thing wrong, and is refused for that. */
+/** Each frame is valid except for one field, and the codec's error must name that defect. */
 class MalformedPeerFrameTest {
     private static final int SENDER = 3;
 
     private final PeerCodec codec = new PeerCodec(1);
 
     @Test
-    void theFramesToSpoilAreGood() {
+    void theUnmodifiedFramesAreValid() {
         Stream.of(request(b -> {}), voteReply(b -> {}), append(b -> {}), batch(b -> {}), reply(b -> {}))
                 .forEach(frame ->
                         assertThatCode(() -> codec.decode(SENDER, frame)).doesNotThrowAnyException());
@@ -38,7 +38,7 @@ class MalformedPeerFrameTest {
 
     @ParameterizedTest
     @MethodSource({"votes", "appends", "batches", "offers"})
-    void isRefusedForWhatIsWrong(PeerFrame frame, String message) {
+    void aMalformedFrameIsRefusedWithItsDefect(PeerFrame frame, String message) {
         assertThatThrownBy(() -> codec.decode(SENDER, frame))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessage(message);
@@ -197,27 +197,27 @@ class MalformedPeerFrameTest {
         return Arguments.of(frame, message);
     }
 
-    private static PeerFrame request(Consumer<RequestVote.Builder> spoil) {
+    private static PeerFrame request(Consumer<RequestVote.Builder> corrupt) {
         RequestVote.Builder request = RequestVote.newBuilder()
                 .setTerm(7)
                 .setCandidateId(SENDER)
                 .setLastLogIndex(9)
                 .setLastLogTerm(6);
-        spoil.accept(request);
+        corrupt.accept(request);
         return PeerFrame.newBuilder().setRequestVote(request).build();
     }
 
-    private static PeerFrame voteReply(Consumer<RequestVoteReply.Builder> spoil) {
+    private static PeerFrame voteReply(Consumer<RequestVoteReply.Builder> corrupt) {
         RequestVoteReply.Builder reply = RequestVoteReply.newBuilder()
                 .setTerm(7)
                 .setRequestTerm(7)
                 .addOldLeases(OldLease.newBuilder().setHolder(2).setTerm(6).setRemainingMillis(1500))
                 .setLongestOldLeaseMillis(1500);
-        spoil.accept(reply);
+        corrupt.accept(reply);
         return PeerFrame.newBuilder().setRequestVoteReply(reply).build();
     }
 
-    private static PeerFrame append(Consumer<AppendEntry.Builder> spoil) {
+    private static PeerFrame append(Consumer<AppendEntry.Builder> corrupt) {
         AppendEntry.Builder append = AppendEntry.newBuilder()
                 .setTerm(7)
                 .setLeaderId(SENDER)
@@ -226,12 +226,12 @@ class MalformedPeerFrameTest {
                 .setLeaderCommit(8)
                 .setLeaseMillis(350)
                 .setSeq(1);
-        spoil.accept(append);
+        corrupt.accept(append);
         return PeerFrame.newBuilder().setAppendEntry(append).build();
     }
 
-    private static PeerFrame tags(UnaryOperator<byte[]> spoil) {
-        return batch(b -> b.setTags(ByteString.copyFrom(spoil.apply(b.getTags().toByteArray()))));
+    private static PeerFrame tags(UnaryOperator<byte[]> corrupt) {
+        return batch(b -> b.setTags(ByteString.copyFrom(corrupt.apply(b.getTags().toByteArray()))));
     }
 
     private static PeerFrame tag(int i, int lineEnd, long keyHash, long session, long number) {
@@ -241,7 +241,7 @@ class MalformedPeerFrameTest {
         });
     }
 
-    private static PeerFrame batch(Consumer<Batch.Builder> spoil) {
+    private static PeerFrame batch(Consumer<Batch.Builder> corrupt) {
         byte[] tags = new byte[3 * TaggedLines.TAG_BYTES];
         TaggedLines.putTag(tags, 0, 10, 101, 10, 1);
         TaggedLines.putTag(tags, 1, 18, 0, 0, 0);
@@ -253,11 +253,11 @@ class MalformedPeerFrameTest {
                 .addTerms(7)
                 .addTerms(7)
                 .setChecksum(-1300801229);
-        spoil.accept(batch);
+        corrupt.accept(batch);
         return append(b -> b.setBatch(batch));
     }
 
-    private static PeerFrame reply(Consumer<AppendEntryReply.Builder> spoil) {
+    private static PeerFrame reply(Consumer<AppendEntryReply.Builder> corrupt) {
         AppendEntryReply.Builder reply = AppendEntryReply.newBuilder()
                 .setTerm(7)
                 .setSeq(1)
@@ -265,7 +265,7 @@ class MalformedPeerFrameTest {
                 .setMatchIndex(8)
                 .setReceivedIndex(9)
                 .setHintTerm(-1);
-        spoil.accept(reply);
+        corrupt.accept(reply);
         return PeerFrame.newBuilder().setAppendEntryReply(reply).build();
     }
 

@@ -27,13 +27,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A peer whose handshake is that of an older version, on a real socket. It is sent all of its own format, and nothing of the next. */
+/**
+ * A peer of an older version, on a real socket. It must receive every message in its own storage format, and none in a
+ * newer one.
+ */
 public final class OldPeer {
     private static final EntryId LAST = new EntryId(9, 3);
 
     private OldPeer() {}
 
-    /** Returns what was wrong, or null. */
+    /** Returns a description of the violation, or null if there was none. */
     static String run(int format) throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 PeerNode one = new PeerNode(
@@ -83,10 +86,10 @@ public final class OldPeer {
         for (PeerMessage expected : old) {
             PeerFrame frame = PeerFrame.parseFrom(in.readNBytes(in.readInt()));
             if (!frame.equals(new PeerCodec(1).encode(expected))) {
-                return "it got another " + frame.getMessageCase();
+                return "the old peer received an unexpected " + frame.getMessageCase();
             }
         }
-        return one.links.refusal().contains("node 2 runs a version") ? null : "nobody is told";
+        return one.links.refusal().contains("node 2 runs a version") ? null : "the status does not report the old version";
     }
 
     /** Each of these entries, and a snapshot of that format, in every message that can carry them. */

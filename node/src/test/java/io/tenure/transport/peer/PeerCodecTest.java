@@ -68,9 +68,9 @@ class PeerCodecTest {
         }
     }
 
-    /** A holder speaks for itself, of the term in which it leads or of an earlier one. */
+    /** A node may release only its own lease, and only for its current term or an earlier one. */
     @Test
-    void releasesThatNobodyCanGiveAreRefused() {
+    void leaseReleasesWithAnImpossibleHolderTermOrEpochAreRefused() {
         List<PeerMessage> messages = List.of(
                 new Message.RequestVote(7, false, new EntryId(9, 6), new Release(2, 7, 3)),
                 new Message.TimeoutNow(7, new Release(2, 7, 3)),
@@ -87,7 +87,7 @@ class PeerCodecTest {
     }
 
     @Test
-    void theLongestOldLeaseIsToldAsOneNumberToo() {
+    void aVoteReplyAlsoCarriesTheLongestRemainingLease() {
         PeerFrame frame = sender.encode(new Message.RequestVoteReply(
                 8, false, false, 7, List.of(new OldLease(2, 6, 1, 1500), new OldLease(0, 5, 0, 2500))));
 
@@ -184,7 +184,7 @@ class PeerCodecTest {
     }
 
     @Test
-    void neighboursInAnArrayLeaveAsOneSlice() {
+    void adjacentEntriesAreEncodedWithoutACopy() {
         byte[] array = "xxSET a 1 4\nSET b 2 4\nNO-OP 4\nyy".getBytes(StandardCharsets.UTF_8);
         List<Entry> entries = List.of(
                 TaggedLines.one(4, 1, 8, 1, array, 2, 10),
@@ -202,7 +202,7 @@ class PeerCodecTest {
     }
 
     @Test
-    void whatArrivesIsNotCopiedOnceMore() throws Exception {
+    void decodedEntriesShareTheArrayOfTheirFrame() throws Exception {
         ByteString wire = sender.encode(
                         new Message.AppendEntry(4, EntryId.NONE, List.of(Batches.write(4, "a", "1", 8, 1)), 0, 0, 0, 1))
                 .toByteString();
@@ -215,7 +215,7 @@ class PeerCodecTest {
     }
 
     @Test
-    void bytesOfARopeAreAllOfIt() {
+    void aConcatenatedByteStringIsConvertedCompletely() {
         List<ByteString> pieces = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             pieces.add(ByteString.copyFromUtf8(String.valueOf((char) ('a' + i)).repeat(500)));

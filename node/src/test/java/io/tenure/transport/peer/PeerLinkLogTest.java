@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Who reads the log for errors is not called for what passes by itself. */
+/** A transient refusal must not be logged as an error, because operators alert on errors. */
 class PeerLinkLogTest {
     private static final PeerLinkLimits LIMITS = new PeerLinkLimits(1 << 20, 1, 2, 2_000);
 
@@ -35,7 +35,7 @@ class PeerLinkLogTest {
         }
     }
 
-    /** A node that rejoins is refused until its new folder has been noted, which takes a moment. */
+    /** A rejoining node is refused briefly, until its peers have recorded its new data directory. */
     @Test
     void aRefusalIsAnErrorOnlyIfItLasts() throws Exception {
         Levels levels = new Levels("can't connect to node 8842");
@@ -50,7 +50,7 @@ class PeerLinkLogTest {
                 one.links.open();
                 Await.until("an error", () -> levels.seen.contains(Level.ERROR));
                 assertThat(one.links.refusal())
-                        .as("what status tells")
+                        .as("the reason in the status")
                         .startsWith("can't connect to node 8842 at ")
                         .contains("this node belongs to cluster \"test\", not to \"other\"");
             }

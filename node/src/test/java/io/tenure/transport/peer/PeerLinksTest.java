@@ -39,7 +39,7 @@ class PeerLinksTest {
     void messagesArriveInOrderFromTheLoopAndFromAnotherThread(boolean onLoop) throws Exception {
         try (PeerNode two = node(2, new TreeMap<>(), PeerNode.ANY_PORT);
                 PeerNode one = node(1, peers(2, two), PeerNode.ANY_PORT)) {
-            // Node two knows node one by its id only: it never connects to it here.
+            // Node 2 knows only the ID of node 1, and never connects to it.
             one.links.open();
             Await.until("the link", () -> one.links.isUp(2));
 
@@ -64,7 +64,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void javasOwnTransportDoesTheSame() throws Exception {
+    void messagesArriveOverTheNioTransport() throws Exception {
         try (PeerNode two = new PeerNode(PeerNode.identity(2), members(), PeerNode.ANY_PORT, LIMITS, Transport.NIO);
                 PeerNode one =
                         new PeerNode(PeerNode.identity(1), peers(2, two), PeerNode.ANY_PORT, LIMITS, Transport.NIO)) {
@@ -80,7 +80,7 @@ class PeerLinksTest {
 
     /** A port whose backlog is full ignores new connections, as a cut network does. */
     @Test
-    void javasOwnTransportEndsALinkOnlyWhenItsPathIsCut() throws Exception {
+    void theNioTransportClosesALinkOnlyWhenThePeerIsUnreachable() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 PeerNode one = new PeerNode(
                         PeerNode.identity(1),
@@ -105,7 +105,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void aNameIsLookedUp() throws Exception {
+    void aPeersHostNameIsResolved() throws Exception {
         try (PeerNode two = node(2, members(), PeerNode.ANY_PORT);
                 PeerNode one = node(
                         1,
@@ -118,7 +118,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void nothingLeavesBeforeTheFlush() throws Exception {
+    void noMessageIsSentBeforeTheFlush() throws Exception {
         try (PeerNode two = node(2, members(), PeerNode.ANY_PORT);
                 PeerNode one = node(1, peers(2, two), PeerNode.ANY_PORT)) {
             one.links.open();
@@ -134,7 +134,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void withoutALinkAMessageIsNotTaken() throws Exception {
+    void sendReturnsFalseWithoutALink() throws Exception {
         try (PeerNode one = node(1, peers(2, freePort()), PeerNode.ANY_PORT)) {
             assertThat(one.links.send(2, append(1, 100))).isFalse();
             one.links.flush();
@@ -163,7 +163,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void aPeerThatRejoinsKnowsWhatItLostAndIsSpokenWith() throws Exception {
+    void aRejoiningPeerIsNotBannedForLostEntries() throws Exception {
         NodeIdentity rejoining = new NodeIdentity("test", 2, 102, 1, 9, true);
         try (PeerNode two = new PeerNode(rejoining, members(), PeerNode.ANY_PORT, LIMITS);
                 PeerNode one = node(1, peers(2, two), PeerNode.ANY_PORT)) {
@@ -180,7 +180,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void aLinkIsMadeAgainAndItsLossIsTold() throws Exception {
+    void aLostLinkIsReportedAndReconnected() throws Exception {
         HostPort address;
         PeerNode two = node(2, members(), PeerNode.ANY_PORT);
         address = PeerNode.hostPort(two.server.address());
@@ -202,7 +202,7 @@ class PeerLinksTest {
                 one.links.flush();
                 again.next();
                 assertThat(one.lost).as("an attempt that fails is no loss").containsExactly(2);
-                assertThat(one.gone).as("told once").containsExactly(2);
+                assertThat(one.gone).as("reported once").containsExactly(2);
                 assertThat(one.up).containsExactly(2, 2);
             }
         } finally {
@@ -211,16 +211,16 @@ class PeerLinksTest {
     }
 
     @Test
-    void aPeerThatConnectsIsConnectedToAtOnce() throws Exception {
-        PeerLinkLimits patient = new PeerLinkLimits(1 << 20, 600_000, 600_000, 2_000);
+    void anIncomingConnectionTriggersAnImmediateReconnect() throws Exception {
+        PeerLinkLimits slowReconnect = new PeerLinkLimits(1 << 20, 600_000, 600_000, 2_000);
         HostPort addressOfTwo = freePort();
-        try (PeerNode one = new PeerNode(PeerNode.identity(1), peers(2, addressOfTwo), PeerNode.ANY_PORT, patient)) {
+        try (PeerNode one = new PeerNode(PeerNode.identity(1), peers(2, addressOfTwo), PeerNode.ANY_PORT, slowReconnect)) {
             one.links.open();
-            // Its first attempt fails now; the next would come in minutes.
+            // Node 1's first connection attempt fails now, and its next one would come only after minutes.
             one.loop.schedule(() -> {}, 100, TimeUnit.MILLISECONDS).get(10, TimeUnit.SECONDS);
 
             try (PeerNode two = new PeerNode(
-                    PeerNode.identity(2), peers(1, PeerNode.hostPort(one.server.address())), addressOfTwo, patient)) {
+                    PeerNode.identity(2), peers(1, PeerNode.hostPort(one.server.address())), addressOfTwo, slowReconnect)) {
                 two.links.open();
                 Await.until("the link back", () -> one.links.isUp(2));
             }
@@ -228,11 +228,11 @@ class PeerLinksTest {
     }
 
     @Test
-    void aPeerThatDoesNotReadCostsItsMessagesOnlyAndNotTheSmallOnes() throws Exception {
-        try (ServerSocket deaf = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                PeerNode one = node(1, peers(2, new HostPort("127.0.0.1", deaf.getLocalPort())), PeerNode.ANY_PORT)) {
+    void aFullSendQueueRefusesLargeMessagesButStillAcceptsHeartbeats() throws Exception {
+        try (ServerSocket notReading = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                PeerNode one = node(1, peers(2, new HostPort("127.0.0.1", notReading.getLocalPort())), PeerNode.ANY_PORT)) {
             one.links.open();
-            try (Socket accepted = deaf.accept()) {
+            try (Socket accepted = notReading.accept()) {
                 welcome(accepted);
                 Await.until("the link", () -> one.links.isUp(2));
 
@@ -253,7 +253,7 @@ class PeerLinksTest {
                 while (one.links.send(2, heartbeat(2))) {
                     heartbeats++;
                 }
-                assertThat(heartbeats).as("but that is bounded, too").isLessThan(10_000);
+                assertThat(heartbeats).as("queued heartbeats are bounded too").isLessThan(10_000);
             }
         }
     }
@@ -319,7 +319,7 @@ class PeerLinksTest {
         return new PeerNode(PeerNode.identity(id), peers.isEmpty() ? members() : peers, bind, LIMITS);
     }
 
-    /** Members by id; nobody listens there. */
+    /** Returns three members whose address has no listener. */
     static SortedMap<Integer, HostPort> members() throws Exception {
         SortedMap<Integer, HostPort> members = new TreeMap<>();
         HostPort nobody = freePort();
@@ -379,7 +379,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void anOlderProgramGetsNothingThatItCannotRead() throws Exception {
+    void anOlderVersionIsSentNothingThatItCannotRead() throws Exception {
         assertThat(OldPeer.run(Format.FIRST)).isNull();
         assertThat(OldPeer.run(Format.THIRD)).isNull();
     }

@@ -11,8 +11,8 @@ import io.tenure.transport.WatchedChannel;
 import java.util.zip.CRC32C;
 
 /**
- * A core in any role, to which the input says what happens: messages of both peers, some with a field or a byte spoilt,
- * time, the disk, writes, broken links, elections. Malformed messages change nothing.
+ * Fuzzes a Raft core in any role. The input selects events: peer messages (some corrupted), clock advances, disk
+ * completions, writes, lost links and elections. A malformed message must not change the core's state.
  */
 public final class PeerMessagesTarget {
     private static final int EVENTS_MAX = 64;
@@ -20,7 +20,6 @@ public final class PeerMessagesTarget {
 
     private PeerMessagesTarget() {}
 
-    /** Runs it. */
     public static void run(byte[] input) {
         Choices choices = Choices.of(input);
         CoreUnderFuzz core = new CoreUnderFuzz();
@@ -39,31 +38,31 @@ public final class PeerMessagesTarget {
                 case 8 -> core.transfer(choices.below(4) - 1);
                 default -> {
                     int peer = choices.below(2);
-                    receive(core, codec, 2 * peer, spoilt(peers[peer].next(TERM_MAX), choices));
+                    receive(core, codec, 2 * peer, maybeCorrupted(peers[peer].next(TERM_MAX), choices));
                 }
             }
         }
     }
 
-    private static PeerFrame spoilt(PeerFrame frame, Choices choices) {
+    private static PeerFrame maybeCorrupted(PeerFrame frame, Choices choices) {
         return switch (choices.below(4)) {
-            case 0 -> sealed((PeerFrame) Spoiler.spoil(frame, choices));
+            case 0 -> checksummed((PeerFrame) Spoiler.spoil(frame, choices));
             case 1 -> parsed(Spoiler.bytes(frame.toByteArray(), choices));
             default -> frame;
         };
     }
 
-    /** With the right checksum, so that what is behind it is reached. */
-    private static PeerFrame sealed(PeerFrame frame) {
+    /** Recomputes the batch's checksum, so that the corrupted frame reaches the checks after it. */
+    private static PeerFrame checksummed(PeerFrame frame) {
         Batch batch = frame.getAppendEntry().getBatch();
         CRC32C crc = new CRC32C();
         crc.update(batch.getText().asReadOnlyByteBuffer());
         crc.update(batch.getTags().asReadOnlyByteBuffer());
-        PeerFrame.Builder sealed = frame.toBuilder();
+        PeerFrame.Builder checksummed = frame.toBuilder();
         if (!batch.getTags().isEmpty()) {
-            sealed.getAppendEntryBuilder().getBatchBuilder().setChecksum((int) crc.getValue());
+            checksummed.getAppendEntryBuilder().getBatchBuilder().setChecksum((int) crc.getValue());
         }
-        return sealed.build();
+        return checksummed.build();
     }
 
     private static PeerFrame parsed(byte[] bytes) {

@@ -28,7 +28,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Server and links of one node, whose core is a list. */
+/** The peer server and links of one node. A queue collects incoming messages in place of the Raft core. */
 public final class PeerNode implements AutoCloseable {
     public static final HostPort ANY_PORT = new HostPort("127.0.0.1", 0);
 
@@ -89,7 +89,7 @@ public final class PeerNode implements AutoCloseable {
         server.open(bind);
     }
 
-    /** Takes that process for the member, as if it had responded at the member's address. */
+    /** Registers the process as the member, as if it had responded at the member's address. */
     void confirm(KnownPeer process, boolean isRejoining) {
         loop.submit(() -> known.processes().onResponse(process, isRejoining, known.revision()))
                 .syncUninterruptibly();
@@ -117,7 +117,7 @@ public final class PeerNode implements AutoCloseable {
         return new HostPort("127.0.0.1", address.getPort());
     }
 
-    /** Runs that while nobody takes what arrives. */
+    /** Runs {@code work} while the inbox is not drained. */
     void whileBusy(Callable<?> work) throws Exception {
         busy = true;
         work.call();

@@ -26,8 +26,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Bytes on a connection to node 1's peer port: the first says whether a good handshake goes before them, the second where
- * they are cut in two. What the core gets is what a plain reading of the frames finds, and nothing after a bad one.
+ * Fuzzes the peer port of node 1. The first input byte decides whether a valid handshake comes first, and the second
+ * where the rest is split in two. The core must get as many messages as a reference parser finds, and none after a
+ * malformed frame.
  */
 public final class PeerPortTarget {
     private static final int SENDER = 2;
@@ -38,12 +39,11 @@ public final class PeerPortTarget {
 
     private PeerPortTarget() {}
 
-    /** Runs it. */
     public static void run(byte[] input) {
         Choices choices = Choices.of(input);
-        boolean greets = choices.flip();
+        boolean hasHandshake = choices.flip();
         int cut = choices.below(256);
-        byte[] said = choices.rest();
+        byte[] sent = choices.rest();
         PeerInbox inbox = new PeerInbox(List.of(SENDER), MESSAGES_MAX, () -> {});
         Network network = new Network(null, Transport.NIO, () -> 1, Runnable::run);
         PeerServer server = new PeerServer(
@@ -57,42 +57,42 @@ public final class PeerPortTarget {
                 inbox,
                 peer -> {});
         List<PeerMessage> expected = new ArrayList<>();
-        boolean bad = greets && expect(said, expected);
+        boolean bad = hasHandshake && expect(sent, expected);
         CoreUnderFuzz core = new CoreUnderFuzz();
         String before = core.state();
         try (WatchedChannel channel = new WatchedChannel(server::accept)) {
-            byte[] hello = greets ? FramedBytes.of(hello()) : new byte[0];
+            byte[] hello = hasHandshake ? FramedBytes.of(hello()) : new byte[0];
             if (bad) {
-                channel.closesForItsMeaning();
+                channel.allowClose();
             }
-            channel.say(FramedBytes.join(hello, said), cut);
-            if (greets && channel.isOpen() == bad) {
-                throw new AssertionError(bad ? "open after a malformed frame" : "closed for good frames");
+            channel.receive(FramedBytes.join(hello, sent), cut);
+            if (hasHandshake && channel.isOpen() == bad) {
+                throw new AssertionError(bad ? "open after a malformed frame" : "closed although all frames were valid");
             }
         }
         List<PeerMessage> received = new ArrayList<>();
         inbox.drain((from, message) -> received.add(message), MESSAGES_MAX);
-        if (greets && received.size() != Math.min(expected.size(), MESSAGES_MAX)) {
+        if (hasHandshake && received.size() != Math.min(expected.size(), MESSAGES_MAX)) {
             throw new AssertionError(received.size() + " messages instead of " + expected.size());
         }
         received.forEach(one -> core.receive(SENDER, one));
         if (received.isEmpty() && !core.state().equals(before)) {
-            throw new AssertionError("changed by nothing");
+            throw new AssertionError("the state changed without a message");
         }
     }
 
     /** Whether the input is a good handshake with nothing but good frames after it, at least one. */
     public static boolean isGood(byte[] input) {
         Choices choices = Choices.of(input);
-        boolean greets = choices.flip();
+        boolean hasHandshake = choices.flip();
         choices.below(256);
         List<PeerMessage> messages = new ArrayList<>();
-        return greets && !expect(choices.rest(), messages) && !messages.isEmpty();
+        return hasHandshake && !expect(choices.rest(), messages) && !messages.isEmpty();
     }
 
-    /** Reads what a good peer would have said; whether there is a malformed frame. */
-    private static boolean expect(byte[] said, List<PeerMessage> expected) {
-        FramedBytes<PeerFrame> frames = new FramedBytes<>(said, PeerFrame.parser(), Limits.PEER_FRAME_BYTES_MAX);
+    /** Adds the valid messages to {@code expected}, and returns whether a malformed frame follows them. */
+    private static boolean expect(byte[] sent, List<PeerMessage> expected) {
+        FramedBytes<PeerFrame> frames = new FramedBytes<>(sent, PeerFrame.parser(), Limits.PEER_FRAME_BYTES_MAX);
         PeerCodec codec = new PeerCodec(CoreUnderFuzz.SELF);
         CompressedFrames blocks = new CompressedFrames(Limits.PEER_FRAME_BYTES_MAX);
         boolean isWithinMessage = false;

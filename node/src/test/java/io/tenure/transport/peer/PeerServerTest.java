@@ -33,9 +33,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Node 1's peer port, and who comes to it. */
+/** Tests which connections and frames the peer port of node 1 accepts. */
 class PeerServerTest {
-    private static final String WAY_OUT =
+    private static final String RECOVERY_ADVICE =
             "it has lost its votes, lease promises and acknowledged writes. To recover: stop"
                     + " that node and check that its disk is mounted. If its own data directory is"
                     + " gone or was replaced by a copy, run \"tenure rejoin --conf FILE\" there. Then start it again";
@@ -54,7 +54,7 @@ class PeerServerTest {
 
     @Test
     @SuppressWarnings("deprecation") // Netty's allocators hand out no other kind of handle.
-    void aReadHasRoomForSeveralAnswersHoweverShortTheLastWere() {
+    void theReadBufferStaysLargeAfterManyShortReads() {
         EmbeddedChannel channel = new EmbeddedChannel();
         RecvByteBufAllocator.Handle reads = PeerServer.readSizes().newHandle();
         for (int i = 0; i < 100; i++) {
@@ -92,30 +92,30 @@ class PeerServerTest {
 
     @ParameterizedTest
     @MethodSource("refusals")
-    void whoIsWrongHereIsToldWhy(UnaryOperator<Hello.Builder> spoil, String reason) throws Exception {
+    void anInvalidHandshakeIsRefusedWithItsReason(UnaryOperator<Hello.Builder> corrupt, String reason) throws Exception {
         try (RawConnection connection = new RawConnection(node.server.address())) {
-            HelloReply reply = connection.hello(spoil.apply(helloOfTwo()).build());
+            HelloReply reply = connection.hello(corrupt.apply(helloOfTwo()).build());
 
             assertThat(reply.getAccepted()).isFalse();
             assertThat(reply.getReason()).isEqualTo(reason);
             assertThat(reply.getNodeId()).isEqualTo(1);
             assertThat(connection.isClosedByOtherSide()).isTrue();
         }
-        aGoodPeerIsHeard();
+        assertValidPeerIsAccepted();
     }
 
     @Test
-    void anotherDataFolderUnderTheSameIdIsRefused() throws Exception {
-        aGoodPeerIsHeard();
+    void anotherDataDirectoryWithTheSameNodeIdIsRefused() throws Exception {
+        assertValidPeerIsAccepted();
 
         assertRefused(
                 helloOfTwo().setIncarnation(0xbad),
                 "node 2 connected with a different data directory than before (incarnation bad, previously 66), so "
-                        + WAY_OUT);
+                        + RECOVERY_ADVICE);
     }
 
     @Test
-    void anOlderCopyOfTheDataFolderIsRefused() throws Exception {
+    void anOlderCopyOfTheDataDirectoryIsRefused() throws Exception {
         node.confirm(new KnownPeer(2, 102, 7, 0), false);
         try (RawConnection later = new RawConnection(node.server.address())) {
             assertThat(later.hello(helloOfTwo().setBootCount(7).build()).getAccepted())
@@ -126,11 +126,11 @@ class PeerServerTest {
         assertRefused(
                 helloOfTwo().setBootCount(6),
                 "node 2 connected with boot count 6, but had already reached 7:"
-                        + " its data directory was restored from an old copy, so " + WAY_OUT);
+                        + " its data directory was restored from an old copy, so " + RECOVERY_ADVICE);
     }
 
     @Test
-    void aPeerThatLostWhatItAcknowledgedIsPutOut() throws Exception {
+    void aPeerThatLostAcknowledgedEntriesIsRefusedUntilItRejoins() throws Exception {
         node.confirm(new KnownPeer(2, 102, 5, 3), false);
         try (RawConnection peer = new RawConnection(node.server.address())) {
             assertThat(peer.hello(helloOfTwo().setBootId(3).build()).getAccepted())
@@ -142,7 +142,7 @@ class PeerServerTest {
         assertRefused(
                 helloOfTwo().setBootCount(6).setBootId(4),
                 "node 2 has lost entries that it had acknowledged, or its"
-                        + " data directory was restored from an old copy, so " + WAY_OUT);
+                        + " data directory was restored from an old copy, so " + RECOVERY_ADVICE);
         node.confirm(new KnownPeer(2, 7, 1, 0), true);
         try (RawConnection rejoining = new RawConnection(node.server.address())) {
             Hello hello = helloOfTwo()
@@ -181,7 +181,7 @@ class PeerServerTest {
 
             assertThat(connection.isClosedByOtherSide()).isTrue();
         }
-        aGoodPeerIsHeard();
+        assertValidPeerIsAccepted();
         assertThat(node.received).isEmpty();
     }
 
@@ -207,7 +207,7 @@ class PeerServerTest {
             assertThat(connection.isClosedByOtherSide()).isTrue();
         }
         assertThat(node.received).isEmpty();
-        aGoodPeerIsHeard();
+        assertValidPeerIsAccepted();
     }
 
     @Test
@@ -223,9 +223,9 @@ class PeerServerTest {
         }
     }
 
-    /** A member that has gone mad must not keep the leader's heartbeats from the core. */
+    /** A faulty member must not crowd the leader's heartbeats out of the Raft core's inbox. */
     @Test
-    void aFloodOfOneMemberCostsNoOthersMessages() throws Exception {
+    void aFloodFromOneMemberDropsNoMessagesOfOthers() throws Exception {
         node.whileBusy(() -> {
             sendAll(helloOfTwo().build(), 2, 1000);
             return sendAll(helloOfTwo().setNodeId(0).setIncarnation(100).build(), 0, 1);
@@ -234,20 +234,20 @@ class PeerServerTest {
         assertThat(node.received).extracting(Input.Receive::from).contains(0, 2).hasSizeLessThan(100);
     }
 
-    /** Sends that many messages, and returns when all have arrived. */
+    /** Sends {@code count} messages, and returns when all have arrived. */
     private boolean sendAll(Hello hello, int from, int count) throws Exception {
         try (RawConnection connection = new RawConnection(node.server.address())) {
             assertThat(connection.hello(hello).getAccepted()).isTrue();
             for (int i = 0; i < count; i++) {
                 connection.send(vote(i, from));
             }
-            connection.send(PeerFrame.getDefaultInstance()); // Malformed: whoever reads that far closes.
+            connection.send(PeerFrame.getDefaultInstance()); // The node closes the connection at this malformed frame.
             return connection.isClosedByOtherSide();
         }
     }
 
     @Test
-    void theNewestConnectionOfAPeerIsTheOne() throws Exception {
+    void aPeersNewConnectionReplacesItsOldOne() throws Exception {
         try (RawConnection older = new RawConnection(node.server.address());
                 RawConnection newer = new RawConnection(node.server.address())) {
             assertThat(older.hello(helloOfTwo().build()).getAccepted()).isTrue();
@@ -260,7 +260,7 @@ class PeerServerTest {
     }
 
     @Test
-    void aPortThatIsTakenIsNamed() {
+    void theErrorForAPortInUseNamesTheAddress() {
         int port = node.server.address().getPort();
 
         assertThatThrownBy(
@@ -269,7 +269,7 @@ class PeerServerTest {
                 .hasMessage("can't listen on 127.0.0.1:" + port + " for peers: the address is already in use");
     }
 
-    private void aGoodPeerIsHeard() throws Exception {
+    private void assertValidPeerIsAccepted() throws Exception {
         try (RawConnection good = new RawConnection(node.server.address())) {
             assertThat(good.hello(helloOfTwo().build()).getAccepted()).isTrue();
             good.send(vote(7));
@@ -277,8 +277,8 @@ class PeerServerTest {
         }
     }
 
-    private static Arguments refusal(UnaryOperator<Hello.Builder> spoil, String reason) {
-        return Arguments.of(spoil, reason);
+    private static Arguments refusal(UnaryOperator<Hello.Builder> corrupt, String reason) {
+        return Arguments.of(corrupt, reason);
     }
 
     static Hello.Builder helloOfTwo() {

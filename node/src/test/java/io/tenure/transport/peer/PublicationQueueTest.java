@@ -35,7 +35,7 @@ final class PublicationQueueTest {
     }
 
     @Test
-    void onlyAWindowIsUnacknowledged() {
+    void unacknowledgedBytesAreLimitedToTheWindow() {
         add(1 << 20);
         assertThat(pollAllBytes()).isBetween(200_000L, 300_000L);
 

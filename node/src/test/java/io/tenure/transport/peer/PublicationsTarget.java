@@ -14,7 +14,7 @@ import io.tenure.transport.WatchedChannel;
 import java.util.ArrayDeque;
 
 /**
- * The publications of one peer. If the first byte is odd, they pass through a sender's queue, and each must arrive whole and in order
+ * Fuzzes the pub/sub messages from one peer. If the first byte is odd, they pass through a sender's queue, and each must arrive whole and in order
  * unless a loss is reported first. Otherwise the frames are arbitrary. In both cases, all memory must be given back.
  */
 public final class PublicationsTarget implements PeerPublications.Listener {
@@ -41,7 +41,6 @@ public final class PublicationsTarget implements PeerPublications.Listener {
         receiver = publications.onAccepted(2);
     }
 
-    /** Runs it. */
     public static void run(byte[] input) {
         PublicationsTarget target = new PublicationsTarget(Choices.of(input));
         try {

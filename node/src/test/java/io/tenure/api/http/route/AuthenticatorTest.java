@@ -16,7 +16,7 @@ import io.tenure.transport.ChannelSecurity;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who is admitted while the node starts or repairs its files, and so has no users. */
+/** Tests authentication while the node starts or repairs its files, and so has not loaded its users. */
 final class AuthenticatorTest {
     private static int status(Identity identity, String path, String... authorizations) {
         EmbeddedChannel channel = new EmbeddedChannel();
@@ -45,7 +45,7 @@ final class AuthenticatorTest {
     }
 
     @Test
-    void aUserIsAskedToTryAgain() {
+    void aUserGets503BeforeUsersAreLoaded() {
         Identity alice = Identity.of(new CertificateName("realm", CertificateName.Role.USER, "alice"));
         assertThat(status(alice, "/metrics")).isEqualTo(503);
         assertThat(status(Identity.NOBODY, "/metrics", "Bearer " + Tokens.generate()))
@@ -53,7 +53,7 @@ final class AuthenticatorTest {
     }
 
     @Test
-    void havingNoUsersOpensNothing() {
+    void anonymousRequestsAreRefusedBeforeUsersAreLoaded() {
         assertThat(status(Identity.NOBODY, "/metrics")).isEqualTo(401);
         assertThat(status(Identity.NEEDS_TLS, "/metrics")).isEqualTo(401);
         assertThat(status(Identity.NEEDS_TLS, "/livez")).isEqualTo(200);

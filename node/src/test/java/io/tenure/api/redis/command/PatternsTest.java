@@ -69,7 +69,7 @@ final class PatternsTest {
         assertThat(glob.takeMatches()).containsExactly(key);
     }
 
-    /** As {@code CLUSTER KEYSLOT} of Redis 7.0 tells them. */
+    /** The expected slots come from {@code CLUSTER KEYSLOT} of Redis 7.0. */
     @ParameterizedTest
     @CsvSource({"123456789, 12739", "a, 15495", "x{a}y{b}, 15495", "{}a, 10875", "'', 0"})
     void slotsAreThoseOfRedis(String key, int slot) {
@@ -77,7 +77,7 @@ final class PatternsTest {
     }
 
     @Test
-    void aLongScanPushesOutNoCursorThatWaits() {
+    void aLongScanDoesNotEvictAnotherScansCursor() {
         Cursors cursors = new Cursors();
         long slow = cursors.add("alice", ByteString.copyFromUtf8("slow"));
         long first = cursors.add("alice", ByteString.EMPTY);

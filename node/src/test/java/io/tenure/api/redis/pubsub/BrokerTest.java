@@ -28,7 +28,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** When the broker sends a message, and when it disconnects instead. The test plays the gateway and the peers. */
+/**
+ * Tests when the broker delivers a message and when it disconnects the subscriber. The gateway and the peers are stubs.
+ */
 final class BrokerTest {
     private static final String EVENTS = "__keyevent@0__:del";
     private static final int BUDGET_BYTES = 1 << 20;

@@ -10,13 +10,13 @@ import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
 final class RequestReaderTest {
-    /** In pieces of every size. */
-    private static void assertRead(String said, String... told) {
-        byte[] bytes = said.getBytes(StandardCharsets.ISO_8859_1);
+    /** Parses the input in chunks of every size, and expects the same commands each time. */
+    private static void assertRead(String sent, String... expected) {
+        byte[] bytes = sent.getBytes(StandardCharsets.ISO_8859_1);
         for (int piece = 1; piece <= bytes.length; piece++) {
             assertThat(RedisPortTarget.read(bytes, piece, new ArrayList<>()))
                     .as("pieces of " + piece)
-                    .containsExactly(told);
+                    .containsExactly(expected);
         }
     }
 
@@ -29,12 +29,12 @@ final class RequestReaderTest {
     }
 
     @Test
-    void readsLinesAsPeopleTypeThem() {
+    void parsesInlineCommandsWithQuotesAndEscapes() {
         assertRead("\r\n  set  k \"a b\\n\\x41\\\"\" 'c\\'\\n' \"\"\r\nPING\n", "set|k|a b\nA\"|c'\\n|", "PING");
     }
 
     @Test
-    void passesOverWhatIsTooLargeAndGoesOn() {
+    void skipsAnOversizedCommandAndReadsTheNext() {
         assertRead(
                 RespClient.encode("SET", "k", "v".repeat(65), "NX") + RespClient.encode("PING"),
                 "a value of 65 bytes; at most 64 are allowed",
@@ -46,7 +46,7 @@ final class RequestReaderTest {
     }
 
     @Test
-    void saysWhatIsNoCommand() {
+    void malformedInputGivesAProtocolError() {
         assertRead("PING\r\n*x\r\n", "PING", "ERR Protocol error: invalid multibulk length");
         assertRead("*1\r\n+OK\r\n", "ERR Protocol error: expected '$', got '+'");
         assertRead("*1\r\n$-1\r\n", "ERR Protocol error: invalid bulk length");

@@ -48,7 +48,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The rules of rounds. The test plays the cluster, and a script is a list of words: a key to read, or "+" and a key to increment. */
+/**
+ * Tests how scripts are batched, committed and retried, against a stub cluster. A fake script is a list of words: a key
+ * to read, or "+" and a key to increment.
+ */
 final class ScriptRunnerTest {
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
@@ -59,7 +62,7 @@ final class ScriptRunnerTest {
             .build();
     private static final Result UNKNOWN = new Result.Failed(Result.Failure.UNKNOWN, 0, 1, "lost", null);
 
-    /** A transaction, or else a script that is handed over. */
+    /** A request to the stub cluster. The transaction is null for a script that is handed over to the leader. */
     private record Sent(Caller caller, TransactionRequest transaction, CompletableFuture<Result> result) {}
 
     private final AtomicLong nowNanos = new AtomicLong();
@@ -94,9 +97,9 @@ final class ScriptRunnerTest {
                                 .setDeadlineMillis(9000)
                                 .build());
         assertThat(commit.transaction.getForScript()).isTrue();
-        answer(commit, judged(false));
+        answer(commit, commitResult(false));
         serveRead();
-        answer(next(), judged(true));
+        answer(next(), commitResult(true));
         assertThat(valueOf(reply)).isEqualTo(Reply.of(11));
         assertThat(runs).hasValue(2);
     }
@@ -105,7 +108,7 @@ final class ScriptRunnerTest {
     void afterAConflictAScriptReservesAllKeysThatItReadsUntilItsCommit() throws Exception {
         CompletableFuture<ScriptReply> reply = submit(Identity.ROOT, "+k other");
         assertThat(List.of(serveRead(), serveRead())).noneMatch(TransactionRequest::hasReservation);
-        answer(next(), judged(false));
+        answer(next(), commitResult(false));
         List<Reservation> reservations = Stream.of(serveRead(), serveRead(), next().transaction)
                 .map(TransactionRequest::getReservation)
                 .toList();
@@ -121,7 +124,7 @@ final class ScriptRunnerTest {
         CompletableFuture<ScriptReply> reply = submit(Identity.ROOT, "k readonly");
         for (int conflict = 0; conflict < ScriptRunner.CONFLICTS_MAX; conflict++) {
             assertThat(List.of(serveRead(), serveRead())).noneMatch(TransactionRequest::hasReservation);
-            answer(next(), judged(false));
+            answer(next(), commitResult(false));
         }
         assertThat(serveRead().hasReservation()).isTrue();
         assertThat(reply).isNotDone();
@@ -132,7 +135,7 @@ final class ScriptRunnerTest {
         CompletableFuture<ScriptReply> reply = submit(Identity.ROOT, "+k other kill");
         serveRead();
         serveRead();
-        answer(next(), judged(false));
+        answer(next(), commitResult(false));
         serveRead();
         expectRelease();
         assertThat(valueOf(reply).toString()).contains("SCRIPT KILL");
@@ -178,7 +181,7 @@ final class ScriptRunnerTest {
                 .map(step -> step.getValue().toStringUtf8())
                 .containsExactly("12");
         assertThat(waiting).noneMatch(CompletableFuture::isDone);
-        answer(commit, judged(true));
+        answer(commit, commitResult(true));
         assertThat(valueOf(waiting.get(2))).isEqualTo(Reply.of(12));
     }
 
@@ -194,7 +197,7 @@ final class ScriptRunnerTest {
         Sent commit = next();
         assertThat(commit.transaction.getConditionsCount()).isEqualTo(2);
         assertThat(commit.transaction.getSteps(0).getValue().toStringUtf8()).isEqualTo(Integer.toString(sum));
-        answer(commit, judged(true));
+        answer(commit, commitResult(true));
         assertThat(valueOf(replies.get(1))).isEqualTo(Reply.of(11));
         assertThat(valueOf(replies.get(3))).isEqualTo(Reply.of(sum));
         assertThat(runs).hasValue(singleRuns);
@@ -210,7 +213,7 @@ final class ScriptRunnerTest {
             Sent commit = next();
             assertThat(commit.caller.identity()).isEqualTo(identity);
             assertThat(commit.transaction.getSteps(0).getValue().toStringUtf8()).isEqualTo("11");
-            answer(commit, judged(true));
+            answer(commit, commitResult(true));
         }
         assertThat(valueOf(replies.get(2))).isEqualTo(Reply.of(11));
     }
@@ -240,7 +243,7 @@ final class ScriptRunnerTest {
         answer(handOver, new Result.Failed(Result.Failure.INVALID, 0, 1, "does not run scripts", null));
         for (boolean holds : List.of(false, true)) {
             serveRead();
-            answer(next(), judged(holds));
+            answer(next(), commitResult(holds));
         }
         assertThat(valueOf(reply)).isEqualTo(Reply.of(11));
     }
@@ -259,7 +262,7 @@ final class ScriptRunnerTest {
         for (int script = 0; script < 2; script++) {
             CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_MAX - 1);
             serveRead();
-            answer(next(), judged(true));
+            answer(next(), commitResult(true));
             assertThat(valueOf(reply)).isEqualTo(Reply.of(11));
         }
     }
@@ -280,7 +283,7 @@ final class ScriptRunnerTest {
         serveRead();
         Sent commit = next();
         nowNanos.set(TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS / 2));
-        answer(commit, judged(false));
+        answer(commit, commitResult(false));
         assertThat(next().transaction).isNull();
         assertThat(reply).isNotDone();
     }
@@ -339,7 +342,7 @@ final class ScriptRunnerTest {
 
         CompletableFuture<ScriptReply> write = submit(runners.of(callerOf(Identity.ROOT)), Identity.ROOT, "+k");
         serveRead();
-        answer(next(), judged(true));
+        answer(next(), commitResult(true));
         assertThat(valueOf(write)).isEqualTo(Reply.of(11));
         assertThat(slow).isNotDone();
         stalled.remove().run();
@@ -371,7 +374,7 @@ final class ScriptRunnerTest {
         CompletableFuture<ScriptReply> reply = submit(Identity.ROOT, "+k");
         for (int i = 0; i < times; i++) {
             serveRead();
-            answer(next(), judged(false));
+            answer(next(), commitResult(false));
         }
         return reply;
     }
@@ -447,7 +450,7 @@ final class ScriptRunnerTest {
         return read.transaction;
     }
 
-    private static Result judged(boolean holds) {
+    private static Result commitResult(boolean holds) {
         return new Result.Evaluated(
                 0, 1, 9, TransactionReply.newBuilder().setHeld(holds).build());
     }

@@ -32,7 +32,7 @@ final class LuaEngineTest {
     private static final String ENDLESS = "redis.call('started') while true do end";
     private static final List<String> SPACES = List.of("", "\n", "--a, end ')\n", "--[ (\r", "--[==[ ]] \n do, ]==]");
 
-    /** They have no effect, but could mislead a reader of source text or of compiled code. */
+    /** Lua statements that have no effect, but could confuse a scanner of source text or bytecode. */
     private static final List<String> STATEMENTS = List.of(
             "local select, rest, _end, end1 = t == nil, t == true, 1. - -0.5e-3, t[ [[end]] ]",
             "assert(#'function(a, b, ...) end' == 23)",
