@@ -1,6 +1,5 @@
 package io.tenure.cli;
 
-import io.tenure.transport.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -20,6 +19,7 @@ import io.tenure.command.CommandOutput;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.wal.JournalCheck;
+import io.tenure.transport.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,5 @@
 package io.tenure.server;
 
-import java.net.URI;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
@@ -11,6 +10,7 @@ import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Proxy;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

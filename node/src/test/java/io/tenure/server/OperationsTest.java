@@ -1,6 +1,5 @@
 package io.tenure.server;
 
-import io.tenure.transport.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +16,7 @@ import io.tenure.client.WriteResult;
 import io.tenure.client.members.MemberChange;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.wal.JournalCheck;
+import io.tenure.transport.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.tenure.server;
 
-import io.tenure.transport.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import io.tenure.client.ReadResult;
 import io.tenure.client.TenureClient;
+import io.tenure.transport.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

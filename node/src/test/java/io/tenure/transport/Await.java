@@ -23,11 +23,15 @@ public final class Await {
 
     /** Returns once the value satisfies the condition. Fails with the last value after the timeout, or at once on an exception. */
     public static <T> void until(String what, Callable<T> value, Predicate<T> condition) {
+        until(what, TIMEOUT, value, condition);
+    }
+
+    public static <T> void until(String what, Duration timeout, Callable<T> value, Predicate<T> condition) {
         long startNanos = System.nanoTime();
         try {
             long attempts = 0;
             for (T last = value.call(); !condition.test(last); last = value.call()) {
-                if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
+                if (System.nanoTime() - startNanos > timeout.toNanos()) {
                     throw new AssertionError("timed out waiting for: " + what + "; the last value was " + last);
                 }
                 LockSupport.parkNanos(Duration.ofMillis(Math.min(++attempts, PAUSE_MILLIS_MAX))

@@ -1,6 +1,5 @@
 package io.tenure.bench.relay;
 
-import io.tenure.transport.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.api.redis.RespClient;
@@ -11,6 +10,7 @@ import io.tenure.client.WriteResult;
 import io.tenure.config.Settings;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
+import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.net.URI;

@@ -1,8 +1,8 @@
 package io.tenure.api.redis;
 
-import static io.tenure.api.redis.Dialogue.expect;
-import static io.tenure.api.redis.Dialogue.assertReplies;
 import static io.tenure.api.redis.Dialogue.assertPipelinedReplies;
+import static io.tenure.api.redis.Dialogue.assertReplies;
+import static io.tenure.api.redis.Dialogue.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.client.ReadMode;

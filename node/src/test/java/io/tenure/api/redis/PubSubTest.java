@@ -1,7 +1,7 @@
 package io.tenure.api.redis;
 
-import static io.tenure.api.redis.Dialogue.assertReplies;
 import static io.tenure.api.redis.Dialogue.assertPipelinedReplies;
+import static io.tenure.api.redis.Dialogue.assertReplies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -155,7 +155,8 @@ final class PubSubTest {
         Await.until(
                 "connections to all peers",
                 () -> client.call("PUBSUB", "NUMPAT").equals(":5"));
-        assertReplies(client, "PUBSUB NUMSUB all c500 none | [\"all\", :4, \"c500\", :2, \"none\", :0]\nPUBLISH all x | :8");
+        assertReplies(
+                client, "PUBSUB NUMSUB all c500 none | [\"all\", :4, \"c500\", :2, \"none\", :0]\nPUBLISH all x | :8");
         assertThat(client.call("PUBSUB", "CHANNELS", "c*0").split(", "))
                 .hasSize(250)
                 .doesNotHaveDuplicates();

@@ -111,7 +111,9 @@ public final class RedisPortTarget {
                     new Results(Collections.nCopies(plan.steps().size(), StepReply.getDefaultInstance()), null, 0));
         }
         try {
-            return LOCAL_JOBS.contains(request.word(0)) ? ((Task.Job) task).run().join() : Reply.OK;
+            return LOCAL_JOBS.contains(request.word(0))
+                    ? ((Task.Job) task).run().join()
+                    : Reply.OK;
         } catch (CommandException e) {
             return e.reply();
         }

@@ -1,8 +1,8 @@
 package io.tenure.api.redis;
 
-import static io.tenure.api.redis.Dialogue.column;
-import static io.tenure.api.redis.Dialogue.assertReplies;
 import static io.tenure.api.redis.Dialogue.assertPipelinedReplies;
+import static io.tenure.api.redis.Dialogue.assertReplies;
+import static io.tenure.api.redis.Dialogue.column;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -580,7 +580,8 @@ final class RedisPortTest {
         Await.until(
                 "the follower knows all nodes",
                 () -> client.call("CLUSTER", "SLOTS").split("\"127\\.", -1).length >= 4);
-        assertReplies(client, """
+        assertReplies(
+                client, """
                 SET a 2 | -MOVED 15495 127.0.0.1:%1$d
                 GET a | -MOVED 15495 127.0.0.1:%1$d
                 CLUSTER SLOTS | [[:0, :16383, ["127.0.0.1", :%1$d, "<text>", []], %2$s, %2$s]]
@@ -589,7 +590,8 @@ final class RedisPortTest {
                 MGET a | ["1"]
                 DEL a | -MOVED 15495 127.0.0.1:%1$d
                 """.formatted(cluster.clusterPort(leader), "[\"127.0.0.1\", :<1024..65535>, \"<text>\", []]"));
-        assertReplies(atFollower(), "CLIENT CAPA redirect | +OK\nDEL a | -REDIRECT 127.0.0.1:" + cluster.redisPort(leader));
+        assertReplies(
+                atFollower(), "CLIENT CAPA redirect | +OK\nDEL a | -REDIRECT 127.0.0.1:" + cluster.redisPort(leader));
 
         cluster.client().transfer(follower);
 

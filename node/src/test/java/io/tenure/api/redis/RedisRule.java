@@ -1,8 +1,8 @@
 package io.tenure.api.redis;
 
-import static io.tenure.api.redis.Dialogue.expect;
-import static io.tenure.api.redis.Dialogue.assertReplies;
 import static io.tenure.api.redis.Dialogue.assertPipelinedReplies;
+import static io.tenure.api.redis.Dialogue.assertReplies;
+import static io.tenure.api.redis.Dialogue.expect;
 
 import io.tenure.server.ClusterWithPorts;
 import java.io.IOException;
@@ -25,7 +25,8 @@ enum RedisRule {
                 for (String change : List.of("SET w 1 | +OK", "SET w 1 | +OK", "EXPIRE w 100 | :1", "DEL w | :1")) {
                     assertReplies(client, "WATCH w | +OK");
                     assertReplies(other, change);
-                    assertPipelinedReplies(client, "INCR before | :<1..4>\nMULTI | +OK\nINCR n | +QUEUED\nEXEC | nil\nGET n | nil");
+                    assertPipelinedReplies(
+                            client, "INCR before | :<1..4>\nMULTI | +OK\nINCR n | +QUEUED\nEXEC | nil\nGET n | nil");
                 }
                 String tooMany = IntStream.range(0, 501).mapToObj(i -> "k" + i).collect(Collectors.joining(" "));
                 assertPipelinedReplies(client, """

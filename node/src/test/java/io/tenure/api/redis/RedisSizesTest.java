@@ -1,7 +1,7 @@
 package io.tenure.api.redis;
 
-import static io.tenure.api.redis.Dialogue.assertReplies;
 import static io.tenure.api.redis.Dialogue.assertPipelinedReplies;
+import static io.tenure.api.redis.Dialogue.assertReplies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.client.KeyEntry;

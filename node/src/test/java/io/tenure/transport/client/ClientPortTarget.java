@@ -56,7 +56,8 @@ public final class ClientPortTarget {
         FramedBytes<ClientRequest> expected =
                 new FramedBytes<>(sent, ClientRequest.parser(), Limits.clientFrameBytesMax(VALUE_BYTES_MAX));
         try (WatchedChannel channel = new WatchedChannel(server::accept)) {
-            byte[] hello = hasHandshake ? FramedBytes.of(RawConnection.clientHello().build()) : new byte[0];
+            byte[] hello =
+                    hasHandshake ? FramedBytes.of(RawConnection.clientHello().build()) : new byte[0];
             channel.receive(FramedBytes.join(hello, sent), cut);
             List<Long> answered = answers(channel, fixture, choices, hasHandshake);
             if (hasHandshake) {
@@ -66,7 +67,8 @@ public final class ClientPortTarget {
     }
 
     /** Lets the stub core respond until no request is pending, and returns the IDs of the responses. */
-    private static List<Long> answers(WatchedChannel channel, GatewayFixture fixture, Choices choices, boolean hasHandshake) {
+    private static List<Long> answers(
+            WatchedChannel channel, GatewayFixture fixture, Choices choices, boolean hasHandshake) {
         List<Long> answered = new ArrayList<>();
         boolean welcomed = false;
         boolean more = true;

@@ -137,7 +137,8 @@ class ClientServerTest {
 
     @ParameterizedTest
     @MethodSource("refusals")
-    void anInvalidHandshakeIsRefusedWithItsReason(UnaryOperator<Hello.Builder> corrupt, String reason) throws Exception {
+    void anInvalidHandshakeIsRefusedWithItsReason(UnaryOperator<Hello.Builder> corrupt, String reason)
+            throws Exception {
         try (RawConnection client = new RawConnection(server.address())) {
             HelloReply reply =
                     client.hello(corrupt.apply(RawConnection.clientHello()).build());

@@ -231,7 +231,8 @@ class MalformedPeerFrameTest {
     }
 
     private static PeerFrame tags(UnaryOperator<byte[]> corrupt) {
-        return batch(b -> b.setTags(ByteString.copyFrom(corrupt.apply(b.getTags().toByteArray()))));
+        return batch(
+                b -> b.setTags(ByteString.copyFrom(corrupt.apply(b.getTags().toByteArray()))));
     }
 
     private static PeerFrame tag(int i, int lineEnd, long keyHash, long session, long number) {

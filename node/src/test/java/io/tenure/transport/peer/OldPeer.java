@@ -89,7 +89,9 @@ public final class OldPeer {
                 return "the old peer received an unexpected " + frame.getMessageCase();
             }
         }
-        return one.links.refusal().contains("node 2 runs a version") ? null : "the status does not report the old version";
+        return one.links.refusal().contains("node 2 runs a version")
+                ? null
+                : "the status does not report the old version";
     }
 
     /** Each of these entries, and a snapshot of that format, in every message that can carry them. */

@@ -214,13 +214,17 @@ class PeerLinksTest {
     void anIncomingConnectionTriggersAnImmediateReconnect() throws Exception {
         PeerLinkLimits slowReconnect = new PeerLinkLimits(1 << 20, 600_000, 600_000, 2_000);
         HostPort addressOfTwo = freePort();
-        try (PeerNode one = new PeerNode(PeerNode.identity(1), peers(2, addressOfTwo), PeerNode.ANY_PORT, slowReconnect)) {
+        try (PeerNode one =
+                new PeerNode(PeerNode.identity(1), peers(2, addressOfTwo), PeerNode.ANY_PORT, slowReconnect)) {
             one.links.open();
             // Node 1's first connection attempt fails now, and its next one would come only after minutes.
             one.loop.schedule(() -> {}, 100, TimeUnit.MILLISECONDS).get(10, TimeUnit.SECONDS);
 
             try (PeerNode two = new PeerNode(
-                    PeerNode.identity(2), peers(1, PeerNode.hostPort(one.server.address())), addressOfTwo, slowReconnect)) {
+                    PeerNode.identity(2),
+                    peers(1, PeerNode.hostPort(one.server.address())),
+                    addressOfTwo,
+                    slowReconnect)) {
                 two.links.open();
                 Await.until("the link back", () -> one.links.isUp(2));
             }
@@ -230,7 +234,8 @@ class PeerLinksTest {
     @Test
     void aFullSendQueueRefusesLargeMessagesButStillAcceptsHeartbeats() throws Exception {
         try (ServerSocket notReading = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                PeerNode one = node(1, peers(2, new HostPort("127.0.0.1", notReading.getLocalPort())), PeerNode.ANY_PORT)) {
+                PeerNode one =
+                        node(1, peers(2, new HostPort("127.0.0.1", notReading.getLocalPort())), PeerNode.ANY_PORT)) {
             one.links.open();
             try (Socket accepted = notReading.accept()) {
                 welcome(accepted);

@@ -67,7 +67,8 @@ public final class PeerPortTarget {
             }
             channel.receive(FramedBytes.join(hello, sent), cut);
             if (hasHandshake && channel.isOpen() == bad) {
-                throw new AssertionError(bad ? "open after a malformed frame" : "closed although all frames were valid");
+                throw new AssertionError(
+                        bad ? "open after a malformed frame" : "closed although all frames were valid");
             }
         }
         List<PeerMessage> received = new ArrayList<>();

@@ -92,7 +92,8 @@ class PeerServerTest {
 
     @ParameterizedTest
     @MethodSource("refusals")
-    void anInvalidHandshakeIsRefusedWithItsReason(UnaryOperator<Hello.Builder> corrupt, String reason) throws Exception {
+    void anInvalidHandshakeIsRefusedWithItsReason(UnaryOperator<Hello.Builder> corrupt, String reason)
+            throws Exception {
         try (RawConnection connection = new RawConnection(node.server.address())) {
             HelloReply reply = connection.hello(corrupt.apply(helloOfTwo()).build());
 
