@@ -14,7 +14,8 @@ import io.tenure.cli.keys.SetCommand;
 import io.tenure.cli.keys.WatchCommand;
 import io.tenure.cli.keys.WriteCommands;
 import io.tenure.cli.members.MembersCommand;
-import io.tenure.cli.migration.MigrationCommands;
+import io.tenure.cli.migration.ExportCommand;
+import io.tenure.cli.migration.ImportCommand;
 import io.tenure.cli.security.UserCommand;
 import io.tenure.cli.shell.ShellCommand;
 import java.util.List;
@@ -57,8 +58,8 @@ final class Commands {
                     "Move data in and out",
                     List.of(
                             new Entry("backup", BackupCommand.class),
-                            new Entry("export", MigrationCommands.Export.class),
-                            new Entry("import", MigrationCommands.Import.class))),
+                            new Entry("export", ExportCommand.class),
+                            new Entry("import", ImportCommand.class))),
             new Group(
                     "Operate the cluster",
                     List.of(

@@ -17,12 +17,25 @@ import java.util.OptionalLong;
 
 /** Prints the {@code kv revert} that undoes a command of many writes, also if that is interrupted. */
 public final class UndoHint implements AutoCloseable {
+    /** What the command writes, which decides the options of the revert. */
+    public enum Writes {
+        DELETIONS(" --only-deleted"),
+        UNRELATED_KEYS(" --per-key"),
+        TRANSACTIONS("");
+
+        private final String option;
+
+        Writes(String option) {
+            this.option = option;
+        }
+    }
+
     /** The command has ended by then, and should not wait long for a cluster that has failed. */
     private static final Duration CHECK_MAX = Duration.ofSeconds(3);
 
     private final Invocation kv;
     private final TenureClient client;
-    private final boolean isDeletion;
+    private final Writes writes;
     private final WriteTrace trace;
 
     /** The revision before the first write, or -1 if the writes cannot be undone. */
@@ -32,10 +45,10 @@ public final class UndoHint implements AutoCloseable {
     private ByteString prefix;
 
     /** The command undoes all that the client writes until {@link #close}. */
-    public UndoHint(Invocation kv, TenureClient client, boolean isDeletion) {
+    public UndoHint(Invocation kv, TenureClient client, Writes writes) {
         this.kv = kv;
         this.client = client;
-        this.isDeletion = isDeletion;
+        this.writes = writes;
         trace = client.traceWrites();
     }
 
@@ -120,7 +133,7 @@ public final class UndoHint implements AutoCloseable {
     /** Without an end, the user does not know what was written, so the command only previews. */
     private String text(OptionalLong until) {
         String options = "--to " + before + (until.isPresent() ? " --until " + until.getAsLong() : "")
-                + PrintedCommand.sessions(trace.sessions()) + (isDeletion ? " --only-deleted" : " --per-key")
+                + PrintedCommand.sessions(trace.sessions()) + writes.option
                 + " --with-ttl" + (until.isPresent() ? " --yes" : "");
         return (until.isPresent()
                         ? "kv: to undo the changes of this command (omit --yes for a preview):"

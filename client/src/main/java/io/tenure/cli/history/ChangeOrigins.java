@@ -80,7 +80,10 @@ final class ChangeOrigins {
                 (scope.hasSessions() ? olderWrites : written).set(key);
             }
         }
-        if (isSelected && !scope.isPerKey && keys.size() > 1 && !entry.stream().allMatch(ChangeOrigins::isRemoval)) {
+        // A flush deletes unrelated keys in batches, but the undo of an import that only pruned must be atomic.
+        boolean isRelated =
+                (scope.hasSessions() && !scope.isDeletedOnly) || !entry.stream().allMatch(ChangeOrigins::isRemoval);
+        if (isSelected && !scope.isPerKey && keys.size() > 1 && isRelated) {
             groups.join(keys);
             if (!entry.stream().allMatch(scope::selects)) {
                 groups.block(keys.get(0)); // Re-creating only the source of a RENAME would duplicate it.

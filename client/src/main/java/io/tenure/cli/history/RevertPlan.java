@@ -84,6 +84,7 @@ final class RevertPlan implements AutoCloseable {
         }
         long now = client.currentRevision(range);
         readSince(later, now);
+        writes.allowGroupsOf(changed.groups.transactionKeysMax());
         addWrites(now, writes);
     }
 

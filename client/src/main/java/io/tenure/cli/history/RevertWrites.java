@@ -10,8 +10,6 @@ import java.util.stream.LongStream;
 
 /** The writes of a revert, in temporary files. They are added in key order, and then read once. */
 final class RevertWrites implements AutoCloseable {
-    /** More keys in one request would trigger a format upgrade. */
-    private static final int GROUP_KEYS_MAX = Limits.KEYS_A_REQUEST_MAX;
 
     private static final int GROUP_BYTES_MAX = Limits.VALUE_BYTES_MAX_HIGHEST;
 
@@ -25,6 +23,9 @@ final class RevertWrites implements AutoCloseable {
     private int memberCount;
     private long count;
 
+    /** More keys in one request could trigger a format upgrade. */
+    private int groupKeysMax = Limits.KEYS_A_REQUEST_MAX;
+
     RevertWrites(Path directory) throws IOException {
         singles = new SavedKeys(directory);
         try {
@@ -33,6 +34,11 @@ final class RevertWrites implements AutoCloseable {
             singles.close();
             throw e;
         }
+    }
+
+    /** Records that the log has a transaction of so many keys, which proves that the format allows them. */
+    void allowGroupsOf(int keys) {
+        groupKeysMax = Math.max(groupKeysMax, keys);
     }
 
     void addSingle(RevertWrite write) throws IOException {
@@ -69,7 +75,7 @@ final class RevertWrites implements AutoCloseable {
             part.add(write);
             bytes += write.bytes();
             boolean isLast = i + 1 == sorted.length || sorted[i + 1] >> Integer.SIZE != sorted[i] >> Integer.SIZE;
-            if (isLast || part.size() == GROUP_KEYS_MAX || bytes > GROUP_BYTES_MAX) {
+            if (isLast || part.size() == groupKeysMax || bytes > GROUP_BYTES_MAX) {
                 action.accept(part);
                 part = new ArrayList<>();
                 bytes = 0;

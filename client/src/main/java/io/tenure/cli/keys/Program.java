@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** An external program with its arguments. */
-final class Program {
+public final class Program {
     private static final boolean IS_UNIX = File.separatorChar == '/';
 
     /** Replaces each argument with what printf makes of it. The dot keeps the shell from dropping final newlines. */
@@ -32,7 +32,7 @@ final class Program {
      *
      * @throws IOException if it does not
      */
-    static Program find(List<String> words) throws IOException {
+    public static Program find(List<String> words) throws IOException {
         String name = words.get(0);
         String searchPath = System.getenv("PATH");
         if (name.contains("/")) {
@@ -55,7 +55,7 @@ final class Program {
     }
 
     /** Starts the program with the standard streams and the environment of this process, and with these variables added. */
-    Process start(Map<String, String> variables) throws IOException {
+    public Process start(Map<String, String> variables) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(wouldBeAltered() ? throughShell() : words).inheritIO();
         builder.environment().putAll(variables);
         try {

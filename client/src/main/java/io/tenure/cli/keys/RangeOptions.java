@@ -13,6 +13,7 @@ import picocli.CommandLine.Parameters;
 /** Which keys a command is about. */
 public final class RangeOptions {
     @Parameters(
+            index = "0",
             paramLabel = "PREFIX",
             arity = "0..1",
             description = "A literal prefix, without wildcards (default: all keys).")

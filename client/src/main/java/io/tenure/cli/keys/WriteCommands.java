@@ -160,7 +160,7 @@ public final class WriteCommands {
                 kv.err().println("kv: nothing was deleted, because this is a dry run");
                 return ExitCode.DONE;
             }
-            try (UndoHint undo = new UndoHint(kv, kv.client(), true)) {
+            try (UndoHint undo = new UndoHint(kv, kv.client(), UndoHint.Writes.DELETIONS)) {
                 return delete(keys, undo);
             }
         }

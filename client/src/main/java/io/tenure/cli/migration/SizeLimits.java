@@ -14,6 +14,7 @@ import io.tenure.protocol.tls.Dialer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -56,13 +57,18 @@ public record SizeLimits(int keyBytesMax, int valueBytesMax) {
     }
 
     void check(Entry entry) throws InvalidInputException {
-        check(entry, "key", entry.key().size(), keyBytesMax);
-        check(entry, "value", entry.value().size(), valueBytesMax);
+        check(entry::where, entry.key().size(), entry.value().size());
     }
 
-    private static void check(Entry entry, String part, int bytes, int bytesMax) throws InvalidInputException {
+    void check(Supplier<String> where, int keyBytes, long valueBytes) throws InvalidInputException {
+        check(where, "key", keyBytes, keyBytesMax);
+        check(where, "value", valueBytes, valueBytesMax);
+    }
+
+    private static void check(Supplier<String> where, String part, long bytes, int bytesMax)
+            throws InvalidInputException {
         if (bytes > bytesMax) {
-            throw new InvalidInputException(entry.where() + ": the cluster rejects it: its " + part + " has " + bytes
+            throw new InvalidInputException(where.get() + ": the cluster rejects it: its " + part + " has " + bytes
                     + " bytes, and the setting limits." + part + "BytesMax of the nodes allows " + bytesMax);
         }
     }

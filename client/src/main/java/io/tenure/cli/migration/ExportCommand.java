@@ -1,0 +1,147 @@
+package io.tenure.cli.migration;
+
+import static io.tenure.cli.migration.TransferFailure.reason;
+
+import io.tenure.cli.common.AtOption;
+import io.tenure.cli.common.ExitCode;
+import io.tenure.cli.common.Subcommand;
+import io.tenure.cli.keys.Program;
+import io.tenure.cli.keys.RangeOptions;
+import io.tenure.cli.keys.Spelling;
+import io.tenure.cli.terminal.InterruptNotice;
+import io.tenure.cli.terminal.Progress;
+import io.tenure.client.KeyRange;
+import io.tenure.client.TenureClient;
+import io.tenure.client.TenureException;
+import java.io.IOException;
+import java.nio.file.FileSystems;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kv export}: its options, reports and exit codes. */
+@Command(
+        name = "export",
+        description = {
+            "Print keys as JSON lines, or write them to a directory.",
+            "Each line is an object with key, value and, if the key expires, ttlMillis. Bytes that are not UTF-8 are"
+                    + " in keyBase64 or valueBase64. The keys are read in pages, so an export is a snapshot of one"
+                    + " moment only with --at. It is complete only if the exit code is 0.",
+            "With --dir, each key of PREFIX becomes a file, and all files switch to a new revision at once. The exit"
+                    + " code is 1 if a key cannot be a file, or if COMMAND fails."
+        },
+        footerHeading = Subcommand.EXAMPLES,
+        footer = {
+            "  kv export > all.jsonl",
+            "  kv export --at now > snapshot.jsonl",
+            "  kv export user/ | gzip > users.jsonl.gz",
+            "  kv export --cluster old:7200 | kv import --cluster new:7200 -",
+            "  kv export app/ --dir /etc/app --follow -- nginx -s reload"
+        })
+public final class ExportCommand extends Subcommand {
+    private static final String INCOMPLETE = "the export is incomplete: ";
+
+    @Mixin
+    private RangeOptions keys;
+
+    @Mixin
+    private AtOption at;
+
+    @Option(names = "--dir", paramLabel = "DIR", description = "Write one file for each key into this directory.")
+    private String directory;
+
+    @Option(names = "--follow", description = "With --dir: keep running, and keep the files current.")
+    private boolean follows;
+
+    @Option(
+            names = "--mode",
+            paramLabel = "MODE",
+            description = "With --dir: the permissions of the files, such as 644 (default: 600).")
+    private String mode;
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "COMMAND",
+            description = "With --dir, after --: a command to run, without a shell, when files have changed.")
+    private List<String> command = new ArrayList<>();
+
+    @Override
+    public Integer call() throws IOException {
+        KeyRange range = keys.range(new Spelling());
+        List<String> words = spec.commandLine().getParseResult().originalArgs();
+        if (!command.isEmpty()
+                && (directory == null
+                        || !words.get(words.size() - command.size() - 1).equals("--"))) {
+            throw usageError("unexpected argument '" + command.get(0)
+                    + "'; to run a command, write: kv export PREFIX --dir DIR -- COMMAND");
+        }
+        if (directory == null && (follows || mode != null)) {
+            throw usageError("--follow and --mode require --dir");
+        }
+        return directory == null ? printLines(range) : writeFiles();
+    }
+
+    private int writeFiles() throws IOException {
+        String prefix = keys.prefix();
+        if (prefix == null || !(prefix.isEmpty() || prefix.endsWith("/")) || directory.isEmpty()) {
+            throw usageError("name a prefix that ends in / and a directory, as in: kv export app/ --dir /etc/app");
+        }
+        if (at.isGiven()) {
+            throw usageError("--at cannot be combined with --dir; to go back to an earlier state, use 'kv revert'");
+        }
+        if (mode != null && !mode.matches("0?[4-7][0-7][0-7]")) {
+            throw usageError("--mode needs three octal digits that let the owner read, such as 640");
+        }
+        if (kv.isInShell() && (follows || !command.isEmpty())) {
+            throw usageError("--follow and a command are not available in the shell");
+        }
+        if (!FileSystems.getDefault().supportedFileAttributeViews().contains("unix")) {
+            throw usageError("--dir needs the links and permissions of a Unix file system");
+        }
+        FileMode permissions = mode == null ? FileMode.PRIVATE : new FileMode(Integer.parseInt(mode, 8));
+        return new DirectoryExport(kv, prefix, permissions, follows)
+                .run(directory, command.isEmpty() ? null : Program.find(command));
+    }
+
+    private int printLines(KeyRange range) throws IOException {
+        Exporter exporter;
+        InterruptNotice notice = new InterruptNotice(kv.err(), "the export is incomplete");
+        try (notice;
+                Progress progress = Progress.ofExport(kv.err())) {
+            TenureClient client = kv.clientForLongCommand();
+            exporter = new Exporter(client, kv.out());
+            if (at.isGiven()) {
+                exporter.run(at.resolve(client, range, kv.err(), progress), range, progress);
+            } else {
+                exporter.run(range, progress);
+            }
+        } catch (TenureException e) {
+            kv.printError(INCOMPLETE + reason(e));
+            return TransferFailure.exitCode(e);
+        }
+        if (kv.out().isWritable()) {
+            return exporter.exported() > 0 ? ExitCode.DONE : reportNoKeys();
+        }
+        // Unlike for a scan, a reader that exits early is an error: a script would take a part for the whole.
+        String reason = kv.out().failure().map(IOException::getMessage).orElse("the reader closed the pipe");
+        kv.err().println("kv: " + INCOMPLETE + "the output could not be written: " + reason);
+        return ExitCode.NOT_DONE;
+    }
+
+    private int reportNoKeys() {
+        String prefix = keys.prefix();
+        if (prefix != null && prefix.matches("(?i).*\\.(jsonl?|ndjson|txt|gz)")) {
+            kv.err()
+                    .println("kv: nothing was exported, because no key has the prefix '" + prefix
+                            + "'; to write to a file, run: kv export > " + prefix);
+            return ExitCode.REFUSED;
+        }
+        kv.err()
+                .println("kv: the export is empty, because "
+                        + (prefix == null ? "no key was found" : "no key has the prefix '" + prefix + "'"));
+        return ExitCode.DONE;
+    }
+}

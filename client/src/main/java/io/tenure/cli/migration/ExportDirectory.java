@@ -1,0 +1,193 @@
+package io.tenure.cli.migration;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * The directory of {@code kv export --dir}. One rename switches all its files to another revision, so a crash at any step leaves a whole one.
+ *
+ * <pre>
+ * app.conf  a link to ..data/app.conf; each name at the top has such a link
+ * ..data    a link to ..kv/revision-N
+ * ..kv      the revisions, the lock, and the other state of kv
+ * </pre>
+ */
+final class ExportDirectory implements AutoCloseable {
+    static final String DATA = "..data";
+    static final String STATE = "..kv";
+
+    /** How long a reader that has resolved the link can still open the files of a replaced revision. */
+    private static final Duration GRACE = Duration.ofSeconds(10);
+
+    private final FileTree top;
+    private final Path state;
+    private final FileMode mode;
+    private final FileChannel lock;
+
+    /** The replaced revisions, and when each was replaced. */
+    private final Map<Path, Instant> replaced = new HashMap<>();
+
+    /** Null before the first export into this directory. */
+    private FileRevision current;
+
+    ExportDirectory(Path directory, FileMode mode) throws IOException {
+        this.mode = mode;
+        mode.createDirectories(directory.toAbsolutePath());
+        top = new FileTree(directory.toRealPath());
+        state = top.resolve(STATE);
+        Path data = top.resolve(DATA);
+        if (Files.exists(data, NOFOLLOW_LINKS)
+                && !(Files.isSymbolicLink(data) && Files.readSymbolicLink(data).startsWith(STATE))) {
+            throw new IOException(data + " was not written by kv; choose another directory");
+        }
+        if (Files.isSymbolicLink(state)) {
+            throw new FileAlreadyExistsException(state.toString());
+        }
+        mode.createDirectories(state);
+        lock = FileChannel.open(
+                state.resolve("lock"),
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+                PosixFilePermissions.asFileAttribute(FileMode.PRIVATE.ofFiles()));
+    }
+
+    /** Locks the directory for this prefix, and loads what earlier exports have left. */
+    void claim(String prefix) throws IOException {
+        if (lock.tryLock() == null) {
+            throw new IOException("another kv export is writing to " + top.root() + "; stop it first");
+        }
+        Path shown = Files.exists(top.resolve(DATA)) ? top.resolve(DATA).toRealPath() : null;
+        current = shown == null ? null : FileRevision.read(shown);
+        Path owner = state.resolve("prefix");
+        if (names().isEmpty()) {
+            FileTree.fsync(Files.writeString(owner, prefix));
+        } else if (!Files.readString(owner).equals(prefix)) {
+            throw new IOException(top.root() + " has the files of the prefix " + Entry.quote(Files.readString(owner))
+                    + "; give each prefix its own directory");
+        }
+        mode.applyToDirectory(state);
+        for (Path path : FileTree.list(state)) {
+            if (path.getFileName().toString().startsWith(FileRevision.PREFIX)
+                    && Files.isDirectory(path, NOFOLLOW_LINKS)
+                    && !path.equals(shown)) {
+                replaced.put(path, Files.getLastModifiedTime(path).toInstant());
+            }
+        }
+    }
+
+    Path state() {
+        return state;
+    }
+
+    /** Returns the names of the keys that are files now. */
+    Set<String> names() {
+        return current == null ? Set.of() : current.keys();
+    }
+
+    Path fileOf(String name) {
+        return current.tree().resolve(name);
+    }
+
+    /** Returns the files that users have added to the current revision. */
+    NavigableMap<String, Path> foreignFiles() throws IOException {
+        return current == null ? new TreeMap<>() : current.foreignFiles();
+    }
+
+    /** Returns the names at the top that are not links of kv. */
+    Set<String> takenNames() throws IOException {
+        Set<String> taken = new HashSet<>();
+        for (Path path : FileTree.list(top.root())) {
+            if (!isOurLink(path)) {
+                taken.add(top.nameOf(path));
+            }
+        }
+        return taken;
+    }
+
+    /** Switches to a new revision with these files. */
+    void show(Map<String, Path> keys, Map<String, Path> foreign) throws IOException {
+        FileRevision next = FileRevision.create(state, mode, keys, foreign);
+        // Until the switch, a new link dangles, which readers see as a missing file.
+        addLinks(next);
+        if (current != null) {
+            Instant now = Instant.now();
+            replaced.put(Files.setLastModifiedTime(current.tree().root(), FileTime.from(now)), now);
+        }
+        Path link = state.resolve("next");
+        Files.deleteIfExists(link);
+        Files.createSymbolicLink(link, top.root().relativize(next.tree().root()));
+        Files.move(link, top.resolve(DATA), StandardCopyOption.ATOMIC_MOVE);
+        current = next;
+        removeDanglingLinks();
+        FileTree.fsync(top.root());
+    }
+
+    /** Makes the links at the top match the current revision, after a crash or after a user has deleted one. */
+    void repairLinks() throws IOException {
+        if (current != null) {
+            addLinks(current);
+        }
+        removeDanglingLinks();
+    }
+
+    private void addLinks(FileRevision revision) throws IOException {
+        Set<Path> existing = Set.copyOf(FileTree.list(top.root()));
+        for (Path file : FileTree.list(revision.tree().root())) {
+            Path link = top.root().resolve(file.getFileName());
+            if (!existing.contains(link)) {
+                Files.createSymbolicLink(link, targetOf(link));
+            }
+        }
+    }
+
+    private void removeDanglingLinks() throws IOException {
+        for (Path path : FileTree.list(top.root())) {
+            if (!Files.exists(path) && isOurLink(path)) {
+                Files.delete(path);
+            }
+        }
+    }
+
+    private static boolean isOurLink(Path path) throws IOException {
+        return Files.isSymbolicLink(path) && Files.readSymbolicLink(path).equals(targetOf(path));
+    }
+
+    private static Path targetOf(Path link) {
+        return Path.of(DATA).resolve(link.getFileName());
+    }
+
+    /** Deletes the revisions whose grace period is over. */
+    void deleteReplaced(Consumer<String> warnings) throws IOException {
+        for (Path revision : List.copyOf(replaced.keySet())) {
+            if (Duration.between(replaced.get(revision), Instant.now()).abs().compareTo(GRACE) > 0) {
+                replaced.remove(revision);
+                FileRevision.delete(revision)
+                        .ifPresent(
+                                left -> warnings.accept(left + " remains, because it has files that kv did not write"));
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        lock.close();
+    }
+}

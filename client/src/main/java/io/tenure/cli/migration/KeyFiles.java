@@ -1,0 +1,177 @@
+package io.tenure.cli.migration;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import io.tenure.cli.keys.Spelling;
+import io.tenure.client.KeyEntry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** Keeps the latest value of each key in a file, so that only names need memory, and decides which keys the {@link ExportDirectory} can show. */
+final class KeyFiles {
+    private static final int NAME_BYTES_MAX = 255;
+
+    /** This leaves room for the directory's own path within the 1,024 bytes that macOS allows. */
+    private static final int PATH_BYTES_MAX = 768;
+
+    private final ExportDirectory directory;
+    private final FileMode mode;
+    private final String prefix;
+    private final Consumer<String> warnings;
+    private final Path store;
+    private final NavigableMap<String, Path> values = new TreeMap<>();
+
+    /** The names whose value is not the one in the directory. */
+    private final Set<String> changed = new HashSet<>();
+
+    /** The warnings about keys that are left out for their name alone, and about those that another name blocks. */
+    private final Set<String> invalid = new HashSet<>();
+
+    private Set<String> blocked = Set.of();
+    private long storedCount;
+
+    KeyFiles(ExportDirectory directory, FileMode mode, String prefix, Consumer<String> warnings) throws IOException {
+        this.directory = directory;
+        this.mode = mode;
+        this.prefix = prefix;
+        this.warnings = warnings;
+        store = directory.state().resolve("values");
+        if (Files.exists(store, NOFOLLOW_LINKS)) {
+            new FileTree(store).delete(any -> true);
+        }
+        FileMode.PRIVATE.createDirectories(store);
+    }
+
+    void apply(KeyEntry entry) throws IOException {
+        String name = entry.isKeyText() ? entry.key().substring(prefix.length()) : null;
+        String problem = name == null ? "it is not UTF-8" : problemOf(name);
+        if (problem != null) {
+            String warning = warning(entry.keyBytes(), problem);
+            if (entry.isDeleted()) {
+                invalid.remove(warning);
+            } else if (invalid.add(warning)) {
+                warnings.accept(warning);
+            }
+            return;
+        }
+        changed.remove(name);
+        Path old = entry.isDeleted() ? values.remove(name) : values.put(name, store(name, entry.valueBytes()));
+        if (old != null) {
+            Files.delete(old);
+        }
+    }
+
+    /** Returns why no file below the directory can have this relative path, or null. */
+    static String problemOf(String name) {
+        String[] parts = name.split("/", -1);
+        for (String part : parts) {
+            if (part.isEmpty() || part.equals(".") || part.equals("..")) {
+                return "a part of its path is empty, '.' or '..'";
+            }
+            if (part.getBytes(UTF_8).length > NAME_BYTES_MAX) {
+                return "a part of its path has more than " + NAME_BYTES_MAX + " bytes";
+            }
+        }
+        if (parts[0].startsWith("..")) {
+            return "names that begin with two dots are reserved";
+        }
+        if (name.getBytes(UTF_8).length > PATH_BYTES_MAX) {
+            return "its path has more than " + PATH_BYTES_MAX + " bytes";
+        }
+        return name.contains("\0") ? "it contains a NUL byte" : null;
+    }
+
+    /** An unchanged value keeps its file, and so its modification time. */
+    private Path store(String name, byte[] value) throws IOException {
+        Path file = store.resolve(Long.toString(storedCount++));
+        if (directory.names().contains(name) && has(directory.fileOf(name), value)) {
+            return Files.createLink(file, directory.fileOf(name));
+        }
+        changed.add(name);
+        return Files.setPosixFilePermissions(Files.write(file, value), mode.ofFiles());
+    }
+
+    private boolean has(Path file, byte[] value) throws IOException {
+        return Files.isRegularFile(file, NOFOLLOW_LINKS)
+                && Files.size(file) == value.length
+                && Files.getPosixFilePermissions(file).equals(mode.ofFiles())
+                && Arrays.equals(Files.readAllBytes(file), value);
+    }
+
+    /** Shows the values in the directory, and returns how many files that has added, changed or removed. */
+    long publish(ReloadCommand reload) throws IOException {
+        NavigableMap<String, Path> foreign = directory.foreignFiles();
+        Map<String, Path> files = unblocked(foreign);
+        List<String> written = files.keySet().stream()
+                .filter(name -> changed.contains(name) || !directory.names().contains(name))
+                .toList();
+        long count = written.size()
+                + directory.names().stream()
+                        .filter(name -> !files.containsKey(name))
+                        .count();
+        if (count == 0) {
+            directory.repairLinks();
+            return 0;
+        }
+        for (String name : written) {
+            FileTree.fsync(files.get(name));
+        }
+        reload.request();
+        directory.show(files, foreign);
+        changed.clear();
+        return count;
+    }
+
+    private Map<String, Path> unblocked(NavigableMap<String, Path> foreign) throws IOException {
+        Set<String> taken = directory.takenNames();
+        taken.addAll(foreign.keySet());
+        Map<String, Path> files = new HashMap<>();
+        Set<String> problems = new TreeSet<>();
+        values.forEach((name, file) -> {
+            String below = firstBelow(values, name);
+            if (below != null) {
+                problems.add(warning(
+                        (prefix + name).getBytes(UTF_8),
+                        "the key " + Entry.quote(prefix + below) + " needs a directory of that name"));
+            } else if (isAtOrBelow(taken, name) || firstBelow(foreign, name) != null) {
+                problems.add(warning(
+                        (prefix + name).getBytes(UTF_8), "a file or directory that kv did not write is in its place"));
+            } else {
+                files.put(name, file);
+            }
+        });
+        problems.stream().filter(problem -> !blocked.contains(problem)).forEach(warnings);
+        blocked = problems;
+        return files;
+    }
+
+    private static String firstBelow(NavigableMap<String, Path> names, String parent) {
+        String next = names.ceilingKey(parent + "/");
+        return next != null && next.startsWith(parent + "/") ? next : null;
+    }
+
+    private static boolean isAtOrBelow(Set<String> parents, String name) {
+        return parents.contains(name)
+                || (name.contains("/") && isAtOrBelow(parents, name.substring(0, name.lastIndexOf('/'))));
+    }
+
+    private static String warning(byte[] key, String reason) {
+        return "the key '" + new Spelling().field(key) + "' is not exported, because " + reason;
+    }
+
+    int skipped() {
+        return invalid.size() + blocked.size();
+    }
+}
