@@ -24,7 +24,7 @@ final class Admission {
 
     /** Starts a request now or later, and {@link #onEnded} has to follow. Returns false, and does nothing, if there is no memory for it. */
     boolean offer(long bytes, boolean isBulk, Runnable start) {
-        if (inFlightBytes + waitingBytes >= bytesMax) {
+        if (isFull()) {
             return false;
         }
         if (!isBulk || (waiting.isEmpty() && inFlightBytes < IN_FLIGHT_BYTES_MAX)) {
@@ -35,6 +35,19 @@ final class Admission {
             waitingBytes += bytes;
         }
         return true;
+    }
+
+    /** Like {@link #offer}, for a request that is not bulk, and that the caller starts itself. */
+    boolean tryStart(long bytes) {
+        if (isFull()) {
+            return false;
+        }
+        inFlightBytes += bytes;
+        return true;
+    }
+
+    private boolean isFull() {
+        return inFlightBytes + waitingBytes >= bytesMax;
     }
 
     /** A request of this size has ended, which may start others. */

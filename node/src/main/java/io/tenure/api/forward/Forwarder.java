@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -56,7 +57,7 @@ public final class Forwarder implements Stage {
     /** Retries pile up on the connection to a node that does not read. Beyond this the connection is closed. */
     private static final long UNSENT_BYTES_MAX = 4 * Admission.IN_FLIGHT_BYTES_MAX;
 
-    private record Pending(CompletableFuture<Result> result, long bytes) {}
+    private record Pending(Consumer<Result> onResult, long bytes) {}
 
     /** Hands a request to the logic, and returns the number of its operation. */
     private interface Start {
@@ -64,6 +65,7 @@ public final class Forwarder implements Stage {
     }
 
     private final Admission admission;
+    private final WriteBurst burst;
     private final Network network;
     private final ClusterView cluster;
     private final ClientGateway gateway;
@@ -86,6 +88,7 @@ public final class Forwarder implements Stage {
         this.cluster = cluster;
         this.gateway = gateway;
         this.wakeup = wakeup;
+        burst = new WriteBurst(network.loop(), wakeup);
         admission = new Admission(network.memory().bytesMax() / 2);
         dialsTls = network.channels().dialer() != Dialer.PLAINTEXT;
         startNanos = network.clock().nanoTime();
@@ -134,6 +137,10 @@ public final class Forwarder implements Stage {
             forwarded = dialsTls ? ForwardedCallers.encode(caller) : null;
         }
 
+        public Caller caller() {
+            return caller;
+        }
+
         /** Returns a proxy whose writes no follower confirms early. A message about such a write then follows the leader's commit. */
         public Proxy awaitingLeader() {
             return new Proxy(caller, true);
@@ -148,6 +155,31 @@ public final class Forwarder implements Stage {
                     isBulk(null, false, key.size() + value.size()),
                     timeoutMillis,
                     (now, deadline) -> logic.write(now, ClientRequest.OperationCase.SET, key, value, deadline, null));
+        }
+
+        /**
+         * Like {@link #set}, but cheaper. It returns false, and does and records nothing, if the write is large, is
+         * not UTF-8 or would be refused. Otherwise, {@code onResult} is called in a later turn, and must not throw.
+         */
+        public boolean trySet(ByteString key, ByteString value, int timeoutMillis, Consumer<Result> onResult) {
+            int bytes = key.size() + value.size();
+            if (isClosed
+                    || isBulk(null, false, bytes)
+                    || !key.isValidUtf8()
+                    || !value.isValidUtf8()
+                    || gateway.access().refusal(caller.identity(), visitor -> visitor.writes(key)) != null
+                    || !admission.tryStart(REQUEST_BYTES + bytes)) {
+                return false;
+            }
+            prepareFor(this);
+            burst.onWrite();
+            long now = now();
+            long deadline = now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+            pending.put(
+                    logic.write(now, ClientRequest.OperationCase.SET, key, value, deadline, null),
+                    new Pending(onResult, REQUEST_BYTES + bytes));
+            wakeup.wake();
+            return true;
         }
 
         /** A transaction without a request ID. It succeeds with {@link Result.Evaluated}. */
@@ -260,7 +292,8 @@ public final class Forwarder implements Stage {
             if (refusal != null) {
                 return refused(Result.Failure.INVALID, Outcome.DENIED, refusal.reason());
             }
-            Pending request = new Pending(new CompletableFuture<>(), REQUEST_BYTES + bytes);
+            CompletableFuture<Result> result = new CompletableFuture<>();
+            Pending request = new Pending(result::complete, REQUEST_BYTES + bytes);
             long deadline = now() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
             if (!admission.offer(request.bytes(), isBulk, () -> start(request, this, start, deadline))) {
                 gateway.reports().onFailed(1);
@@ -273,7 +306,7 @@ public final class Forwarder implements Stage {
             if (isClosed) {
                 finishAll();
             }
-            return request.result();
+            return result;
         }
     }
 
@@ -304,11 +337,15 @@ public final class Forwarder implements Stage {
     }
 
     private void start(Pending request, Proxy sender, Start start, long deadline) {
+        prepareFor(sender);
+        pending.put(start.start(now(), deadline), request);
+        wakeup.wake();
+    }
+
+    private void prepareFor(Proxy sender) {
         followMembers();
         logic.forwardFor(sender.forwarded);
         logic.setAwaitsLeader(sender.awaitsLeader);
-        pending.put(start.start(now(), deadline), request);
-        wakeup.wake();
     }
 
     /** No turn comes any more. The logic refuses each request, and that lets the next one start. */
@@ -326,6 +363,9 @@ public final class Forwarder implements Stage {
 
     @Override
     public int doWork() {
+        if (!isClosed && burst.postponesTurn()) {
+            return 0;
+        }
         followMembers();
         logic.tick(now());
         driver.carryOutActions();
@@ -337,7 +377,7 @@ public final class Forwarder implements Stage {
 
     @Override
     public long wakeAtNanos() {
-        long at = logic.wakeAt();
+        long at = burst.isPolling() ? RequestLogic.NEVER : logic.wakeAt();
         return at == RequestLogic.NEVER ? NEVER : startNanos + at;
     }
 
@@ -375,7 +415,7 @@ public final class Forwarder implements Stage {
             Pending request = pending.remove(operation);
             ended++;
             admission.onEnded(request.bytes());
-            request.result().complete(result);
+            request.onResult().accept(result);
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.tenure.api.redis;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
+import io.tenure.api.redis.command.Failures;
 import io.tenure.api.redis.command.Plan;
 import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.Results;
@@ -12,9 +13,11 @@ import io.tenure.api.redis.resp.ProtocolException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
 import io.tenure.api.redis.resp.RequestReader;
+import io.tenure.client.logic.Result;
 import io.tenure.protocol.Limits;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.transport.ClientTurns;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +27,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * Runs the commands of one connection in order, from request bytes to reply bytes. One batch or job is in flight at a time, and what
- * arrives meanwhile becomes the next batch. A GET with nothing before it is served under the lease, without a plan. All work is done
+ * arrives meanwhile becomes the next batch. A GET with nothing before it is served under the lease, without a plan. A SET that arrives alone needs none either. All work is done
  * in short steps, so it can stop whenever the clients' time slice is over.
  */
 final class CommandPipeline {
@@ -33,6 +36,8 @@ final class CommandPipeline {
 
     /** A GET of a short value is so fast that reading the clock after each one would show. */
     private static final int GETS_BETWEEN_CLOCK_READS = 16;
+
+    private static final byte[] ENCODED_OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
 
     /** Why {@link #work} has returned. */
     enum State {
@@ -57,6 +62,7 @@ final class CommandPipeline {
     private final ReplyQueue replies = new ReplyQueue();
     private final Consumer<Reply> write = this::write;
     private final Consumer<byte[]> writeFound = this::writeFound;
+    private final Consumer<Result> onSetResult = this::onSetResult;
 
     /** Complete batches, which are sent before anything else. There is more than one after a batch was split. */
     private final ArrayDeque<Batch> batches = new ArrayDeque<>(1);
@@ -180,7 +186,12 @@ final class CommandPipeline {
             port.commandsRead++;
             if (gathering != null || !answerAtOnce(request)) {
                 commandBytes += request.heldBytes();
-                setNext(plan(request));
+                // A SET with other commands around it shares their batch, or a pipeline would wait for each commit.
+                boolean isAlone = gathering == null && !in.isReadable();
+                isWaiting = isAlone && request.is("set", 3) && session.trySet(request, onSetResult);
+                if (!isWaiting) {
+                    setNext(plan(request));
+                }
             }
         } catch (ProtocolException e) {
             next = lastWords(e.getMessage());
@@ -222,16 +233,8 @@ final class CommandPipeline {
     }
 
     private boolean answerAtOnce(Request request) {
-        byte[] name = request.array(0);
-        boolean isGet = request.count() == 2
-                && name.length == 3
-                && (name[0] | ' ') == 'g'
-                && (name[1] | ' ') == 'e'
-                && (name[2] | ' ') == 't';
-        return isGet
-                && !session.multi().isOpen()
-                && !session.onlyListens()
-                && !session.state.hasSelectFailed
+        return request.is("get", 2)
+                && session.runsKeyCommands()
                 && port.node()
                         .gateway()
                         .readAtOnce(
@@ -245,6 +248,20 @@ final class CommandPipeline {
                                 session.writtenIndex(),
                                 session.stalenessMillisMax(),
                                 writeFound);
+    }
+
+    private void onSetResult(Result result) {
+        if (!session.isClosed()) {
+            handleResult = () -> {
+                session.onWrite(result);
+                if (result instanceof Result.Failed failed) {
+                    write(Failures.of(session, failed).reply());
+                } else if (session.takesNextReply()) {
+                    output.buffer().writeBytes(ENCODED_OK); // Results are handled only while no reply is queued.
+                }
+            };
+            onResult.run();
+        }
     }
 
     private Task plan(Request request) {

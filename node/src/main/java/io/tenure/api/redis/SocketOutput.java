@@ -64,12 +64,14 @@ final class SocketOutput {
     @SuppressWarnings("FutureReturnValueIgnored") // A failed write is reported to exceptionCaught.
     void send(ClientTurns turns) {
         while (!isEmpty() && context.channel().isWritable()) {
-            if (waiting.isEmpty()) {
-                closeBuffer();
-            }
             ByteBuf next = waiting.poll();
-            waitingBytes -= next.readableBytes();
-            heldBytes -= next.capacity() + BUFFER_OVERHEAD_BYTES;
+            if (next == null) {
+                next = open;
+                open = null;
+            } else {
+                waitingBytes -= next.readableBytes();
+                heldBytes -= next.capacity() + BUFFER_OVERHEAD_BYTES;
+            }
             context.writeAndFlush(next, context.voidPromise());
             if (!isEmpty() && turns.isSliceOver()) {
                 return;

@@ -39,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -153,6 +154,17 @@ final class ForwarderTest {
                         .reason())
                 .contains("memory limit");
         assertThat(admitted).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void smallSetsCountTowardTheMemoryLimit() throws Exception {
+        ByteString value = ByteString.copyFromUtf8("v".repeat(4000));
+        long started = network.loop()
+                .submit(() -> IntStream.range(0, 3000)
+                        .filter(i -> forwarder.trySet(KEY, value, 60_000, result -> {}))
+                        .count())
+                .get();
+        assertThat(started * value.size()).isBetween(7L << 20, 8L << 20);
     }
 
     @Test

@@ -572,4 +572,16 @@ final class RedisRightsTest {
             assertClosed(client);
         }
     }
+
+    @Test
+    void eachSingleSetRunsAsTheUserWhoLoggedInLast() throws IOException {
+        try (RespClient client = connect(Visitor.WRITER)) {
+            assertThat(call(client, "set app/a 1")).isEqualTo("+OK");
+            logIn(client, Visitor.OTHER_WRITER);
+            assertThat(call(client, "set app/a 2")).startsWith("-NOPERM ");
+            assertThat(call(client, "set other/a 2")).isEqualTo("+OK");
+            assertThat(call(client, "reset")).isEqualTo("+RESET");
+            assertThat(call(client, "set other/a 3")).startsWith("-NOAUTH ");
+        }
+    }
 }

@@ -1,7 +1,9 @@
 package io.tenure.api.redis.command;
 
+import com.google.protobuf.ByteString;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.api.redis.pubsub.Subscriber;
+import io.tenure.api.redis.resp.Request;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientRequest;
@@ -11,6 +13,7 @@ import io.tenure.transport.ClientTurns;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The state of one Redis connection: the client's settings, and what earlier commands left for later ones. */
@@ -43,6 +46,7 @@ public final class Session {
     /** The client sends no more; it may be gone, or wait for its answers. */
     public boolean hasInputEnded;
 
+    private Forwarder.Proxy forwarder;
     private Memory memory;
     private Subscriber.Connection connection;
 
@@ -68,8 +72,12 @@ public final class Session {
         return port;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Each login creates a new caller.
     public Forwarder.Proxy forwarder() {
-        return port.node().forwarder().onBehalfOf(caller());
+        if (forwarder == null || forwarder.caller() != caller()) {
+            forwarder = port.node().forwarder().onBehalfOf(caller());
+        }
+        return forwarder;
     }
 
     public Caller caller() {
@@ -203,6 +211,23 @@ public final class Session {
 
     void onCommand(Command command) {
         lastCommand = command.name();
+    }
+
+    /** Whether a command on keys would run now, and not be queued or refused for the state of the connection. */
+    public boolean runsKeyCommands() {
+        return !multi.isOpen() && !onlyListens() && !state.hasSelectFailed;
+    }
+
+    /** Starts {@code SET key value} without a plan. Returns false, and does nothing, if the command needs one. */
+    public boolean trySet(Request request, Consumer<Result> onResult) {
+        ByteString key = state.database.storedKey(request.bytes(1));
+        boolean isStarted = runsKeyCommands()
+                && sendsAwayTo(false) == null
+                && forwarder().trySet(key, request.bytes(2), port.timeoutMillis(), onResult);
+        if (isStarted) {
+            lastCommand = "set";
+        }
+        return isStarted;
     }
 
     public void onWrite(Result result) {

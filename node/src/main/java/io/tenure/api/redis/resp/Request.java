@@ -105,6 +105,19 @@ public final class Request {
         return shown(place).toLowerCase(Locale.ROOT);
     }
 
+    /** Whether this is the command with so many words and this name, which must have only small ASCII letters. */
+    public boolean is(String name, int count) {
+        if (words.length != count || words[0].length != name.length()) {
+            return false;
+        }
+        for (int i = 0; i < name.length(); i++) {
+            if ((words[0][i] | ' ') != name.charAt(i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** A number of 64 bits, written the one way that Redis takes. */
     public long integer(int place) {
         return parseInteger(bytes(place)).orElseThrow(() -> new CommandException(CommandException.NO_INTEGER));
