@@ -173,7 +173,7 @@ public final class ClientGateway implements Stage {
         for (int i = 0; i < count && !client.closed; i++) {
             long id = request.getId() + i;
             if (!refuse(client, id, validator.readWrite(request, i))
-                    && !deny(client, id, gate.check(client.caller, request, "SET", validator.write()))) {
+                    && !deny(client, id, gate.checkSet(client.caller, request, i, validator.write()))) {
                 onWrite(client, id, validator.write());
             }
         }
@@ -187,6 +187,7 @@ public final class ClientGateway implements Stage {
     public HelloReply writeCapabilities() {
         return HelloReply.newBuilder()
                 .setBatchWritesMax(Math.min(Limits.BATCH_WRITES_MAX, limits.ticketsPerClientMax()))
+                .setBatchesCallers(true)
                 .setAwaitsApplied(true)
                 .setEarlyCommit(replica.published().earlyCommit())
                 .build();

@@ -1,8 +1,10 @@
 package io.tenure.gateway;
 
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.ForwardedCaller;
 import io.tenure.protocol.proto.MemberUpdate;
 import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.protocol.proto.SetBatch;
 import io.tenure.protocol.proto.UsersRequest;
 import io.tenure.security.Access;
 import io.tenure.security.Caller;
@@ -44,17 +46,27 @@ final class RequestGate {
         return check(connection, request, request.getOperationCase().name(), Needs.of(request));
     }
 
-    /** Like {@link #check(Caller, ClientRequest)}, but for one part of the request. */
-    Refusal check(Caller connection, ClientRequest request, String action, Needs needs) {
-        if (!request.hasCaller()) {
-            return check(connection, action, needs);
-        }
+    /** Like {@link #check(Caller, ClientRequest)}, but for the write at this position of a SET or a batch. */
+    Refusal checkSet(Caller connection, ClientRequest request, int position, Write write) {
+        SetBatch batch = request.getSetBatch();
+        return batch.getCallersCount() == 0
+                ? check(connection, request, "SET", write)
+                : checkForwarded(connection, batch.getCallers(position), "SET", write);
+    }
+
+    private Refusal check(Caller connection, ClientRequest request, String action, Needs needs) {
+        return request.hasCaller()
+                ? checkForwarded(connection, request.getCaller(), action, needs)
+                : check(connection, action, needs);
+    }
+
+    private Refusal checkForwarded(Caller connection, ForwardedCaller forwarded, String action, Needs needs) {
         if (connection.identity().kind() != Identity.Kind.NODE) {
             usersVersion = Users.ANY_VERSION;
             access.audit().refused(connection, action, NOT_A_NODE.reason());
             return NOT_A_NODE;
         }
-        return check(ForwardedCallers.decode(request.getCaller()), action, needs);
+        return check(ForwardedCallers.decode(forwarded), action, needs);
     }
 
     Refusal check(Caller checked, String action, Needs needs) {

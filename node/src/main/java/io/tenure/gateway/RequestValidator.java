@@ -77,6 +77,10 @@ final class RequestValidator {
             return "a batch of " + texts + " keys and values; it needs 1 to " + Limits.BATCH_WRITES_MAX
                     + " keys, each with a value";
         }
+        if (batch.getCallersCount() != 0 && batch.getCallersCount() != texts / 2) {
+            return "a batch of " + texts / 2 + " writes with " + batch.getCallersCount()
+                    + " callers; it needs one caller for each write, or none";
+        }
         int bytes = 0;
         for (int i = 0; i < texts; i++) {
             bytes += batch.getKeysAndValues(i).size();

@@ -12,6 +12,7 @@ import io.tenure.protocol.Frames;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.ChannelMessage;
+import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.PublishRequest;
@@ -19,6 +20,8 @@ import io.tenure.protocol.proto.SetBatch;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Output;
 import io.tenure.security.Caller;
+import io.tenure.security.ForwardedCallers;
+import io.tenure.security.Identity;
 import io.tenure.security.SessionIds;
 import io.tenure.security.TestUsers;
 import java.util.ArrayList;
@@ -140,6 +143,46 @@ final class SetBatchTest {
                         .addMessages(ChannelMessage.getDefaultInstance())));
         node.drainRing();
         assertThat(node.tickets).map(TicketBits::wantsProvisional).containsExactly(true, false);
+    }
+
+    @Test
+    void eachForwardedWriteIsCheckedAndAuditedWithItsOwnCaller() {
+        node.users = TestUsers.ALL;
+        client = node.gateway.connect(GatewayFixture.CALLER.as(Identity.NODE), connection);
+        send(
+                false,
+                withCallers(
+                        batch("app/a", "1", "app/b", "2", "app/c", "3"),
+                        Identity.ROOT,
+                        TestUsers.identityOf(TestUsers.READER),
+                        TestUsers.identityOf(TestUsers.WRITER)));
+
+        assertThat(node.drainRing()).hasSize(2);
+        commit(50, 51);
+        assertThat(responses()).containsExactly("11..11 DENIED 0", "10..10 DONE 50", "12..12 DONE 51");
+        assertThat(node.audit.lines).singleElement().asString().startsWith("refused user:reader SET");
+        assertThat(node.audit.refusedAddresses).containsExactly("client:1");
+    }
+
+    @Test
+    void callersAreAcceptedOnlyFromANodeAndOnlyOneForEachWrite() {
+        send(false, withCallers(batch("a", "1"), Identity.ROOT));
+        send(false, withCallers(batch("a", "1", "b", "2"), Identity.ROOT));
+
+        assertThat(node.drainRing()).isEmpty();
+        assertThat(connection.sent)
+                .map(ClientReply::getReason)
+                .containsExactly(
+                        "only a node may send a request for another caller",
+                        "a batch of 2 writes with 1 callers; it needs one caller for each write, or none");
+    }
+
+    private static ClientRequest.Builder withCallers(ClientRequest.Builder request, Identity... identities) {
+        for (int i = 0; i < identities.length; i++) {
+            request.getSetBatchBuilder()
+                    .addCallers(ForwardedCallers.encode(new Caller(Caller.Port.REDIS, "client:" + i, identities[i])));
+        }
+        return request;
     }
 
     private ClientRequest.Builder batch(String... keysAndValues) {

@@ -114,6 +114,7 @@ final class Node {
 
     boolean ordersMessages;
     int batchWritesMax;
+    boolean batchesCallers;
     boolean commitsEarly;
     private boolean awaitsApplied;
 
@@ -205,6 +206,7 @@ final class Node {
         runsScripts = hello.getRunsScripts();
         ordersMessages = hello.getOrdersMessages();
         batchWritesMax = Math.min(Limits.BATCH_WRITES_MAX, hello.getBatchWritesMax());
+        batchesCallers = hello.getBatchesCallers();
         commitsEarly = hello.getEarlyCommit();
         awaitsApplied = hello.getAwaitsApplied();
         lastError = null;

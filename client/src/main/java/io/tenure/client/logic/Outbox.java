@@ -4,8 +4,10 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.PublishParts;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
+import io.tenure.protocol.proto.ForwardedCaller;
 import io.tenure.protocol.proto.SetBatch;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
@@ -42,6 +44,7 @@ final class Outbox {
         if (first != null && bytes + addedBytes <= Limits.BATCH_WRITES_BYTES_MAX && continuesFrame(attempt)) {
             batch = batch == null ? batchOf(first.operation()) : batch;
             batch.addKeysAndValues(operation.key).addKeysAndValues(operation.value);
+            addCaller(operation.forwardedFor);
         } else {
             endFrame();
             first = attempt;
@@ -60,7 +63,23 @@ final class Outbox {
                 && id.session() == firstId.session()
                 && id.birthIndex() == firstId.birthIndex()
                 && id.number() == firstId.number() + count
-                && Objects.equals(attempt.operation().forwardedFor, first.operation().forwardedFor);
+                && acceptsCaller(attempt.operation().forwardedFor);
+    }
+
+    private boolean acceptsCaller(ForwardedCaller caller) {
+        ForwardedCaller firstCaller = first.operation().forwardedFor;
+        return (first.node().batchesCallers && caller != null && firstCaller != null)
+                || Objects.equals(caller, firstCaller);
+    }
+
+    /** Once two callers of a frame differ, the frame names the caller of each write. */
+    private void addCaller(ForwardedCaller caller) {
+        ForwardedCaller firstCaller = first.operation().forwardedFor;
+        if (batch.getCallersCount() > 0) {
+            batch.addCallers(caller);
+        } else if (!Objects.equals(caller, firstCaller)) {
+            batch.addAllCallers(Collections.nCopies(count, firstCaller)).addCallers(caller);
+        }
     }
 
     private static SetBatch.Builder batchOf(Operation write) {
@@ -75,15 +94,18 @@ final class Outbox {
     /** Call it before the connection or the request ID of a write that was sent can change. */
     void endFrame() {
         if (first != null) {
-            ClientRequest request = batch == null
-                    ? Outcomes.request(first)
-                    : Outcomes.envelope(first).setSetBatch(batch).build();
+            ClientRequest request = batch == null ? Outcomes.request(first) : batchRequest();
             actions.add(new Action.Send(first.node().connection, request));
             first = null;
             batch = null;
             count = 0;
             bytes = 0;
         }
+    }
+
+    private ClientRequest batchRequest() {
+        ClientRequest.Builder request = Outcomes.envelope(first).setSetBatch(batch);
+        return (batch.getCallersCount() > 0 ? request.clearCaller() : request).build();
     }
 
     List<Action> take() {

@@ -54,7 +54,28 @@ final class OutboxTest {
     }
 
     @Test
-    void writesOfDifferentCallersNeverShareAFrame() {
+    void aFrameWithDifferentCallersNamesTheCallerOfEachWrite() {
+        script.capabilities =
+                script.capabilities.toBuilder().setBatchesCallers(true).build();
+        for (String address : List.of("a", "a", "b", "a", "c", "c")) {
+            script.logic.forwardFor(
+                    ForwardedCaller.newBuilder().setAddress(address).build());
+            script.set("k", "v");
+        }
+        script.logic.forwardFor(null);
+        sendSets(1);
+
+        assertThat(frames()).containsExactly("4 from 1", "2 from 5", "SET 7");
+        assertThat(script.sent)
+                .map(sent -> sent.request().getCaller().getAddress())
+                .containsExactly("", "c", "");
+        assertThat(script.next().request().getSetBatch().getCallersList())
+                .map(ForwardedCaller::getAddress)
+                .containsExactly("a", "a", "b", "a");
+    }
+
+    @Test
+    void anOldNodeGetsSeparateFramesForDifferentCallers() {
         script.logic.forwardFor(ForwardedCaller.newBuilder().setUser("admin").build());
         script.set("k", "v");
         script.logic.forwardFor(ForwardedCaller.newBuilder().setUser("guest").build());
