@@ -21,6 +21,7 @@ import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.ScriptRequest;
 import io.tenure.protocol.proto.TransferRequest;
+import io.tenure.protocol.proto.WatchRequest;
 import io.tenure.raft.Input;
 import io.tenure.raft.Role;
 import io.tenure.raft.Timing;
@@ -352,6 +353,11 @@ public final class ClientGateway implements Stage {
             slot.mode = scan.getMode();
             afterOffer(client, slot, ring.offer(slot.ticket, queued));
         }
+    }
+
+    /** Continues a valid watch. {@code onEnd} gets its next changes, or null if this node cannot serve the watch. */
+    public OpenPoll openPoll(WatchRequest request, Consumer<ClientReply> onEnd) {
+        return new OpenPoll(watches, responses, request, onEnd);
     }
 
     private boolean isInSync() {

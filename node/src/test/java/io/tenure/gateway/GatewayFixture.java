@@ -68,6 +68,7 @@ public final class GatewayFixture {
     final Inbox<AdminCall> adminCalls = new Inbox<>(2, () -> {});
     public final Inbox<HistoryCall> pastReads = new Inbox<>(64, () -> {});
     public final Inbox<BackupRead> backups = new Inbox<>(2, () -> {});
+    public final HistoryFeed history = new HistoryFeed(2 << 20, () -> {}, () -> {});
     Runnable onFind = () -> {};
     int coreWakeups;
     public long lastTicket;
@@ -136,7 +137,7 @@ public final class GatewayFixture {
                         () -> coreWakeups++,
                         this::tookTransfer,
                         replies,
-                        new HistoryFeed(2 << 20, () -> {}, () -> {}),
+                        history,
                         new Inbox<>(2, () -> {}),
                         backups,
                         adminCalls,

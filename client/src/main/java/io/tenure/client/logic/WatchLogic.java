@@ -103,6 +103,11 @@ public final class WatchLogic {
         return new Update(changes, isFirstPage && known == null, isResync, listedTo == null ? index : UNLISTED);
     }
 
+    /** Records that no watched key has changed up to this log index. Do not call it during a listing. */
+    public void onProgress(long unchangedIndex) {
+        index = unchangedIndex;
+    }
+
     private List<KeyState> takePage() {
         List<KeyState> found = page.getScan().getKeysList();
         ByteString from = listedTo;

@@ -19,6 +19,7 @@ final class IdlePolls {
     private final Set<Poll> bounded = new LinkedHashSet<>();
 
     void add(Poll poll) {
+        poll.isIdle = true;
         if (poll.untilIndex != Long.MAX_VALUE) {
             bounded.add(poll);
         }
@@ -30,12 +31,14 @@ final class IdlePolls {
 
     /** Removes the poll, and returns whether it was present. */
     boolean remove(Poll poll) {
-        ByteBuffer prefix = prefixOf(poll);
-        Map<ByteBuffer, Set<Poll>> byPrefix = byLength.get(prefix.remaining());
-        Set<Poll> polls = byPrefix == null ? null : byPrefix.get(prefix);
-        if (polls == null || !polls.remove(poll)) {
+        if (!poll.isIdle) {
             return false;
         }
+        poll.isIdle = false;
+        ByteBuffer prefix = prefixOf(poll);
+        Map<ByteBuffer, Set<Poll>> byPrefix = byLength.get(prefix.remaining());
+        Set<Poll> polls = byPrefix.get(prefix);
+        polls.remove(poll);
         bounded.remove(poll);
         if (polls.isEmpty()) {
             byPrefix.remove(prefix);

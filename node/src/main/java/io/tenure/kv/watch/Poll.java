@@ -5,7 +5,7 @@ import io.tenure.protocol.proto.WatchRequest;
 import java.util.concurrent.TimeUnit;
 
 /** One pending long-poll request for changes. */
-final class Poll {
+public final class Poll {
     private static final int OVERHEAD_BYTES = 512;
 
     final long number;
@@ -17,6 +17,8 @@ final class Poll {
 
     /** The last log index that has been searched for this poll. */
     long searchedIndex;
+    /** Whether the poll is in {@link IdlePolls}. */
+    boolean isIdle;
 
     Poll(long number, KeyInterval span, WatchRequest request, long now, Watcher watcher) {
         this.number = number;

@@ -24,6 +24,7 @@ import java.util.function.BooleanSupplier;
  * states the index that it covers, so a client that resumes there misses no change. Confined to the network thread.
  */
 public final class Watches {
+    public static final long NO_PROGRESS = -1;
 
     private static final long POLL_BYTES_MAX = 8 << 20;
 
@@ -85,8 +86,13 @@ public final class Watches {
 
     /** Accepts a valid request, and may respond at once. Returns false if too many polls are pending. */
     public boolean poll(KeyInterval span, WatchRequest request, Watcher watcher) {
+        return begin(span, request, watcher) != null;
+    }
+
+    /** Like {@link #poll}, but returns a handle for {@link #progressOf} and {@link #cancel}, or null. */
+    public Poll begin(KeyInterval span, WatchRequest request, Watcher watcher) {
         if (pollBytes > POLL_BYTES_MAX) {
-            return false;
+            return null;
         }
         polledNanos = clock.nanoTime();
         if (!isFollowing) {
@@ -109,7 +115,28 @@ public final class Watches {
                 || (!all.isEmpty() && all.first() == poll)) {
             feed.wakeWatches();
         }
-        return true;
+        return poll;
+    }
+
+    /**
+     * Returns the log index up to which a pending poll has no changes, without ending the poll. Returns {@link
+     * #NO_PROGRESS} unless the poll has searched the whole log, and this node is up to date with a leader.
+     */
+    public long progressOf(Poll poll) {
+        polledNanos = clock.nanoTime();
+        boolean hasSearchedAll = poll.isIdle && poll.searchedIndex <= recent.lastIndex();
+        return hasSearchedAll && isCurrent.getAsBoolean() ? recent.lastIndex() : NO_PROGRESS;
+    }
+
+    /** Ends a poll without a response, unless it has ended already. */
+    public void cancel(Poll poll) {
+        if (all.contains(poll)) {
+            if (!idle.remove(poll) && !behind.remove(poll) && !heldBack.remove(poll)) {
+                toSearch.remove(poll);
+            }
+            end(poll);
+            feed.wakeWatches(); // After the last poll, a timer must stop the parsing of entries.
+        }
     }
 
     public int size() {

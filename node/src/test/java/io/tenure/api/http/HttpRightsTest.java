@@ -332,4 +332,30 @@ final class HttpRightsTest {
             assertThat(idle.readToEnd()).isEmpty();
         }
     }
+
+    @Test
+    @Tag("full")
+    void anIdleStreamGetsProgressAndChangesUntilItLosesItsRights() throws Exception {
+        String token = secured.addUser("idler", "app/", "other/");
+        try (RawHttp kept = connect(Visitor.NOBODY);
+                RawHttp changed = connect(Visitor.NOBODY);
+                RawHttp silent = connect(Visitor.NOBODY)) {
+            assertThat(ask(kept, "GET /watch?key=other/idle", token, "")).startsWith("HTTP/1.1 200");
+            assertThat(ask(changed, "GET /watch?key=app/idle", token, "")).startsWith("HTTP/1.1 200");
+            assertThat(ask(silent, "GET /watch?key=app/silent", token, "")).startsWith("HTTP/1.1 200");
+            for (int second = 0; second < 3; second++) {
+                for (RawHttp stream : List.of(kept, changed, silent)) {
+                    Await.until("progress", () -> stream.readBlock().contains("event: progress"));
+                }
+            }
+            secured.setWritePrefixes("idler", "other/");
+            secured.root().set("app/idle", "later");
+            secured.root().set("other/idle", "allowed");
+
+            Await.until("the change", () -> kept.readBlock().toString().contains("allowed"));
+            Await.until("the denial", () -> silent.readBlock().contains("event: denied"));
+            assertThat(changed.readToEnd()).contains("event: denied").doesNotContain("later");
+            assertThat(kept.readBlock()).doesNotContain("event: changes");
+        }
+    }
 }

@@ -2,12 +2,21 @@ package io.tenure.api.http.connection;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.nio.AbstractNioChannel.NioUnsafe;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.tenure.security.Identity;
+import io.tenure.transport.ChannelSecurity;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
 
 /**
  * Sends the responses and events of one connection, one at a time. A body goes out in pieces, so it is never copied as a whole, and
@@ -18,10 +27,14 @@ public final class ResponseWriter {
 
     private final Channel channel;
     private final ConnectionMemory memory;
+    private final boolean isUnsecured;
+    private IdleStateHandler idleTimeout;
+    private boolean isOfferPending;
 
     public ResponseWriter(Channel channel, ConnectionMemory memory) {
         this.channel = channel;
         this.memory = memory;
+        isUnsecured = ChannelSecurity.of(channel).identity().equals(Identity.UNSECURED);
     }
 
     /** Sends a whole response. {@code whenSent} is not called if the connection closes first. */
@@ -40,6 +53,48 @@ public final class ResponseWriter {
     public void sendEvent(ByteString event, Runnable whenSent) {
         memory.holdResponse(event.size());
         sendFrom(0, event, false, whenSent);
+    }
+
+    /** Sends a short event that the next one supersedes. It is skipped while the previous such event is unsent. */
+    public void offerEvent(byte[] event) {
+        if (isOfferPending) {
+            return;
+        }
+        ByteBuffer unsent = ByteBuffer.wrap(event);
+        try {
+            writeDirectly(unsent);
+        } catch (IOException e) {
+            channel.pipeline().fireExceptionCaught(e);
+            return;
+        }
+        if (unsent.hasRemaining()) {
+            isOfferPending = true;
+            channel.writeAndFlush(Unpooled.wrappedBuffer(unsent))
+                    .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
+                    .addListener(done -> {
+                        isOfferPending = false;
+                        memory.count();
+                    });
+            memory.count();
+        }
+    }
+
+    /**
+     * Writes what the socket takes, if the node has no TLS and no earlier bytes wait. For thousands of idle
+     * connections, Netty's pipeline costs nearly as much as the system call, because it is not in the CPU cache.
+     */
+    private void writeDirectly(ByteBuffer bytes) throws IOException {
+        ChannelOutboundBuffer queued = channel.unsafe().outboundBuffer();
+        if (isUnsecured
+                && queued != null
+                && queued.totalPendingWriteBytes() == 0
+                && channel.unsafe() instanceof NioUnsafe nio
+                && ((WritableByteChannel) nio.ch()).write(bytes) > 0) {
+            if (idleTimeout == null) {
+                idleTimeout = channel.pipeline().get(IdleStateHandler.class);
+            }
+            idleTimeout.resetWriteTimeout();
+        }
     }
 
     private void sendFrom(int firstOffset, ByteString body, boolean endsResponse, Runnable whenSent) {

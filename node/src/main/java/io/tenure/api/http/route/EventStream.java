@@ -55,6 +55,8 @@ final class EventStream {
 
     /** Of the last page of a listing, which the logic keeps until the keys before it have caught up. */
     private long pageBytes;
+    /** Whether the last poll has timed out without changes. The next one then waits in {@link IdleStreams}. */
+    private boolean isIdle;
 
     private EventStream(NodeView observed, Health health, Client client, KeySpan span) {
         this.observed = observed;
@@ -112,7 +114,7 @@ final class EventStream {
 
     private void beginAfter(long index) {
         logic = new WatchLogic(span, index, false, Limits.KEYS_A_REQUEST_MAX, Limits.WATCH_WAIT_MILLIS_MAX);
-        tell(new WatchLogic.Update(List.of(), false, false, index));
+        send(progressEvent(index), 0);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // Every failure is handled.
@@ -133,15 +135,37 @@ final class EventStream {
         // Only while the logic keeps a page does it ask for changes up to an index.
         client.memory()
                 .holdWatch(2L * span.getSerializedSize() + (request.getWatch().getUntilIndex() == 0 ? 0 : pageBytes));
+        submit(node.get(), request)
+                .thenAccept(found -> onResult(node.get().access(), found))
+                .exceptionally(thrown -> {
+                    onFailure(thrown);
+                    return null;
+                });
+    }
+
+    private CompletableFuture<Result> submit(ReplicaBridge node, ClientRequest request) {
+        if (isIdle) {
+            isIdle = false;
+            return client.calls()
+                    .awaitChanges(node, request.getWatch(), (index, event) -> onProgress(node, index, event));
+        }
         Function<Forwarder.Proxy, CompletableFuture<Result>> call =
                 forwarder -> forwarder.readSpan(request, Keys.TIMEOUT_MILLIS);
-        CompletableFuture<Result> result = request.getScan().getLimit() > 0
-                ? client.calls().read(node.get(), call)
-                : client.calls().poll(node.get(), call);
-        result.thenAccept(found -> onResult(node.get().access(), found)).exceptionally(thrown -> {
-            onFailure(thrown);
-            return null;
-        });
+        return request.getScan().getLimit() > 0
+                ? client.calls().read(node, call)
+                : client.calls().poll(node, call);
+    }
+
+    private boolean onProgress(ReplicaBridge node, long index, byte[] event) {
+        if (client.memory().isClosed()
+                || !node.equals(observed.serving().orElse(null))
+                || node.access().refusal(client.calls().caller().identity(), visitor -> visitor.readsRange(span))
+                        != null) {
+            return false;
+        }
+        logic.onProgress(index);
+        client.writer().offerEvent(event);
+        return true;
     }
 
     private void onResult(Access access, Result result) {
@@ -151,17 +175,22 @@ final class EventStream {
         if (refusal != null) {
             throw HttpException.of(refusal);
         }
+        if (result == null) {
+            ask();
+            return;
+        }
         ClientReply reply = HttpException.expect(Result.RangeRead.class, result).reply();
         if (logic == null) {
             beginAfter(reply.getIndex());
             return;
         }
         pageBytes = reply.hasScan() ? NodeCalls.bytesOf(result) : pageBytes;
-        WatchLogic.Update told = logic.onReply(reply);
-        if (told == null) {
+        WatchLogic.Update update = logic.onReply(reply);
+        if (update == null) {
             ask();
         } else {
-            tell(told);
+            isIdle = update.changes().isEmpty() && !update.startsOver() && !update.isResync();
+            send(isIdle ? progressEvent(update.index()) : changesEvent(update), 0);
         }
     }
 
@@ -190,18 +219,19 @@ final class EventStream {
         send(event("event: trouble\n", json -> json.writeStringField("error", why)), RETRY_MILLIS);
     }
 
-    private void tell(WatchLogic.Update told) {
-        boolean isNews = !told.changes().isEmpty() || told.startsOver() || told.isResync();
-        String position = PositionToken.of(told.index());
-        Json.Fields data = json -> {
+    static ByteString progressEvent(long index) {
+        String position = PositionToken.of(index);
+        return event("event: progress\nid: " + position + "\n", json -> json.writeStringField("position", position));
+    }
+
+    private static ByteString changesEvent(WatchLogic.Update update) {
+        String position = PositionToken.of(update.index());
+        return event("event: changes\nid: " + position + "\n", json -> {
             json.writeStringField("position", position);
-            if (isNews) {
-                json.writeBooleanField("startsOver", told.startsOver());
-                json.writeBooleanField("resync", told.isResync());
-                writeChanges(json, told.changes());
-            }
-        };
-        send(event("event: " + (isNews ? "changes" : "progress") + "\nid: " + position + "\n", data), 0);
+            json.writeBooleanField("startsOver", update.startsOver());
+            json.writeBooleanField("resync", update.isResync());
+            writeChanges(json, update.changes());
+        });
     }
 
     private static void writeChanges(JsonGenerator json, List<KeyState> changes) throws IOException {

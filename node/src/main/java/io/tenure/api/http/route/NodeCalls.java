@@ -9,6 +9,7 @@ import io.tenure.api.http.connection.Quota;
 import io.tenure.api.http.connection.Quotas;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.WatchRequest;
 import io.tenure.security.Caller;
 import io.tenure.transport.Network;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,8 @@ public final class NodeCalls {
 
     /** A result on its way. Both result and reservation are null if it was dropped for lack of memory. */
     private record Arrival(Result result, long bytes, Quota.Reservation reservation) {
+        static final Arrival NONE = new Arrival(null, 0, null);
+
         void release() {
             if (reservation != null) {
                 reservation.release();
@@ -72,6 +75,17 @@ public final class NodeCalls {
         return deliver(node.forward(caller, poll), quotas.results(0).take(0), () -> node.forward(caller, poll));
     }
 
+    /** As {@link #poll}, for an idle stream. Completes with null if an ordinary poll must ask for the changes. */
+    CompletableFuture<Result> awaitChanges(ReplicaBridge node, WatchRequest request, IdleStreams.Listener listener) {
+        CompletableFuture<Arrival> arriving = node.idleStreams(network)
+                .await(request, listener)
+                .thenApply(result -> result == null
+                        ? Arrival.NONE
+                        : admit(result, quotas.results(0).take(0)));
+        return receive(arriving, false)
+                .thenCompose(arrival -> awaitDownload(arrival.result() == null ? Arrival.NONE : arrival));
+    }
+
     private CompletableFuture<Result> deliver(
             CompletableFuture<Result> read, Quota.Reservation reserved, Supplier<CompletableFuture<Result>> retry) {
         long reservedBytes = reserved.bytes();
@@ -81,7 +95,7 @@ public final class NodeCalls {
                     }
                 })
                 .thenApply(result -> admit(result, reserved));
-        return receive(arriving).thenCompose(arrival -> {
+        return receive(arriving, true).thenCompose(arrival -> {
             if (arrival.result() != null) {
                 return awaitDownload(arrival);
             }
@@ -96,9 +110,11 @@ public final class NodeCalls {
             ReplicaBridge node, long bytes, Function<Forwarder.Proxy, CompletableFuture<Result>> write) {
         long allBytes = CALL_BYTES + bytes;
         return memory.reserve(quotas.writes(allBytes), allBytes)
-                .thenCompose(reserved -> receive(node.forward(caller, write)
-                        .whenComplete((result, thrown) -> reserved.release())
-                        .thenApply(this::admitOutcome)))
+                .thenCompose(reserved -> receive(
+                        node.forward(caller, write)
+                                .whenComplete((result, thrown) -> reserved.release())
+                                .thenApply(this::admitOutcome),
+                        true))
                 .thenCompose(this::awaitDownload);
     }
 
@@ -156,12 +172,14 @@ public final class NodeCalls {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // Failures go to the returned future.
-    private CompletableFuture<Arrival> receive(CompletableFuture<Arrival> arriving) {
+    private CompletableFuture<Arrival> receive(CompletableFuture<Arrival> arriving, boolean hasTimeout) {
         CompletableFuture<Arrival> received = new CompletableFuture<>();
-        ScheduledFuture<?> limit = failIfHanging(network, received);
+        ScheduledFuture<?> limit = hasTimeout ? failIfHanging(network, received) : null;
         arriving.whenCompleteAsync(
                 (arrival, thrown) -> {
-                    limit.cancel(false);
+                    if (hasTimeout) {
+                        limit.cancel(false);
+                    }
                     network.turns().run(() -> {
                         if (thrown != null) {
                             received.completeExceptionally(thrown);

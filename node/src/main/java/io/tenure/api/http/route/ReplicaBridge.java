@@ -37,6 +37,8 @@ public final class ReplicaBridge {
 
     /** Null until it is needed. Confined to the HTTP thread. */
     private MemberPoller poller;
+    /** Null until it is needed. Confined to the HTTP thread. */
+    private IdleStreams idleStreams;
 
     private final SharedCall<ClientReply> status =
             new SharedCall<>(() -> askHere(ClientRequest.newBuilder().setStatus(StatusRequest.getDefaultInstance())));
@@ -88,6 +90,13 @@ public final class ReplicaBridge {
         return poller;
     }
 
+    IdleStreams idleStreams(Network http) {
+        if (idleStreams == null) {
+            idleStreams = new IdleStreams(http, this::runInTurn, gateway);
+        }
+        return idleStreams;
+    }
+
     PlainWrites plainWrites() {
         return plainWrites;
     }
@@ -95,9 +104,11 @@ public final class ReplicaBridge {
     /** Starts a request in the time slice that the network thread has for clients. */
     CompletableFuture<Result> forward(Caller caller, Function<Forwarder.Proxy, CompletableFuture<Result>> request) {
         return CompletableFuture.completedFuture(forwarder.onBehalfOf(caller))
-                .thenComposeAsync(
-                        request,
-                        task -> network.loop().execute(() -> network.turns().run(task)));
+                .thenComposeAsync(request, this::runInTurn);
+    }
+
+    private void runInTurn(Runnable task) {
+        network.loop().execute(() -> network.turns().run(task));
     }
 
     CompletableFuture<NodeStatus> status() {
