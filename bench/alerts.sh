@@ -88,17 +88,15 @@ jvm=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx64m)
 
 # Timing for regions, so that a busy machine fires nothing by itself. The heap has room for 16 MiB of data, and the disk of node 2 for less.
 start_node() { # ID
-  local id
-  {
-    printf 'nodeId: %s\nclusterId: alerts\nprofile: geo\ndataDir: data\nmembers:\n' "$1"
-    for id in 0 1 2; do
-      printf '  - {id: %s, peer: "127.0.0.1:%s", client: "127.0.0.1:%s"}\n' "$id" $((base + 100 + id)) $((base + 200 + id))
-    done
-    printf 'http: {port: %s}\nscrub: {everyMillis: 3000}\n' $((base + 280 + $1))
-    printf 'security: {ca: certs/ca.pem, certificate: certs/127.0.0.1.pem, key: certs/127.0.0.1.key, stage: accept, reloadMillis: 1000}\n'
-    if [ "$1" -eq 2 ]; then printf 'limits: {dataBytesMax: 8 MiB, diskReserveBytes: 1 MiB}\n'; fi
-  } > "$work/node$1.yaml"
-  (cd "$work" && exec "$java" "${jvm[@]}" -jar "$root/node/target/node.jar" --conf "node$1.yaml") < /dev/null > "$work/node$1.out" 2>&1 &
+  local id members="" settings="clusterId: alerts
+profile: geo
+http: {port: $((base + 280 + $1))}
+scrub: {everyMillis: 3000}
+security: {ca: certs/ca.pem, certificate: certs/127.0.0.1.pem, key: certs/127.0.0.1.key, stage: accept, reloadMillis: 1000}"
+  [ "$1" -ne 2 ] || settings+=$'\nlimits: {dataBytesMax: 8 MiB, diskReserveBytes: 1 MiB}'
+  for id in 0 1 2; do members="$members $id:$((base + 100 + id)):$((base + 200 + id))"; done
+  "$root/bench/start-node.sh" "$work" "$1" "$members" "$settings" "$java" "${jvm[@]}" -jar "$root/node/target/node.jar" \
+    < /dev/null > "$work/node$1.out" 2>&1 &
   pids[$1]=$!
 }
 

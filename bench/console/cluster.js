@@ -1,7 +1,7 @@
 // A cluster of node processes on loopback, with its data in a temporary directory.
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import http from "node:http";
 import https from "node:https";
 import { createServer } from "node:net";
@@ -17,7 +17,8 @@ export const REGIONS = ["us-east", "us-west", "eu-west"];
 
 const JAVA = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, "bin/java") : "java";
 const QUICK_JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx1g"];
-const jar = (path) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
+const inRepository = (path) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
+const jarArguments = (path) => [...QUICK_JVM, "-jar", inRepository(path)];
 
 /** Repeats `attempt` until it returns something truthy, and returns that. Its last error becomes the cause of a timeout. */
 export async function until(what, attempt) {
@@ -61,20 +62,21 @@ export class Cluster {
     for (let id = 0; id < size; id++) this.nodes.push({ id, peer: await freePort(), client: await freePort(), http: await freePort() });
     if (isSecured) await this.java("node/target/node.jar", "certs", "--out", "certs", "--realm", "shop", "--nodes", "127.0.0.1");
     for (const node of this.nodes) {
-      const lines = [`nodeId: ${node.id}`, "clusterId: shop", "dataDir: data", `http: {port: ${node.http}}`, "profile: geo", "members:"];
+      const members = [];
       for (const { id, peer, client } of this.nodes) {
-        const port = id === node.id ? peer : await dial(node.id, id, peer);
-        lines.push(`  - {id: ${id}, peer: "127.0.0.1:${port}", client: "127.0.0.1:${client}", region: ${REGIONS[id]}}`);
+        members.push([id, id === node.id ? peer : await dial(node.id, id, peer), client, REGIONS[id]].join(":"));
       }
+      const lines = ["clusterId: shop", `http: {port: ${node.http}}`, "profile: geo"];
       if (isSecured) lines.push("security: {ca: certs/ca.pem, certificate: certs/127.0.0.1.pem, key: certs/127.0.0.1.key}");
-      writeFileSync(join(this.directory, `node${node.id}.yaml`), lines.join("\n"));
+      node.starter = [inRepository("bench/start-node.sh"), this.directory, node.id, members.join(" "), lines.join("\n")];
     }
     await this.launch(...this.nodes.keys());
   }
 
   /** Starts nodes, and waits until they serve. */
   async launch(...ids) {
-    for (const id of ids) this.nodes[id].process = this.runInBackground(`node${id}.log`, "node/target/node.jar", "--conf", `node${id}.yaml`);
+    const server = [JAVA, ...jarArguments("node/target/node.jar")];
+    for (const id of ids) this.nodes[id].process = this.#spawn(`node${id}.log`, ...this.nodes[id].starter, ...server);
     for (const id of ids) {
       await until(`node ${id} to be ready`, () => this.call(id, "GET", "/cluster").then(({ leader }) => leader !== null)).catch((error) => {
         throw new Error(`${error.message}:\n${readFileSync(join(this.directory, `node${id}.log`), "utf8").slice(-2000)}`, { cause: error });
@@ -84,8 +86,12 @@ export class Cluster {
 
   /** Starts a jar, which runs until the cluster stops. */
   runInBackground(logName, path, ...words) {
+    return this.#spawn(logName, JAVA, ...jarArguments(path), ...words);
+  }
+
+  #spawn(logName, program, ...words) {
     const log = openSync(join(this.directory, logName), "a");
-    const child = spawn(JAVA, [...QUICK_JVM, "-jar", jar(path), ...words], { cwd: this.directory, stdio: ["ignore", log, log] });
+    const child = spawn(program, words, { cwd: this.directory, stdio: ["ignore", log, log] });
     closeSync(log);
     this.children.push(child);
     return child;
@@ -162,7 +168,7 @@ export class Cluster {
   async java(path, ...words) {
     const credentials = this.isSecured && { TENURE_CA: "certs/ca.pem", TENURE_CERT: "certs/root.pem", TENURE_KEY: "certs/root.key" };
     const options = { cwd: this.directory, env: { ...process.env, ...credentials } };
-    return (await promisify(execFile)(JAVA, [...QUICK_JVM, "-jar", jar(path), ...words], options)).stdout;
+    return (await promisify(execFile)(JAVA, [...jarArguments(path), ...words], options)).stdout;
   }
 }
 

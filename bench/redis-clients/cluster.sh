@@ -96,23 +96,20 @@ find_leader() { # sets `leader` and `follower`
 }
 
 start_cluster() { # PROFILE TIMEOUT-MILLIS [LINE-OF-SETTINGS...]
-  local ports id member
+  local ports id members="" redis settings
   read -r -a ports <<< "$(free_ports 15)"
   [ "${#ports[@]}" -eq 15 ] || give_up "too few ports from $base_port to $((base_port + 999)) are free"
   client_ports=("${ports[@]:3:3}")
   plain_ports=("${ports[@]:6:3}")
   cluster_ports=("${ports[@]:9:3}")
   http_ports=("${ports[@]:12:3}")
+  for id in "${node_ids[@]}"; do members="$members $id:${ports[id]}:${client_ports[id]}"; done
   for id in "${node_ids[@]}"; do
-    {
-      printf '%s\n' "nodeId: $id" "clusterId: redis" "dataDir: \"$work/data\"" "profile: $1" "${@:3}" "members:"
-      for member in "${node_ids[@]}"; do
-        echo "  - {id: $member, peer: \"127.0.0.1:${ports[member]}\", client: \"127.0.0.1:${client_ports[member]}\"}"
-      done
-      echo "redis: {port: ${plain_ports[id]}, clusterPort: ${cluster_ports[id]}, timeoutMillis: $2${redis_settings:+, $redis_settings}}"
-      echo "http: {port: ${http_ports[id]}}"
-    } > "$work/node$id.yaml"
-    "$java" "${small_jvm[@]}" -jar "$jar" --conf "$work/node$id.yaml" > "$work/node$id.log" 2>&1 &
+    redis="port: ${plain_ports[id]}, clusterPort: ${cluster_ports[id]}, timeoutMillis: $2"
+    settings="$(printf '%s\n' "clusterId: redis" "profile: $1" "http: {port: ${http_ports[id]}}" "${@:3}" \
+      "redis: {$redis${redis_settings:+, $redis_settings}}")"
+    "$root/bench/start-node.sh" "$work" "$id" "$members" "$settings" "$java" "${small_jvm[@]}" -jar "$jar" \
+      > "$work/node$id.log" 2>&1 &
     node_pids[id]=$!
   done
   for id in "${node_ids[@]}"; do
