@@ -69,6 +69,9 @@
     </fileSet>
     <fileSet>
       <directory>lib</directory>
+      <excludes>
+        <exclude>common.sh</exclude>
+      </excludes>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

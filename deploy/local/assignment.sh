@@ -6,8 +6,8 @@ set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 root="$(cd "$here/../.." && pwd)"
 me="assignment.sh" # begins each error message
-# shellcheck source=deploy/local/common.sh
-. "$here/common.sh"
+# shellcheck source=deploy/lib/common.sh
+. "$here/../lib/common.sh"
 
 java="java"
 if [ -n "${JAVA_HOME:-}" ]; then java="$JAVA_HOME/bin/java"; fi

@@ -1,12 +1,11 @@
 # shellcheck shell=bash disable=SC2154,SC2034
 # The procedures that change a running cluster. up.sh and deploy/ssh/cluster.sh share them. It runs on bash 3.2 and later.
 #
-# The script that sources this file provides $wait_seconds, $yes and these functions:
+# The script that sources this file provides $wait_seconds, $yes, $records (from recorded_members) and these functions:
 #   await_leader        waits until all nodes have caught up and sets $leader, or prints the status table and returns 1
-#   await_vote ID       waits until that node is not rejoining, or returns 1
 #   restart_node ID     installs the current version for that node, and starts or restarts it
 #   run_kv ARGUMENT...  runs kv against the cluster
-#   recorded_members    prints the output of members_of_folder for all data directories
+#   recorded_members    prints the output of read_records for all data directories
 #   join_node ID MORE   installs a new node and starts it with "join" and the further arguments MORE
 #   resume_node ID      starts that node, unless it is running
 #   delete_node ID      stops that node and deletes its files
@@ -17,10 +16,7 @@ rolling_restart() { # STOPPED_IDS RUNNING_IDS
   for id in $1; do restart_node "$id"; done
   [ -n "$left" ] || return 0
   await_leader || stop_rolling_restart "the cluster is not healthy after $wait_seconds s" "$left"
-  # The status table shows a rejoining node as a follower, but it does not count for a majority.
-  for id in $1 $2; do
-    await_vote "$id" || stop_rolling_restart "node $id is still rejoining after $wait_seconds s, so it cannot vote" "$left"
-  done
+  for id in $left; do await_rejoin "$id" "$left"; done
   while [ -n "$left" ]; do
     id="$(ids_except "$left" "$leader")"
     id="${id:-$leader}"
@@ -28,6 +24,17 @@ rolling_restart() { # STOPPED_IDS RUNNING_IDS
     restart_node "$id"
     left="$(ids_except "$left" "$id")"
     await_leader || stop_rolling_restart "the cluster is not healthy $wait_seconds s after the restart of node $id" "$left"
+  done
+}
+
+# Nodes before version 0.3.0 do not report a rejoin to `kv health`, but their data directories record it.
+await_rejoin() { # ID IDS_LEFT
+  local current="$records" deadline=$((SECONDS + wait_seconds))
+  while has_id "$(ids_in rejoining <<< "$current" | in_order)" "$1"; do
+    [ "$SECONDS" -lt "$deadline" ] \
+      || stop_rolling_restart "node $1 is still rejoining after $wait_seconds s, so it cannot vote" "$2"
+    sleep 1
+    current="$(recorded_members)" || exit 1
   done
 }
 

@@ -3,8 +3,8 @@
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 me="down.sh" # begins each error message
-# shellcheck source=deploy/local/common.sh
-. "$here/common.sh"
+# shellcheck source=deploy/lib/common.sh
+. "$here/../lib/common.sh"
 
 usage() {
   cat << 'END'

@@ -25,13 +25,7 @@ claim_cluster() {
   trap 'rm -f "$data/change.pid"' EXIT
 }
 
-await_leader() {
-  await_caught_up $((SECONDS + wait_seconds)) "" "${kv[@]}" --cluster "$cluster" && return 0
-  say "$table" >&2
-  return 1
-}
-
-await_vote() { await_rejoined "$data/logs_node_$1" $((SECONDS + wait_seconds)); } # ID
+await_leader() { leader="$(await_caught_up "$wait_seconds" "" run_kv)"; }
 
 restart_node() { # ID
   write_conf "$1"
@@ -51,7 +45,7 @@ upgrade() {
   local stopped
   stopped="$(ids_except "${ids[*]}" "$(running_ids)")"
   rolling_restart "$stopped" "$(ids_except "${ids[*]}" "$stopped")"
-  say "$table"
+  run_kv status
 }
 
 run_kv() { "${kv[@]}" --cluster "$cluster" "$@"; }

@@ -11,7 +11,7 @@ member_lines() { # IDS
 # A founding node that was down during the first change of members starts only with the founding list.
 members_for() { # ID
   local founders
-  founders="$(members_of_folder "$data/logs_node_$1" | awk -F '\t' '$1 == "noted" { print $2 }')"
+  founders="$(sed -n "\|/logs_node_$1/[^/]*\$|p" <<< "$records" | ids_in founding)"
   if has_id "$founders" "$1"; then say "$founders"; else say "${ids[*]}"; fi
 }
 

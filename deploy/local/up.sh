@@ -4,8 +4,8 @@ set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 root="$(cd "$here/../.." && pwd)"
 me="up.sh"
-# shellcheck source=deploy/local/common.sh
-. "$here/common.sh"
+# shellcheck source=deploy/lib/common.sh
+. "$here/../lib/common.sh"
 # shellcheck source=deploy/local/changes.sh
 . "$here/changes.sh"
 # shellcheck source=deploy/local/running.sh
@@ -96,28 +96,40 @@ is_being_changed() {
 }
 
 recorded_members() {
-  local directory
+  local directory directories=()
   for directory in "$data"/logs_node_*; do
     case "${directory##*/logs_node_}" in '' | *[!0-9]*) continue ;; esac # a directory that was renamed
-    members_of_folder "$directory"
+    directories+=("${directory/#-/./-}")
   done
+  [ "${#directories[@]}" -eq 0 ] || read_records "$node_jar" "" "${directories[@]}" \
+    || fail "could not read the members from $data, so no node was changed"
 }
 
 # Prints the members, without those that someone has added by hand and that keep their data elsewhere.
 local_members() {
   local id
-  for id in $(recorded_members | members_in); do
+  for id in $(members_in <<< "$records"); do
     if [ -e "$data/logs_node_$id" ] || [ "$has_changed" = no ]; then say "$id"; fi
   done | in_order
 }
 
-has_changed=no
-[ -z "$(recorded_members | newest_change_in)" ] || has_changed=yes
-ids=()
 if [ "$command" != start ]; then
   ! was_given --nodes || fail "--nodes is not an option of $command; the commands add-node and remove-node change the size"
   read_running_options
   claim_cluster
+fi
+check_layout_options
+
+java="$(java_command)" || fail "Java was not found. Install Java 17 or later, and add it to the PATH or set JAVA_HOME."
+node_jar="$root/node/target/node.jar"
+kv_jar="$root/client/target/kv.jar"
+build_if_outdated node kv || fail "the build failed"
+
+records="$(recorded_members)" || exit 1
+has_changed=no
+[ -z "$(newest_change_in <<< "$records")" ] || has_changed=yes
+ids=()
+if [ "$command" != start ]; then
   [ -n "$(local_members)" ] || fail "the nodes in $data have not formed a cluster yet"
   read -r -a ids <<< "$(local_members) $(ids_except "$adding" "$(local_members)")"
 elif [ "$has_changed" = yes ] && { ! was_given --nodes || [ "$nodes" -eq "$(count_of "$(local_members)")" ]; }; then
@@ -125,21 +137,12 @@ elif [ "$has_changed" = yes ] && { ! was_given --nodes || [ "$nodes" -eq "$(coun
   [ "${#ids[@]}" -gt 0 ] || fail "no member of the cluster has its data in $data"
 else
   for ((id = 0; id < nodes; id++)); do ids+=("$id"); done
-  recorded_members | check_members "${ids[*]}" "--nodes $nodes" "--nodes COUNT, or start a new cluster in another directory with --data"
+  say "$records" | check_members "${ids[*]}" "--nodes $nodes" "--nodes COUNT, or start a new cluster in another directory with --data"
 fi
 nodes="${#ids[@]}"
-check_layout_options
 read_security
 
 # ---------------------------------------------------------------------------------------------- tools
-
-java="java"
-if [ -n "${JAVA_HOME:-}" ]; then java="$JAVA_HOME/bin/java"; fi
-command -v "$java" > /dev/null || fail "Java was not found. Install Java 17 or later, and add it to the PATH or set JAVA_HOME."
-
-node_jar="$root/node/target/node.jar"
-kv_jar="$root/client/target/kv.jar"
-build_if_outdated node kv || fail "the build failed"
 
 local_jvm_options "$here/../jvm.options" "${JAVA_OPTS:-} ${TENURE_JAVA_OPTS:-}" "$nodes"
 read -r -a node_jvm <<< "$jvm_options"

@@ -188,12 +188,23 @@ refuse_unreachable() { # INDEX
 }
 
 # Runs before anything is copied, so it sends the script to the host's bash on standard input.
-ask_host() { # INDEX FUNCTION ARGUMENT...: the function is one of deploy/local/common.sh
+ask_host() { # INDEX FUNCTION ARGUMENT...: the function is one of deploy/lib/common.sh
   ssh_to "$1"
   if [ "$dry_run" = yes ]; then
-    say "(cat deploy/local/common.sh; echo $(quoted "$(quoted "${@:2}")")) | $(quoted "${ssh_words[@]}" "bash -s")"
+    say "(cat deploy/lib/common.sh; echo $(quoted "$(quoted "${@:2}")")) | $(quoted "${ssh_words[@]}" "bash -s")"
   else
-    (cat "$root/deploy/local/common.sh" && quoted "${@:2}") | "${ssh_words[@]}" "bash -s"
+    (cat "$root/deploy/lib/common.sh" && quoted "${@:2}") | "${ssh_words[@]}" "bash -s"
+  fi
+}
+
+# Gives a host a jar of this build before its node is upgraded, because its own jars may lack an option.
+send_jar() { # INDEX JAR NAME_ON_HOST
+  local line="mkdir -p $dir && cat > $dir/jar.part && mv -f $dir/jar.part $dir/$3"
+  ssh_to "$1"
+  if [ "$dry_run" = yes ]; then
+    say "$(quoted "${ssh_words[@]}" "$line") < $2"
+  else
+    "${ssh_words[@]}" "$line" < "$root/$2" > /dev/null
   fi
 }
 
@@ -202,12 +213,21 @@ recorded_members() {
   for id in $(ids_except "$nodes" "$adding $removing"); do
     i="$(index_of "$id")"
     code=0
-    seen="$(ask_host "$i" members_on_host "$dir" "$id" "$runner")" || code=$?
+    seen="$(ask_host "$i" quietly members_on_host "$dir" "$id" "$runner")" || code=$?
+    if [ "$code" -eq 3 ] && send_jar "$i" node/target/node.jar node.jar.new; then
+      code=0
+      seen="$(ask_host "$i" members_on_host "$dir" "$id" "$runner")" || code=$?
+    fi
     if [ "$dry_run" = yes ]; then
       say "$seen" # the command
       continue
     fi
-    case "$command" in deploy | upgrade) [ "$code" -eq 0 ] || refuse_unreachable "$i" ;; esac
+    case "$command:$code" in
+      *:0) ;;
+      deploy:3 | upgrade:3) fail "could not read the members from the data of $(host "$i"); no node was changed" ;;
+      deploy:* | upgrade:*) refuse_unreachable "$i" ;;
+      *:3) say "$me: warning: could not read the members from the data of $(host "$i")" >&2 ;;
+    esac
     printf '%s\n' "$seen" | awk -F '\t' -v host="${destinations[i]}" 'NF == 3 { print $1 "\t" $2 "\t" host ":" $3 }'
   done
 }
@@ -241,7 +261,7 @@ stage_scripts() {
   staging="$(mktemp -d)"
   scripts="$(mktemp -d)"
   trap 'rm -rf "$staging" "$scripts"' EXIT
-  cp "$here/node.sh" "$root"/deploy/{local/common.sh,lib/jvm-options.sh,jvm.options} "$scripts"
+  cp "$here/node.sh" "$root"/deploy/{lib/common.sh,lib/jvm-options.sh,jvm.options} "$scripts"
 }
 
 stage_files() {
@@ -285,8 +305,9 @@ deploy() {
   [ "$command" = upgrade ] || choose_stage "$running"
   prepare_certificates "$nodes" "$running"
   warn_of_open_ports
+  for id in $running; do send_jar "$(index_of "$id")" client/target/kv.jar kv.jar; done
   rolling_restart "$stopped" "$running"
-  if [ -z "$running" ]; then on_any_node status "$cluster" "$wait_seconds"; else say "$table"; fi
+  if [ -z "$running" ]; then on_any_node status "$cluster" "$wait_seconds"; else run_kv status; fi
   if [ "$command" = deploy ] && [ -n "$(newest_change_in <<< "$records")" ]; then update_members "$(members_of_inventory)"; fi
   grant_read_leases "$nodes"
   [ "$command" = upgrade ] || explain_security
@@ -295,15 +316,12 @@ deploy() {
 await_leader() {
   local reply
   reply="$(on_any_node leader "$cluster" "$wait_seconds" "$without")" || return 1
-  leader="$(sed -n 1p <<< "$reply")"
-  table="$(sed 1d <<< "$reply")"
+  leader="$(tail -n 1 <<< "$reply")" # a login script may print other lines first
   if [ "$dry_run" = yes ]; then
     say "$reply" # the command
     leader=""
   fi
 }
-
-await_vote() { on_node "$(index_of "$1")" rejoined "$1" "$wait_seconds"; } # ID
 
 restart_node() { # ID
   local i

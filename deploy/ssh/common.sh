@@ -15,8 +15,8 @@
 # A # at the start of a line or after white space begins a comment. A file named ssh_config in the directory of the
 # inventory is passed to ssh (-F), unless --ssh-config names another one.
 
-# shellcheck source=deploy/local/common.sh
-. "$(dirname "${BASH_SOURCE[0]}")/../local/common.sh"
+# shellcheck source=deploy/lib/common.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 # shellcheck source=deploy/local/changes.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../local/changes.sh"
 

@@ -3,7 +3,7 @@
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 me="node.sh"
-# shellcheck source=deploy/local/common.sh
+# shellcheck source=deploy/lib/common.sh
 . "$here/common.sh"
 # shellcheck source=deploy/lib/jvm-options.sh
 . "$here/jvm-options.sh"
@@ -22,10 +22,9 @@ usage: node.sh deploy ID auto|systemd|nohup   installs the settings, jar and uni
        node.sh kill ID                        simulates a crash (kill -9); the node stays down until it is started again
        node.sh pause|resume ID                pauses the process, which simulates a lost host, or resumes it
        node.sh running ID                     exits with 0 if the node is running, with 3 if it is stopped, and with 4 if it is not installed
-       node.sh rejoined ID SECONDS            waits until the node is not rejoining
        node.sh status CLUSTER SECONDS         waits for all nodes and a leader, and prints the status table
-       node.sh healthy CLUSTER SECONDS        also waits until every node has caught up, and prints no table
-       node.sh leader CLUSTER SECONDS IDS     does the same for all nodes but IDS, and prints the leader's ID and the status table
+       node.sh healthy CLUSTER SECONDS        also waits until every node has caught up and may vote; prints nothing
+       node.sh leader CLUSTER SECONDS IDS     does the same for all nodes but IDS, and prints the leader's ID
        node.sh kv CLUSTER ARGUMENT...         runs kv
        node.sh --certs NAME COMMAND...        first reads a tar archive with ca.pem, NAME.pem and NAME.key from standard input.
                                               deploy and upgrade install them; kv uses them, and leaves no copy on this host.
@@ -43,9 +42,7 @@ modules_file="$prefix/etc/modules-load.d/tenure.conf"
 sysctl_file="$prefix/etc/sysctl.d/60-tenure.conf"
 
 find_java() {
-  java="java"
-  if [ -n "${JAVA_HOME:-}" ]; then java="$JAVA_HOME/bin/java"; fi
-  java="$(command -v "$java")" || fail "Java was not found on $(hostname). Install Java 17 or later."
+  java="$(java_command)" || fail "Java was not found on $(hostname). Install Java 17 or later."
   major="$(java_major "$java")"
   [ "${major:-0}" -ge 17 ] || fail "$java on $(hostname) is Java ${major:-unknown}, but Tenure needs Java 17 or later"
 }
@@ -252,7 +249,7 @@ finish_restore() { # ID
 # A founding node that was down during the first change of members starts only with the founding list, so it keeps the list that it has.
 settings_to_install() { # ID RUNNER
   local founders listed
-  founders="$(members_on_host "$here" "$1" "$2" | awk -F '\t' '$1 == "noted" { print $2 }')"
+  founders="$(members_on_host "$here" "$1" "$2" | ids_in founding)"
   listed="$(sed -n 's/^  - {id: \([0-9]*\),.*/\1/p' "$here/node$1.settings" | in_order)"
   if [ -z "$founders" ] || [ "$founders" = "$listed" ] || [ ! -f "$here/node$1.yaml" ]; then
     cat "$here/node$1.settings"
@@ -381,7 +378,7 @@ remove_node() { # ID
   for other in "$here"/node*.runner; do
     if [ -e "$other" ]; then return 0; fi
   done
-  rm -f "$here"/{node,kv}.jar "$here"/{node,kv}.jar.new "$here/jvm_options" "$here/tenure@.service" "$here"/{node,common}.sh
+  rm -f "$here"/{node,kv}.jar "$here"/{node,kv}.jar.new "$here/jar.part" "$here/jvm_options" "$here/tenure@.service" "$here"/{node,common}.sh
   rm -f "$here"/{tenure,launcher.sh,jvm-options.sh,jvm.options}
   rmdir "$here/data" "$here" 2> /dev/null || true # the directory stays if it has other files
 }
@@ -403,19 +400,9 @@ status() { # CLUSTER SECONDS
   [ "$good" = yes ] || fail "not every node responds, or there is no leader"
 }
 
-healthy() { # CLUSTER SECONDS [SKIPPED_IDS]
+leader() { # CLUSTER SECONDS [SKIPPED_IDS]
   find_kv "$1"
-  await_caught_up $((SECONDS + $2)) "${3:-}" "${kv[@]}" && return 0
-  say "$table" >&2
-  fail "not every node responds and has caught up, or there is no leader"
-}
-
-rejoined() { # ID SECONDS
-  if [ "$(runner_of "$1")" = systemd ]; then
-    await_rejoined "$var/logs_node_$1" $((SECONDS + $2)) as_root
-  else
-    await_rejoined "$here/data/logs_node_$1" $((SECONDS + $2))
-  fi
+  await_caught_up "$2" "${3:-}" "${kv[@]}" || fail "not every node responds and has caught up, or there is no leader"
 }
 
 if [ "${1:-}" = --certs ] && [ $# -ge 3 ]; then
@@ -424,14 +411,11 @@ if [ "${1:-}" = --certs ] && [ $# -ge 3 ]; then
 fi
 
 case "${1:-}:$#" in
-  status:3 | healthy:3 | rejoined:3) "$@" ;;
+  status:3 | leader:4) "$@" ;;
+  healthy:3) leader "${@:2}" > /dev/null ;;
   kv:[3-9] | kv:[1-9][0-9]*)
     find_kv "$2"
     "${kv[@]}" "${@:3}"
-    ;;
-  leader:4)
-    healthy "${@:2}"
-    printf '%s\n' "$leader" "$table"
     ;;
   deploy:3 | install:3 | restore:3 | upgrade:2 | renew:2 | \
     start:2 | stop:2 | kill:2 | pause:2 | resume:2 | remove:2 | running:2)

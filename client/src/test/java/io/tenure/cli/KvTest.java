@@ -180,6 +180,28 @@ class KvTest {
     }
 
     @Test
+    void healthWithAllWaitsUntilEveryVoterMayVote() {
+        cluster.leader = 1;
+        cluster.numbers = Map.of(2, Map.of("rejoining", 1L));
+        assertThat(kv("health", "--except", "2")).isEqualTo(1);
+        assertThat(kv("health", "--all", "--except=2,7", "-o", "json")).isZero();
+        assertThat(out).hasToString("{\"healthy\":true,\"leader\":1}\n");
+        assertThat(err.toString()).containsPattern("node 0 at \\S+ does not report whether it is rejoining");
+        assertThat(kv("health", "--all", "--timeout", "1s")).isEqualTo(2);
+        assertThat(err.toString()).containsPattern("node 2 at \\S+ cannot vote");
+
+        AtomicInteger polls = new AtomicInteger();
+        cluster.script = (node, request) -> {
+            if (node == 2 && request.hasStatus() && polls.incrementAndGet() == 3) {
+                cluster.numbers = Map.of();
+            }
+            return null;
+        };
+        assertThat(kv("health", "--all", "--timeout", "60s")).isZero();
+        assertThat(cluster.numbers).isEmpty();
+    }
+
+    @Test
     void healthAndStatusWarnOfACutLink() {
         cluster.numbers = Map.of(1, Map.of("diskSlow", 0L, "linkTo2", 4L), 2, Map.of("diskSlow", 0L, "linkTo1", 4L));
         String warning = "warning: the link between nodes 1 and 2 is cut";

@@ -18,15 +18,14 @@ final class ClusterChangesTest {
     /** Each health check finds the next element of {@code leaders}; a dash stands for an unhealthy cluster. */
     private static final String CLUSTER = """
             set -euo pipefail
-            me=test wait_seconds=0 checks=0
-            . "$repo"/deploy/local/common.sh
+            me=test wait_seconds=0 checks=0 records=
+            . "$repo"/deploy/lib/common.sh
             . "$repo"/deploy/local/changes.sh
             await_leader() { leader="${leaders[checks++]}"; [ "$leader" != - ] && echo healthy; }
-            await_vote() { await_rejoined "logs_node_$1" 0; }
             restart_node() { echo "restart $1"; }
             yes=yes kv_exit_code=0
             run_kv() { if [ $# -eq 1 ]; then cat listing; else echo "kv $*"; return $kv_exit_code; fi; }
-            recorded_members() { for directory in logs_node_*; do members_of_folder "$directory"; done; }
+            recorded_members() { cat records; }
             join_node() { echo "join $1$2"; }
             resume_node() { echo "resume $1"; }
             delete_node() { echo "delete $1"; }
@@ -90,9 +89,12 @@ final class ClusterChangesTest {
 
     @Test
     void noNodeIsRestartedWhileAnotherCannotVote() throws Exception {
-        Path directory = Files.createDirectory(scratch.resolve("logs_node_2"));
-        Files.writeString(directory.resolve("metadata.txt"), "node 2\nrejoining true\n");
-        Shell stopped = run("leaders=(0); rolling_restart '' '0 1 2'");
+        String rejoining = "records='rejoining\t2\tfile'; leaders=(0 0 0 0); ";
+        Shell resumed =
+                run(rejoining + "wait_seconds=60; sleep() { echo waited; : > records; }; rolling_restart '' '0 1 2'");
+        assertThat(resumed.output()).startsWith("healthy\nwaited\nrestart 1\n");
+
+        Shell stopped = run(rejoining + "rolling_restart '' '0 1 2'");
         assertThat(stopped.exitCode()).isEqualTo(1);
         assertThat(stopped.output()).startsWith("healthy\ntest: node 2 is still rejoining");
     }
@@ -149,11 +151,12 @@ final class ClusterChangesTest {
     @ParameterizedTest
     @CsvSource({"0 2 3, 0", "0 2 3 4, 0", "0 1 2, 1", "0 2, 1", "0 2 3 5, 1"})
     void theNewestRecordDecidesWhoTheMembersAre(String listed, int exitCode) throws Exception {
-        Files.writeString(
-                Files.createDirectory(scratch.resolve("logs_node_1")).resolve("members.txt"), "members 0 1 2\n");
-        writeConfiguration(0, "12 2", "0 1 2 3:learner");
-        writeConfiguration(2, "11 10", "0 2 3 4:learner");
-        writeConfiguration(3, "9 10", "0 1:outgoing 2 3:incoming");
+        Files.writeString(scratch.resolve("records"), """
+                changed 2 12 5 3\t0 1 2 3\tfile0
+                founding\t0 1 2\tfile1
+                changed 10 11 5 4\t0 2 3 4\tfile2
+                changed 10 9 5\t0 1 2 3\tfile3
+                """);
         Shell checked = run("recorded_members | check_members '%s' list LIST".formatted(listed));
         assertThat(checked.exitCode()).as(checked.output()).isEqualTo(exitCode);
         assertThat(checked.output().contains("use the commands add-node, remove-node"))
@@ -182,23 +185,16 @@ final class ClusterChangesTest {
     }
 
     private Shell change(String variables, String command, String members) throws Exception {
-        writeConfiguration(0, "9 1", "0 2 3");
-        Files.writeString(scratch.resolve("listing"), "NODE ROLE\n" + rows(members, "VOTER", "%s %s h:1 h:2\n"));
+        Files.writeString(scratch.resolve("records"), "changed 1 9 5\t0 2 3\tfile\n");
+        Files.writeString(scratch.resolve("listing"), "NODE ROLE\n" + rows(members));
         return run("%s\nread_change %s; ask_for_members; change_members".formatted(variables, command));
     }
 
-    private void writeConfiguration(int node, String indexAndTerm, String members) throws Exception {
-        Files.writeString(
-                Files.createDirectory(scratch.resolve("logs_node_" + node)).resolve("configuration.txt"),
-                "members %s uid=1 founders=0,1,2 next=5%s\n"
-                        .formatted(indexAndTerm, rows(members, "voter", " id=%s,role=%s,peer=h:1")));
-    }
-
     /** Formats members that are written as {@code id} or {@code id:role}. */
-    private static String rows(String members, String defaultRole, String format) {
+    private static String rows(String members) {
         return Stream.of(members.split(" "))
-                .map(member -> (member + ":" + defaultRole).split(":", -1))
-                .map(parts -> String.format(format, parts[0], parts[1]))
+                .map(member -> (member + ":VOTER").split(":", -1))
+                .map(parts -> parts[0] + " " + parts[1] + " h:1 h:2\n")
                 .collect(Collectors.joining());
     }
 

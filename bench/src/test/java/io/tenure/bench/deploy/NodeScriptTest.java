@@ -17,8 +17,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks how deploy/ssh/node.sh selects Java, installs and starts a node, and reports the cluster's health. */
 final class NodeScriptTest {
-    /** A fake java that prints a version and accepts all settings. */
-    private static final String JAVA = "case \"$*\" in *-version) echo 'openjdk version \"17.0.1\"' >&2 ;; esac";
+    /** A fake java that prints a version, accepts all settings, and reads the members from the file "records". */
+    private static final String JAVA = "case \"$*\" in *-version) echo 'openjdk version \"17.0.1\"' >&2 ;;"
+            + " *'verify --members'*) for data; do :; done; cat \"$data/records\" ;; esac";
 
     @TempDir
     Path scratch;
@@ -34,7 +35,7 @@ final class NodeScriptTest {
         host.provideSystemd();
         host.provide("systemctl", "exit 1"); // No unit starts, because the tests check only the files.
         folder = Files.createDirectories(scratch.resolve("host/home/tenure"));
-        for (String file : List.of("ssh/node.sh", "local/common.sh", "lib/jvm-options.sh", "jvm.options")) {
+        for (String file : List.of("ssh/node.sh", "lib/common.sh", "lib/jvm-options.sh", "jvm.options")) {
             Path original = Readme.ROOT.resolve("deploy").resolve(file);
             Files.copy(original, folder.resolve(original.getFileName()));
         }
@@ -86,29 +87,27 @@ final class NodeScriptTest {
 
     @ParameterizedTest
     @CsvSource({
-        "status host:1 0, FOLLOWER, 0, 9, 0",
-        "healthy host:1 0, FOLLOWER, 0, 9, 1",
-        "healthy host:1 0, FOLLOWER, 0, 10, 0",
-        "healthy host:1 0, FOLLOWER, -, 10, 1",
-        "leader host:1 0 7, UNREACHABLE, -, -, 1",
-        "leader host:1 0 1, UNREACHABLE, -, -, 0",
+        "status host:1 0, 0, 0 host:1 LEADER",
+        "healthy host:1 0, 1, node 1 lags",
+        "leader host:1 60 7, 1, 0 host:1 LEADER",
+        "leader host:1 60 '1 7', 0, 12",
     })
-    void healthIsReadFromOneTable(String command, String role, String leader, String commit, int exitCode)
-            throws Exception {
+    void kvDecidesWhetherTheMembersHaveCaughtUp(String command, int exitCode, String line) throws Exception {
         Files.writeString(folder.resolve("kv.jar"), "");
         host.provide("java", JAVA + """
 
-                case "$*" in *status) echo 'cluster test
-                NODE  ADDRESS  ROLE         TERM  LEADER  LEASE LEFT  LAST  COMMIT  MEMORY MIB
-                0     host:1   LEADER       1     0       200 ms      11    10      0 of 16
-                1     host:2   %-11s  1     %-6s  -           11    %-6s  0 of 16
-                security stage: require on nodes 0, 1' ;; esac
-                """.formatted(role, leader, commit));
+                case "$*" in
+                  *status) echo '0 host:1 LEADER' ;;
+                  *'health --all --except=1,7 --timeout 60s -o json') echo '{"healthy":true,"leader":12}' ;;
+                  *'health --all'*) echo 'node 1 lags' >&2; exit 2 ;;
+                esac
+                """);
         Shell checked = Shell.bash(
                 scratch,
                 Map.of("JAVA_HOME", scratch.resolve("host").toString()),
                 "bash host/home/tenure/node.sh " + command);
         assertThat(checked.exitCode()).as(checked.output()).isEqualTo(exitCode);
+        assertThat(checked.output().lines()).contains(line);
     }
 
     @Test
@@ -130,7 +129,7 @@ final class NodeScriptTest {
     @Test
     void aFoundingNodeKeepsItsListUntilItHasReceivedTheChangeOfMembers() throws Exception {
         Path data = Files.createDirectories(folder.resolve("data/logs_node_0"));
-        Files.writeString(data.resolve("members.txt"), "members 0 1\n");
+        Files.writeString(data.resolve("records"), "founding\t0 1\tfile\n");
         String own = "members:\n  - {id: 0, client: \"127.0.0.1:%d\"}\n"
                 .formatted(FreePorts.find(1).get(0));
         Path installed = Files.writeString(folder.resolve("node0.yaml"), own + "  - {id: 1, old}\n");
@@ -141,7 +140,7 @@ final class NodeScriptTest {
                 .contains("profile: lan\n", own + "  - {id: 1, old}\n")
                 .doesNotContain("{id: 2");
 
-        Files.writeString(data.resolve("configuration.txt"), "members 9 1 next=3 id=0,role=voter id=2,role=voter\n");
+        Files.writeString(data.resolve("records"), "changed 1 9 3\t0 2\tfile\n");
         Files.writeString(folder.resolve("node.jar.new"), "");
         Files.writeString(folder.resolve("kv.jar.new"), "");
         deploy("nohup");

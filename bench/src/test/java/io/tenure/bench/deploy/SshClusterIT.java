@@ -3,6 +3,7 @@ package io.tenure.bench.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import io.tenure.client.TenureClient;
 import java.io.BufferedReader;
@@ -146,30 +147,19 @@ final class SshClusterIT {
      * host.
      */
     @ParameterizedTest
-    @CsvSource({
-        "members.txt, 'members 0 1 2', '0 1', '0 1 2'",
-        "members.txt, 'members 0 1', '0 1 2', '0 1'",
-        "metadata.txt, 'format 2;node 0;committed 7;peer 1 5 1 5;peer 2 6 1 6;write 8', '0 1', '0 1 2'",
-    })
-    void aDifferentMemberListIsRefusedBeforeAnythingIsCopied(String file, String text, String asked, String old)
-            throws Exception {
+    @CsvSource({"096541bd, members.txt", "3c7dadc, metadata.txt"})
+    void aDifferentMemberListIsRefusedBeforeAnythingIsInstalled(String release, String file) throws Exception {
         Path noted = Files.createDirectories(scratch.resolve("tenure/data/logs_node_0"))
                 .resolve(file);
-        Files.writeString(noted, text.replace(';', '\n') + "\n");
-        List<String> lines = Files.readAllLines(scratch.resolve("inventory"));
-        Files.write(
-                scratch.resolve("inventory"),
-                lines.stream()
-                        .filter(line -> !line.startsWith("2 ") || asked.endsWith("2"))
-                        .toList());
+        Files.copy(Readme.ROOT.resolve("node/src/test/resources/folders/" + release + "/" + file), noted);
         for (String command : List.of("deploy" + NODE, "start")) {
             Shell refused = hosts.run(command(command), Map.of());
             assertThat(refused.exitCode()).isEqualTo(1);
             assertThat(refused.output())
                     .contains(
-                            "\n  inventory: " + asked + "\n",
-                            ":" + noted + ": " + old + "\n",
-                            "To recover, use an inventory with the members " + old)
+                            "\n  inventory: 0 1 2\n",
+                            ":" + noted + ": 0\n",
+                            "To recover, use an inventory with the members 0,")
                     .doesNotContain("copying", "node 0");
         }
         assertThat(scratch.resolve("tenure")).isDirectoryNotContaining("glob:**.{sh,jar}");

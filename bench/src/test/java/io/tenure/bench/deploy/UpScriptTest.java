@@ -52,7 +52,7 @@ final class UpScriptTest {
                 "build.sh",
                 "local/up.sh",
                 "local/down.sh",
-                "local/common.sh",
+                "lib/common.sh",
                 "local/changes.sh",
                 "local/running.sh",
                 "local/settings.sh",
@@ -110,19 +110,16 @@ final class UpScriptTest {
 
     @ParameterizedTest
     @CsvSource({
-        "members.txt, 'members 0 1 2', 5, 3",
-        "members.txt, 'members 0 1 2', 1, 3",
-        "members.txt, 'members 0', 3, 1",
-        // Old nodes have no members.txt, so the script uses the peers in their metadata.
-        "metadata.txt, 'format 2;node 0;committed 7;peer 1 5 1 5;peer 2 6 1 6;write 8', 5, 3",
-        "metadata.txt, 'format 2;node 0;committed 7;peer 1 5 1 5;peer 2 6 1 6;write 8', 1, 3",
-        "metadata.txt, 'format 2;node 0;committed 1;write 8', 3, 1",
+        "founding, 0 1 2, 5, 3",
+        "founding, 0 1 2, 1, 3",
+        "founding, 0, 3, 1",
+        "seen, 0 1 2, 5, 3",
+        "seen, 0 1 2, 1, 3",
+        "seen, 0, 3, 1"
     })
-    void aDifferentMemberListIsRefusedBeforeAnyNodeStarts(String file, String text, int asked, int old)
+    void aDifferentMemberListIsRefusedBeforeAnyNodeStarts(String kind, String ids, int asked, int old)
             throws Exception {
-        Path noted =
-                Files.createDirectories(scratch.resolve("data/logs_node_0")).resolve(file);
-        Files.writeString(noted, text.replace(';', '\n') + "\nchecksum 1\n");
+        Path noted = writeRecord(0, kind, ids);
         Shell refused = up("--nodes " + asked);
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.output())
@@ -134,9 +131,8 @@ final class UpScriptTest {
     }
 
     @Test
-    void aFolderWithoutACommitMayHaveAnyMembers() throws Exception {
-        Path folder = Files.createDirectories(scratch.resolve("data/logs_node_0"));
-        Files.writeString(folder.resolve("metadata.txt"), "format 2\nnode 0\ncommitted 0\npeer 1 5 1 5\n");
+    void aDirectoryWithoutAMemberListMayHaveAnyMembers() throws Exception {
+        Files.writeString(writeRecord(0, "", ""), "");
         assertThat(up("--nodes 5").output()).contains(" is in use");
     }
 
@@ -311,13 +307,9 @@ final class UpScriptTest {
     @Test
     void aStartUsesTheChangedMembers() throws Exception {
         taken.close();
-        provide("java", "case \"$*\" in *-version) ;; *) exit 1 ;; esac");
-        environment.put("JAVA_HOME", scratch.toString());
         Path data = scratch.resolve("data");
-        Files.writeString(Files.createDirectories(data.resolve("logs_node_0")).resolve("members.txt"), "members 0 1\n");
-        Files.writeString(
-                Files.createDirectories(data.resolve("logs_node_4")).resolve("configuration.txt"),
-                "members 9 1 next=5 id=0,role=voter id=4,role=voter\n");
+        writeRecord(0, "founding", "0 1");
+        writeRecord(4, "changed 1 9 5", "0 4");
         assertThat(up("--nodes 3").output()).contains("To recover, use --nodes 2,", "add-node, remove-node");
         assertThat(up("").output()).contains("node 0 exited during startup");
         assertThat(data.resolve("node4.yaml"))
@@ -341,12 +333,31 @@ final class UpScriptTest {
     }
 
     @Test
-    void pipesInTheDataDirectoryDoNotBlock() throws Exception {
-        Path folder = Files.createDirectories(scratch.resolve("data/logs_node_0"));
-        assertThat(bash("cd " + folder + " && mkfifo members.txt metadata.txt ../node_0.pid")
-                        .exitCode())
+    void aPipeInPlaceOfAPidFileDoesNotBlock() throws Exception {
+        assertThat(bash("mkdir ../data && mkfifo ../data/node_0.pid").exitCode())
                 .isZero();
         assertThat(up("").output()).contains(" is in use");
+    }
+
+    @Test
+    void noNodeStartsIfTheMembersCannotBeRead() throws Exception {
+        Files.delete(writeRecord(0, "founding", "0 1 2"));
+        assertThat(up("").output()).contains("could not read the members").doesNotContain(" is in use");
+    }
+
+    /** Sets what a fake {@code tenure verify --members} prints for a node, and returns the file that it names. */
+    private Path writeRecord(int node, String kind, String ids) throws Exception {
+        provide("java", """
+                case "$*" in
+                  *-version) ;;
+                  *"verify --members"*) for data in "${@:6}"; do cat "$data/record"; done ;;
+                  *) exit 1 ;;
+                esac
+                """);
+        environment.put("JAVA_HOME", scratch.toString());
+        Path file = Files.createDirectories(scratch.resolve("data/logs_node_" + node))
+                .resolve("record");
+        return Files.writeString(file, kind + "\t" + ids + "\t" + file + "\n");
     }
 
     private ServerSocket openOnceStarted() {

@@ -33,9 +33,9 @@ final class ClusterAnswers {
 
     private ClusterAnswers() {}
 
-    static void printHealthy(PrintWriter out, Format format, int leader) {
+    static void printHealthy(PrintWriter out, Format format, int leader, String finding) {
         if (format == Format.TEXT) {
-            out.println("healthy: node " + leader + " is the leader, and a majority responds");
+            out.println("healthy: node " + leader + " is the leader, and " + finding);
             return;
         }
         Answers.printJson(out, json -> {

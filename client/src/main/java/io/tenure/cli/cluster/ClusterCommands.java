@@ -16,11 +16,17 @@ import io.tenure.client.members.ConsistencyReport;
 import io.tenure.client.members.Member;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** The subcommands that inspect or operate the cluster. */
 public final class ClusterCommands {
@@ -51,13 +57,34 @@ public final class ClusterCommands {
                         + " without changing the exit code."
             },
             footerHeading = Subcommand.EXAMPLES,
-            footer = {"  kv health", "  kv health --timeout 60s && ./start-app.sh"})
+            footer = {"  kv health", "  kv health --timeout 60s && ./start-app.sh", "  kv health --all --timeout 5m"})
     public static final class Health extends Subcommand {
         /** Enough for a TLS handshake with a distant region. A dead host delays the result by no more than this. */
         private static final Duration LOOK_MAX = Duration.ofMillis(1500);
 
+        @Option(
+                names = "--all",
+                description = "Also wait, within the timeout, until all members follow the leader and have caught up,"
+                        + " and all voters may vote. Use it before each step of a rolling restart.")
+        private boolean awaitsAll;
+
+        @Option(
+                names = "--except",
+                paramLabel = "ID",
+                split = ",",
+                description = "With --all: do not wait for these members.")
+        private Set<Integer> skipped = new HashSet<>();
+
+        @Spec
+        private CommandSpec command;
+
         @Override
         public Integer call() {
+            if (!awaitsAll && !skipped.isEmpty()) {
+                throw new ParameterException(command.commandLine(), "--except needs --all");
+            }
+            long deadlineNanos =
+                    System.nanoTime() + kv.client().options().timeout().toNanos();
             int leader;
             try {
                 leader = kv.client().confirmLeader();
@@ -73,17 +100,38 @@ public final class ClusterCommands {
                         status -> Diagnosis.ofSeveralClusters(status).or(() -> Diagnosis.ofMissingLeader(status)));
                 return unhealthy(cause.orElse(e.getMessage().replaceFirst("^not done: ", "")));
             }
+            if (awaitsAll) {
+                return awaitAll(deadlineNanos);
+            }
             Optional<ClusterStatus> status = look();
             Optional<String> conflict = status.flatMap(Diagnosis::ofSeveralClusters);
             if (conflict.isPresent()) {
                 return unhealthy(conflict.get());
             }
-            ClusterAnswers.printHealthy(kv.out(), kv.format(), leader);
-            status.map(CheckStatus::warnings).ifPresent(this::warn);
-            status.map(Diagnosis::ofSilentMembers).ifPresent(this::warn);
-            status.map(Diagnosis::ofVotersWithoutVote).ifPresent(this::warn);
-            status.map(Diagnosis::ofLinksAndDisks).ifPresent(this::warn);
+            ClusterAnswers.printHealthy(kv.out(), kv.format(), leader, "a majority responds");
+            status.ifPresent(this::warnOf);
             return ExitCode.DONE;
+        }
+
+        private int awaitAll(long deadlineNanos) {
+            CatchUp catchUp = new CatchUp(skipped);
+            ClusterStatus status = catchUp.await(kv.client(), deadlineNanos);
+            List<String> problems = catchUp.problemsIn(status);
+            if (!problems.isEmpty()) {
+                return unhealthy(String.join("; ", problems));
+            }
+            String members = skipped.isEmpty() ? "all members" : "all members except " + skipped;
+            ClusterAnswers.printHealthy(kv.out(), kv.format(), status.leader().getAsInt(), members + " have caught up");
+            warn(catchUp.warnings(status));
+            warnOf(status);
+            return ExitCode.DONE;
+        }
+
+        private void warnOf(ClusterStatus status) {
+            warn(CheckStatus.warnings(status));
+            warn(Diagnosis.ofSilentMembers(status));
+            warn(Diagnosis.ofVotersWithoutVote(status));
+            warn(Diagnosis.ofLinksAndDisks(status));
         }
 
         private void warn(List<String> lines) {

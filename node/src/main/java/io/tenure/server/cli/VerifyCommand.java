@@ -12,6 +12,7 @@ import io.tenure.storage.snapshot.CorruptSnapshotException;
 import io.tenure.storage.snapshot.SnapshotReader;
 import io.tenure.storage.wal.JournalCheck;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.LongAdder;
 import picocli.CommandLine;
@@ -46,6 +47,20 @@ final class VerifyCommand implements Callable<Integer> {
             description = "The node's data directory, such as /var/lib/tenure/logs_node_0.")
     private String folder;
 
+    @Option(
+            names = "--members",
+            paramLabel = "DIR",
+            arity = "1..*",
+            description = {
+                "Only print the members that these data directories record; the nodes may be running. Corrupt files are"
+                        + " skipped. Each line has a kind, node IDs and a file, separated by tabs. The kinds are:",
+                "changed TERM INDEX NEXT_ID LEARNER...: the newest list",
+                "founding: the first list, if it has never changed",
+                "seen: the known peers, if no list is stored",
+                "rejoining: this node, while it cannot vote"
+            })
+    private List<String> memberDirectories;
+
     @Parameters(
             paramLabel = "BACKUP",
             arity = "0..1",
@@ -63,6 +78,9 @@ final class VerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (memberDirectories != null) {
+            return printMembers();
+        }
         if ((folder == null) == (backup == null)) {
             throw new ParameterException(spec.commandLine(), "name either a backup file or --data DIR");
         }
@@ -75,6 +93,22 @@ final class VerifyCommand implements Callable<Integer> {
         out.println(isGood ? "good" : "damaged");
         out.flush();
         return isGood ? CommandLine.ExitCode.OK : Main.REFUSED;
+    }
+
+    private int printMembers() {
+        if (folder != null || backup != null) {
+            throw new ParameterException(spec.commandLine(), "--members cannot be combined with a backup or --data");
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        for (String directory : memberDirectories) {
+            if (!FileDisk.isDirectory(directory)) {
+                throw new ParameterException(spec.commandLine(), directory + " is not a directory");
+            }
+            MemberRecord.ofMembers(disk, directory).ifPresent(found -> out.println(found.toLine()));
+            MemberRecord.ofRejoin(disk, directory).ifPresent(found -> out.println(found.toLine()));
+        }
+        out.flush();
+        return CommandLine.ExitCode.OK;
     }
 
     private boolean verifyBackup(String path, PrintWriter out) {
@@ -106,6 +140,10 @@ final class VerifyCommand implements Callable<Integer> {
         EntryId last = report.last();
         out.println(
                 last.index() == 0 ? "last entry: none" : "last entry: term " + last.term() + ", index " + last.index());
+        if (!report.isCorrupt()) {
+            MemberRecord.ofMembers(disk, path)
+                    .ifPresent(found -> out.println("members: " + MemberRecord.words(found.ids())));
+        }
         if (report.isRejoining()) {
             out.println("note: this node is rejoining, so it may lack writes that it had acknowledged");
         }

@@ -7,6 +7,8 @@ fail() {
   exit 1
 }
 
+quietly() { "$@" 2> /dev/null; }
+
 number() { # NAME VALUE FROM TO
   case "$2" in '' | *[!0-9]* | 0?*) fail "$1 must be a number from $3 to $4, not '$2'" ;; esac
   if [ "${#2}" -gt 6 ] || [ "$2" -lt "$3" ] || [ "$2" -gt "$4" ]; then
@@ -219,33 +221,17 @@ shows_healthy() { # TABLE
   printf '%s\n' "$1" | awk '$3 == "LEADER" { leader = 1 } $3 == "UNREACHABLE" { down = 1 } END { exit !(leader && !down) }'
 }
 
-# Whether all nodes but those in $skipped follow one leader and have caught up. If so, it sets $leader. Under load the leader is always
-# ahead, so the goal is the highest commit index of the first healthy table.
-shows_caught_up() { # TABLE
-  local rows indexes
-  # Notes, such as those on certificates, follow the table.
-  rows="$(printf '%s\n' "$1" | awk -v skipped=" $skipped " '$1 ~ /^(NODE|[0-9]+|[?])$/ && !index(skipped, " " $1 " ")')"
-  shows_healthy "$rows" || return 1
-  # A node that has just restarted may know a high commit index before it has heard from the leader.
-  leader="$(printf '%s\n' "$rows" | awk 'below { print $5 } $1 == "NODE" { below = 1 }' | sort -u)"
-  case "$leader" in '' | *[!0-9]*) return 1 ;; esac
-  # Other cells contain spaces, so the column is found by the position of its heading.
-  indexes="$(printf '%s\n' "$rows" | awk 'at { split(substr($0, at), cells, " "); print cells[1] } $1 == "NODE" { at = index($0, "COMMIT") }' | sort -n)"
-  committed="${committed:-$(printf '%s\n' "$indexes" | tail -n 1)}"
-  [ "$(printf '%s\n' "$indexes" | sed -n 1p)" -ge "$committed" ]
-}
-
-await_caught_up() { # DEADLINE SKIPPED_IDS KV_COMMAND...: sets $table and $leader
-  committed=""
-  skipped="$2"
-  await_status "$1" shows_caught_up "${@:3}"
-}
-
-await_rejoined() { # DIR/logs_node_ID DEADLINE [as_root]
-  while [[ "$(read_small_file "$1/metadata.txt" "${3:-}")" = *"rejoining true"* ]]; do
-    [ "$SECONDS" -lt "$2" ] || return 1
-    sleep 0.3
-  done
+# Waits until all members have caught up and may vote, and prints the leader's ID. If they do not, it prints the reason
+# and the status table on standard error.
+await_caught_up() { # SECONDS SKIPPED_IDS KV_COMMAND...
+  local reply
+  if reply="$("${@:3}" health --all ${2:+"--except=${2// /,}"} --timeout "$(($1 < 5 ? 5 : $1))s" -o json 2>&1)"; then
+    sed -n 's/^{.*"leader":\([0-9]*\).*/\1/p' <<< "$reply"
+  else
+    "${@:3}" status >&2 || true
+    sed '/^{/d' <<< "$reply" >&2
+    return 1
+  fi
 }
 
 # Runs `kv status` until CHECK accepts its table, and leaves the last table in $table. Callers print that one, so that the result and
@@ -288,41 +274,17 @@ count_of() { # IDS
   printf '%s' "${#words[@]}"
 }
 
-# Prints the members that a node's data directory records, as three tab-separated fields: the kind of record, the IDs, and the file.
-#   changed TERM INDEX NEXT_ID LEARNER...   the newest change of members that the node knows
-#   noted                                   the founding members
-#   seen                                    the peers that an older version has seen
-# Nothing is printed for a node that has no commit or has lost its state.
-members_of_folder() { # DIR/logs_node_ID [as_root]
-  local text
-  text="$(read_small_file "$1/configuration.txt" "${2:-}" | awk '
-    $1 == "members" {
-      for (i = 4; i <= NF; i++) {
-        split($i, part, /[=,]/)
-        if (part[1] == "next") next_id = part[2]
-        if (part[1] == "id") ids = ids " " part[2]
-        if (part[1] == "id" && part[4] == "learner") learners = learners " " part[2]
-      }
-      if (ids != "") print "changed " $3 " " $2 " " next_id learners "\t" substr(ids, 2)
-    }' || true)"
-  if [ -n "$text" ]; then
-    printf '%s\t%s\n' "$text" "$1/configuration.txt"
-    return 0
-  fi
-  text="$(read_small_file "$1/members.txt" "${2:-}" | sed -n 1p || true)"
-  case "$text" in
-    'members '[0-9]*)
-      printf 'noted\t%s\t%s\n' "${text#members }" "$1/members.txt"
-      return 0
-      ;;
-  esac
-  text="$(read_small_file "$1/metadata.txt" "${2:-}" || read_small_file "$1/metadata.copy.txt" "${2:-}" || true)"
-  case "$text" in *"
-rejoining true"*) return 0 ;; esac
-  case "$text" in *"
-committed "[1-9]*) ;; *) return 0 ;; esac
-  printf 'seen\t%s\t%s\n' "$(printf '%s\n' "$text" | sed -n 's/^node \([0-9]*\)$/\1/p; s/^peer \([0-9]*\) .*/\1/p' | in_order)" \
-    "$1/metadata.txt"
+java_command() { command -v "${JAVA_HOME:+$JAVA_HOME/bin/}java"; }
+
+# Prints the member records of data directories, without any log lines. `tenure verify --help` describes the format.
+read_records() { # JAR as_root|'' DIRECTORY...
+  local java output
+  java="$(java_command)" || java=java # sudo has its own PATH
+  output="$($2 "$java" -XX:TieredStopAtLevel=1 -jar "$1" verify --members "${@:3}" < /dev/null)" || {
+    [[ "$(java_major "$java")" -ge 17 ]] || say "Tenure needs Java 17 or later, which $java is not." >&2
+    return 3
+  }
+  awk -F '\t' 'NF == 3' <<< "$output"
 }
 
 # The following functions run on the hosts of deploy/ssh. Tests set a prefix for all paths outside the node's directory.
@@ -343,22 +305,26 @@ choose_runner() { # auto|systemd|nohup: prints the runner for this host
   fi
 }
 
+# Returns 3 if the node has data that the host's jar cannot list, as is the case up to version 0.3.0.
 members_on_host() { # DIR ID RUNNER
-  local runner
-  runner="$(read_small_file "$1/node$2.runner" || choose_runner "$3")"
-  if [ "$runner" = systemd ]; then
-    members_of_folder "$prefix/var/lib/tenure/logs_node_$2" as_root
-  else
-    members_of_folder "$1/data/logs_node_$2"
+  local folder access jar="$1/node.jar"
+  find_data "$@"
+  $access test -d "$folder" 2> /dev/null || return 0
+  [ ! -f "$jar.new" ] || jar="$jar.new"
+  read_records "$jar" "$access" "$folder"
+}
+
+find_data() { # DIR ID RUNNER: sets $folder, and sets $access to as_root if reading it needs that
+  folder="$1/data/logs_node_$2" access=""
+  if [ "$(read_small_file "$1/node$2.runner" || choose_runner "$3")" = systemd ]; then
+    folder="$prefix/var/lib/tenure/logs_node_$2" access=as_root
   fi
 }
 
 # Prints "restored CHECKSUM" for the first node of an incomplete restore, "used" for other data, and otherwise "empty".
 data_on_host() { # DIR ID RUNNER
-  local folder="$1/data/logs_node_$2" access=""
-  if [ "$(read_small_file "$1/node$2.runner" || choose_runner "$3")" = systemd ]; then
-    folder="$prefix/var/lib/tenure/logs_node_$2" access=as_root
-  fi
+  local folder access
+  find_data "$@"
   if $access test ! -e "$folder" || $access test -e "$folder/restore-unfinished"; then
     say empty
   elif [ -f "$1/node$2.restored" ] && [ -z "$($access find "$folder/" -name 'metadata*')" ]; then
@@ -387,20 +353,21 @@ authorities_in() { # PEM_FILE [as_root]: prints the first line of each certifica
 
 in_order() { sort -nu | tr '\n' ' ' | sed 's/ $//'; } # reads one ID per line, and prints them on one line
 
-# These functions read the output of members_of_folder. A node that was down has an older record than the others.
+# These functions read the output of read_records. A node that was down has an older record than the others.
 newest_change_in() { sed -n '/^changed /p' | sort -k 2,2n -k 3,3n | tail -n 1; }
 next_id_in() { newest_change_in | awk '{ next_id = $4 } END { print next_id + 0 }'; }
+ids_in() { awk -F '\t' -v kind="$1" '$1 == kind { print $2 }'; } # KIND
 members_in() {
   local records newest
-  records="$(cat)"
+  records="$(sed '/^rejoining/d')"
   newest="$(newest_change_in <<< "$records")"
   cut -f 2 <<< "${newest:-$records}" | tr ' ' '\n' | in_order
 }
 
-# Refuses a member list that differs from the one in the data. Standard input has the output of members_of_folder.
+# Refuses a member list that differs from the one in the data. Standard input has the output of read_records.
 # Otherwise, the nodes with data and the empty nodes could each elect a leader.
 check_members() { # IDS SOURCE ADVICE: in the advice, LIST stands for the recorded members and COUNT for their number
-  local kind ids file noted=no seen="" files="" records learners
+  local kind ids file founding=no seen="" files="" records learners
   records="$(cat)"
   IFS="$(printf '\t')" read -r kind ids file <<< "$(newest_change_in <<< "$records")"
   if [ -n "$kind" ]; then
@@ -411,8 +378,8 @@ check_members() { # IDS SOURCE ADVICE: in the advice, LIST stands for the record
   fi
   while IFS="$(printf '\t')" read -r kind ids file; do
     case "$kind" in
-      noted)
-        noted=yes
+      founding)
+        founding=yes
         [ "$ids" = "$1" ] || refuse_members "$@" "$ids" "$file"
         ;;
       seen)
@@ -421,7 +388,7 @@ check_members() { # IDS SOURCE ADVICE: in the advice, LIST stands for the record
         ;;
     esac
   done <<< "$records"
-  if [ "$noted" = yes ] || [ -z "$seen" ]; then return 0; fi
+  if [ "$founding" = yes ] || [ -z "$seen" ]; then return 0; fi
   ids="$(printf '%s\n' $seen | in_order)"
   [ "$ids" = "$1" ] || refuse_members "$@" "$ids" "$files"
 }
