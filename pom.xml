@@ -26,11 +26,11 @@
     <module>bench</module>
   </modules>
 
-  <!-- Every version of the build stands here. -->
+  <!-- All versions of dependencies and plugins are set here. -->
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
-    <!-- Archives that depend on nothing but their contents. -->
+    <!-- A fixed timestamp makes the archives reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
 
@@ -89,10 +89,7 @@
     <protobuf-maven-plugin.version>3.10.3</protobuf-maven-plugin.version>
     <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
 
-    <!--
-      What Agrona (jdk.internal.misc) and Chronicle (the rest) reach into, once for manifests and once for test JVMs.
-      Keep the two in step.
-    -->
+    <!-- The JDK internals that Agrona (jdk.internal.misc) and Chronicle (the rest) use. One list is for manifests, and one for test JVMs. Keep them equal. -->
     <manifest.opens>java.base/jdk.internal.misc java.base/jdk.internal.util java.base/java.io java.base/java.lang java.base/java.lang.reflect java.base/java.nio java.base/java.util java.base/sun.nio.ch</manifest.opens>
     <manifest.exports>java.base/jdk.internal.misc java.base/jdk.internal.ref java.base/jdk.internal.util java.base/sun.nio.ch jdk.unsupported/sun.misc</manifest.exports>
     <test.opens>
@@ -113,7 +110,7 @@
     </test.opens>
     <!-- Flags that only some JDKs know; see the profiles. -->
     <test.jdk.flags/>
-    <!-- Most tests end before the second compiler has earned the processor time that it takes. -->
+    <!-- Most tests are too short to benefit from the optimizing compiler, C2. -->
     <test.jvm>-XX:TieredStopAtLevel=1</test.jvm>
     <full.jvm>${test.jvm}</full.jvm>
 
@@ -124,7 +121,7 @@
     <!-- The classes named *IT that run. They need the packaged jars. -->
     <packaged.tests>GettingStartedIT</packaged.tests>
     <lint.fail>true</lint.fail>
-    <!-- Generated code is not ours to lint. -->
+    <!-- Generated code is not linted. -->
     <errorprone.flags>-XepExcludedPaths:.*/target/generated-(test-)?sources/.*</errorprone.flags>
   </properties>
 
@@ -163,7 +160,7 @@
         <groupId>io.netty</groupId>
         <artifactId>netty-all</artifactId>
         <version>${netty.version}</version>
-        <!-- Protocols that nobody speaks here, 30 MB of native code among them. -->
+        <!-- Tenure does not use these protocols, which include 30 MB of native code. -->
         <exclusions>
           <exclusion>
             <groupId>io.netty</groupId>
@@ -248,7 +245,7 @@
         <artifactId>netty-pkitesting</artifactId>
         <version>${netty.version}</version>
       </dependency>
-      <!-- For the node alone, so the SDK and kv stay without it. -->
+      <!-- Only the node uses this library; the SDK and kv do not include it. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-codec-http</artifactId>
@@ -268,7 +265,7 @@
         <groupId>net.openhft</groupId>
         <artifactId>chronicle-bytes</artifactId>
         <version>${chronicle-bytes.version}</version>
-        <!-- Bytes need neither usage reports to their makers nor POSIX calls. -->
+        <!-- Chronicle Bytes works without its analytics and POSIX libraries. -->
         <exclusions>
           <exclusion>
             <groupId>net.openhft</groupId>
@@ -502,7 +499,7 @@
           <configuration>
             <parameters>true</parameters>
             <compilerArgs>
-              <!-- A concatenation that is linked when it first runs takes milliseconds, on the network thread for one. -->
+              <!-- By default, each string concatenation is linked at its first use, which can block the network thread for milliseconds. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
@@ -557,7 +554,7 @@
               <filter>
                 <artifact>*:*</artifact>
                 <excludes>
-                  <!-- A jar of jars has neither their signatures nor their module names, manifests and build files. -->
+                  <!-- A shaded jar must not include the signatures, module descriptors, manifests or build files of its libraries. -->
                   <exclude>META-INF/*.SF</exclude>
                   <exclude>META-INF/*.DSA</exclude>
                   <exclude>META-INF/*.RSA</exclude>
@@ -751,7 +748,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- The linters run in the compiler, which would skip the classes of a build for use as up to date. -->
+    <!-- The linters run in the compiler, which would skip classes that an earlier build with -DskipTests has compiled. -->
     <profile>
       <id>recompile-unlinted</id>
       <activation>
@@ -805,7 +802,7 @@
                 <showWarnings>true</showWarnings>
                 <failOnWarning>${lint.fail}</failOnWarning>
                 <compilerArgs combine.children="append">
-                  <!-- Without `processing`: it complains of every annotation that no processor claims. -->
+                  <!-- The check `processing` is off, because it warns of every annotation that no processor claims. -->
                   <arg>-Xlint:all,-processing</arg>
                   <arg>-Xdoclint:all,-missing</arg>
                   <arg>-XDcompilePolicy=simple</arg>
@@ -862,7 +859,7 @@
         <errorprone.flags>-XepDisableAllChecks</errorprone.flags>
       </properties>
     </profile>
-    <!-- Newer JDKs announce the end of sun.misc.Unsafe, which Netty and Chronicle still use. -->
+    <!-- Newer JDKs warn about sun.misc.Unsafe, which Netty and Chronicle still use. -->
     <profile>
       <id>jdk-24</id>
       <activation>

@@ -1,16 +1,15 @@
 #!/usr/bin/env bash
-# Has a real Prometheus fire each alert of deploy/monitoring/alerts.yaml, by breaking what it watches in a cluster of its own; then asks
-# it each query of the dashboard. Takes about two minutes.
+# Checks that a real Prometheus fires each alert of deploy/monitoring/alerts.yaml. The script starts a cluster, injects the fault behind each alert, and then runs each query of the dashboard. It takes about two minutes.
 #
 #   bench/alerts.sh [--base-port P]
 #
-# Node i takes the ports P+100+i, P+200+i and P+280+i, Prometheus P+290, all on loopback (default: 7600). Needs prometheus, promtool,
-# curl, jq, openssl, and the jars (mvn package -DskipTests). Exit code 1 if an alert does not fire or a query has no data, 2 if it could not run.
+# Node N uses the loopback ports P+100+N, P+200+N and P+280+N, and Prometheus uses P+290 (default P: 7600). The script needs prometheus, promtool, curl, jq, openssl, and the jars (mvn package -DskipTests).
+# Exit code 1: an alert did not fire or a query had no data; 2: the script could not run.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 rules="$root/deploy/monitoring/alerts.yaml"
 dashboard="$root/deploy/monitoring/dashboard.json"
-patience_seconds=180
+timeout_seconds=180
 due=() # the alerts that the present fault has yet to fire
 
 fail() { # EXIT_CODE TEXT
@@ -50,7 +49,7 @@ promtool check rules "$rules" > /dev/null || fail 1 "promtool refuses $rules"
 # ---------------------------------------------------------------------------------------------- processes
 
 work="$(mktemp -d "${TMPDIR:-/tmp}/tenure-alerts.XXXXXX")"
-pids=() # of the nodes by their ids, then of Prometheus
+pids=() # the nodes' PIDs by node ID, followed by that of Prometheus
 
 end() { # PLACE_IN_PIDS
   kill -KILL "${pids[$1]}" 2> /dev/null || true
@@ -72,9 +71,9 @@ trap 'leave 2' INT TERM HUP
 
 # Only an attempt that began after the deadline ends the wait, so the effect of the last fault is always checked.
 await() { # EXIT_CODE WHAT_IF_NOT COMMAND...
-  local deadline=$((SECONDS + patience_seconds)) began="$SECONDS"
+  local deadline=$((SECONDS + timeout_seconds)) began="$SECONDS"
   until "${@:3}"; do
-    [ "$began" -lt "$deadline" ] || fail "$1" "$2 after $patience_seconds s${due[*]:+; missing: ${due[*]}}"
+    [ "$began" -lt "$deadline" ] || fail "$1" "$2 after $timeout_seconds s${due[*]:+; missing: ${due[*]}}"
     sleep 0.5
     began="$SECONDS"
   done
@@ -86,7 +85,7 @@ answers() { ask --fail --output /dev/null "$1"; }
 prometheus="127.0.0.1:$((base + 290))"
 jvm=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx64m)
 
-# Timing for regions, so that a busy machine fires nothing by itself. The heap has room for 16 MiB of data, and the disk of node 2 for less.
+# The profile geo keeps a busy machine from firing alerts. The heap has room for 16 MiB of data, and the disk quota of node 2 is smaller.
 start_node() { # ID
   local id members="" settings="clusterId: alerts
 profile: geo
@@ -118,16 +117,16 @@ END
 
 # ---------------------------------------------------------------------------------------------- alerts
 
-count() { ask --fail "$prometheus/api/v1/query" --data-urlencode "query=$1" | jq '.data.result | length'; } # QUERY: its series
+count() { ask --fail "$prometheus/api/v1/query" --data-urlencode "query=$1" | jq '.data.result | length'; } # QUERY
 has() { [[ "$(count "$1")" = [1-9]* ]]; }
 is_quiet() { [ "$(count "ALERTS{alertname=\"$1\"}")" = 0 ]; }
 
-# At any time since the fault began: an alert may fire and resolve again while a step of the fault is still running.
+# Looks back to the start of the fault, because an alert may fire and resolve while one step of the fault is running.
 has_fired() { has "max_over_time(ALERTS{alertname=\"$1\",alertstate=\"firing\"}[$((SECONDS > fault_began + 1 ? SECONDS - fault_began - 1 : 1))s])"; }
 
 fired=" "
 
-# Whether all that are due have fired; if not, does the fault once more.
+# Succeeds if all expected alerts have fired. Otherwise, it repeats the fault.
 have_fired() { # HOW COMMAND...
   local alert left=()
   for alert in "${due[@]}"; do
@@ -179,7 +178,7 @@ kv_shell() {
 transfer() { printf 'transfer %s\n' 1 2 0 1 2 0 | kv_shell; }
 read_leases() { printf 'members update %s --read-lease %s\n' 0 "$1" 1 "$1" 2 "$1" | kv_shell; } # on|off
 
-# Both followers in turn, because a holder that has delayed a write gets no read lease for 5 s.
+# Pauses both followers in turn, because a holder that has delayed a write gets no read lease for 5 s.
 pause_holders() {
   local id leads
   leads="$(leader)" || return 0
@@ -191,7 +190,7 @@ pause_holders() {
   done
 }
 
-# For less than a lease. A follower would not notice: it has no timer that is due so soon.
+# The pause is shorter than a lease. Only the leader has a timer that is due soon enough to detect it.
 pause_leader() {
   local leads
   leads="$(leader)" || return 0
@@ -200,7 +199,7 @@ pause_leader() {
   kill -CONT "${pids[leads]}"
 }
 
-# For longer than a lease.
+# The pause is longer than a lease.
 pause_followers() {
   local id leads followers=()
   leads="$(leader)" || return 0
@@ -215,7 +214,7 @@ pause_followers() {
 
 # A node retries a refused write for 5 s, so the batch ends at the first refusal.
 batch=0
-add_data() { # VALUES, of 64 KiB
+add_data() { # COUNT: writes this many values of 64 KiB
   batch=$((batch + 1))
   ask --fail --fail-early --request PUT --data-binary "@$work/value" "$(http 0)/keys/large$batch-[1-$1]" > /dev/null
 }
@@ -229,7 +228,7 @@ age_certificates() {
   certs --out "$work/certs" --renew --days 7
   openssl req -x509 -newkey rsa:2048 -nodes -keyout /dev/null -subj /CN=old -days 7 2> /dev/null >> "$work/certs/ca.pem"
 }
-spoil_key() { echo spoilt > "$work/certs/127.0.0.1.key"; }
+corrupt_key() { echo spoilt > "$work/certs/127.0.0.1.key"; }
 
 crc32c() { # FILE
   local crc=$((0xffffffff)) byte
@@ -278,7 +277,7 @@ fire TenureHighFsyncDurations "writes, with the THRESHOLD LOWERED to 0.01 ms: no
 fire TenureMembersDiffer "a follower restarted with one altered value in its snapshot" alter_snapshot
 fire TenureHighNumberOfLeaderChanges "kv transfer, again and again" transfer
 fire "TenureCertificateExpiresSoon TenureCaExpiresSoon" "a certificate and a second CA that are valid for 7 days" age_certificates
-fire TenureCertificateReloadFailing "the key file overwritten" spoil_key
+fire TenureCertificateReloadFailing "the key file overwritten" corrupt_key
 read_leases on
 fire TenureReadLeaseDelaysWrites "SIGSTOP of each holder of a read lease during a write, again and again" pause_holders
 read_leases off

@@ -4,7 +4,7 @@
 #   bench/console.sh [--keys N]          the number of keys in the test of a large cluster (default: 50000)
 #                    [--only PATTERN]    runs only the tests whose names match, without the linters
 #                    [--lint]            runs only the linters
-#                    [--screenshots DIR] writes pictures of every view instead: healthy and broken, light, dark and narrow
+#                    [--screenshots DIR] writes pictures of every view instead, in several states and themes
 #
 # It needs the jars (mvn package -DskipTests), Node.js 20.19 or later with npm, and Chromium: in the PATH, or named by CHROMIUM.
 # The tools of bench/console/package.json are installed into bench/target.

@@ -1,10 +1,9 @@
 # shellcheck shell=bash disable=SC2154,SC2034
-# What bench/run-geo.sh does on hosts once nodes run there: load clients in all regions, faults of the leader, and the report.
-# Sourced by it; its options are variables here, and the hosts are in the arrays of deploy/ssh/common.sh. Runs on bash 3.2 and up.
+# The part of bench/run-geo.sh that runs load clients on remote hosts, injects leader faults and writes the report. That script sources this file, and provides its options as variables and the hosts in the arrays of deploy/ssh/common.sh. It runs on bash 3.2 and later.
 
 results=""
 reported=no
-gone="" # index of the node that was taken away and is to come back
+gone="" # the index of the node that a fault has stopped, and that must be started again
 clients_pids=()
 
 index_of() { # REGION
@@ -18,7 +17,7 @@ index_of() { # REGION
   fail "there is no host in region $1; there are: ${regions[*]}"
 }
 
-joined() { # WORD...: with commas between
+joined() { # WORD...: joins them with commas
   local IFS=,
   printf '%s' "$*"
 }
@@ -31,17 +30,17 @@ only_answers() {
   done
 }
 
-client() { # INDEX ACTION [OPTION...]: the load client there
+client() { # INDEX ACTION [OPTION...]: runs the load client on that host
   local index="$1" action="$2" script
   shift 2
-  # shellcheck disable=SC2016 # variables of the other side
+  # shellcheck disable=SC2016 # the remote shell expands these
   script='java="${JAVA_HOME:+$JAVA_HOME/bin/}java"; exec "$java" -Xmx512m -jar "$@"'
   on_host "$index" bash -c "$script" client "$dir/bench.jar" geo-client "$action" --cluster "$cluster" \
     --regions "$(joined "${regions[@]}")" --region "${regions[index]}" ${layout[@]+"${layout[@]}"} \
     --redis "${addresses[index]}:$(redis_port "${ids[index]}" "$base_port")" "$@" | only_answers
 }
 
-on_every_host() { # ACTION [OPTION...]: at the same time; the answers are in $results
+on_every_host() { # ACTION [OPTION...]: runs the load clients in parallel, and saves their output in $results
   local i failed=""
   clients_pids=()
   for ((i = 0; i < ${#ids[@]}; i++)); do
@@ -55,12 +54,12 @@ on_every_host() { # ACTION [OPTION...]: at the same time; the answers are in $re
   [ -z "$failed" ] || fail "the load client failed in: $failed"
 }
 
-answers() { # ACTION: files, in the order of the nodes
+answers() { # ACTION: lists the result files, in the order of the nodes
   local i
   for ((i = 0; i < ${#ids[@]}; i++)); do printf '%s\n' "$results/${regions[i]}.$1.json"; done
 }
 
-# The nodes would take leadership back there while it is measured elsewhere.
+# Leadership returns to the node with the highest priority, so a leader in another region cannot be measured.
 prefer_priorities() {
   local i highest=0 preferred=""
   for ((i = 0; i < ${#ids[@]}; i++)); do
@@ -117,19 +116,19 @@ remove_bench() {
   local i
   for ((i = 0; i < ${#ids[@]}; i++)); do
     on_host "$i" rm -f "$dir/bench.jar" || true
-    on_host "$i" rmdir "$dir" 2> /dev/null || true # stays if the node is there, too
+    on_host "$i" rmdir "$dir" 2> /dev/null || true # the directory stays if it also has the node's files
   done
 }
 
-# Does something to a node, and prints when it began to and when it was done, by the clock of a host in milliseconds.
-timed_on_node() { # INDEX COMMAND: of node.sh
+# Runs a command of node.sh, and prints its start and end times in milliseconds, by the host's clock.
+timed_on_node() { # INDEX COMMAND
   local script
-  # shellcheck disable=SC2016 # variables of the other side
+  # shellcheck disable=SC2016 # the remote shell expands these
   script='date +%s%3N; bash "$1/node.sh" "$2" "$3" >&2 || exit; date +%s%3N'
   on_host "$1" bash -c "$script" node "$node_dir" "$2" "${ids[$1]}"
 }
 
-await_watchers() { # FOLDER: until all clients are at work
+await_watchers() { # DIRECTORY: waits until all clients are sending requests
   local deadline=$((SECONDS + 60)) region
   for region in "${regions[@]}"; do
     until grep -qs watching "$1/$region.json"; do
@@ -139,9 +138,9 @@ await_watchers() { # FOLDER: until all clients are at work
   done
 }
 
-watch_file() { printf '%s' "$dir/watching-${regions[$1]}"; } # INDEX: there as long as its client is to go on
+watch_file() { printf '%s' "$dir/watching-${regions[$1]}"; } # INDEX: the client runs while this file exists
 
-# Has something happen to the leader while the clients of all regions go on, and leaves the cluster whole.
+# Injects a fault into the leader while the clients of all regions keep running, and then heals the cluster.
 play() { # FAULT ROUND
   local fault="$1" folder="$results/faults/$1-$2" home victim other next moments strike struck mended i
   home="$(index_of "$leader")"
@@ -159,7 +158,7 @@ play() { # FAULT ROUND
     clients_pids+=("$!")
   done
   await_watchers "$folder"
-  sleep 2 # what is usual
+  sleep 2 # records the normal latency before the fault
   [ "$fault" = transfer ] || gone="$victim"
   case "$fault" in
     crash | holder) moments="$(timed_on_node "$victim" kill)" ;;
@@ -185,7 +184,7 @@ play() { # FAULT ROUND
   clients_pids=()
 }
 
-# What the report says of how it was measured, as options in $facts.
+# Sets $facts to the options that describe the setup in the report.
 note_facts() {
   facts=(--fact "load=windows of $seconds s after $warmup s of warm-up")
   if [ -n "$faults" ] && [ "${#ids[@]}" -ge 3 ]; then
@@ -199,7 +198,7 @@ note_facts() {
   if commit="$(git -C "$root" rev-parse --short=12 HEAD 2> /dev/null)"; then facts+=(--fact "commit=$commit"); fi
 }
 
-# Has the clients of all regions load the cluster, and reports; anew if the leader changes, as figures of two mean nothing.
+# Runs the load in all regions and writes the report. It starts again if the leader changes, because results with different leaders cannot be combined.
 measure_load() {
   local attempt code
   for attempt in 1 2 3; do
@@ -226,7 +225,7 @@ measure() {
   files=()
   while IFS= read -r file; do files+=("$file"); done <<< "$(answers load)"
   note_facts
-  # Whatever becomes of the faults, this is there.
+  # The load is measured first, so that its report exists even if a fault aborts the run.
   measure_load "${files[@]}"
   if [ -n "$faults" ] && [ "${#ids[@]}" -lt 3 ]; then
     say "nothing is done to the leader: with fewer than three nodes nobody can take its place"
@@ -245,7 +244,7 @@ measure() {
 tidy_up() {
   local pid i
   if [ "${#clients_pids[@]}" -gt 0 ] && [ -d "$results/faults" ]; then
-    # Something went wrong during a fault: clients on the hosts would go on.
+    # Cleans up after an error during a fault. Otherwise, the clients on the hosts would keep running.
     for ((i = 0; i < ${#ids[@]}; i++)); do on_host "$i" rm -f "$(watch_file "$i")" || true; done
   fi
   for pid in ${clients_pids[@]+"${clients_pids[@]}"}; do kill "$pid" 2> /dev/null || true; done

@@ -120,7 +120,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <properties>
-            <!-- At the same time run only tests of classes that say so. -->
+            <!-- Tests run in parallel only if their class opts in. -->
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = true
             </configurationParameters>
@@ -184,7 +184,7 @@
               <goal>shade</goal>
             </goals>
             <configuration>
-              <!-- Beside the ordinary artifact, not instead of it. -->
+              <!-- The shaded jar is an additional file, and does not replace the module's artifact. -->
               <outputFile>${project.build.directory}/bench.jar</outputFile>
             </configuration>
           </execution>
@@ -197,7 +197,7 @@
             <configuration>
               <outputFile>${project.build.directory}/benchmarks.jar</outputFile>
               <transformers combine.children="append">
-                <!-- The last one wins. -->
+                <!-- This manifest overrides the inherited one, because the last transformer wins. -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>org.openjdk.jmh.Main</mainClass>
                 </transformer>

@@ -1,22 +1,15 @@
 #!/usr/bin/env bash
-# Runs real Redis clients against a cluster of three of its own, and kills the leader (kill -9) while they write. Prints a line for each.
+# Starts a three-node cluster, runs real Redis clients against it, and kills the leader (kill -9) while they write. Prints one result line for each client.
 #
-#   bench/redis-clients.sh [--clients A,B,...]   of redis-cli, redis-benchmark, jedis, jedis-old, lettuce, lettuce-old, spring,
-#                                                node-redis, ioredis, redis-py; all by default
+#   bench/redis-clients.sh [--clients A,B,...]   any of redis-cli, redis-benchmark, jedis, jedis-old, lettuce, lettuce-old, spring, node-redis, ioredis and redis-py (default: all)
 #                          [--short]             redis-cli, redis-benchmark, jedis and lettuce
-#                          [--profile lan|geo]   timing; geo, with which a busy machine holds no elections of its own, and the
-#                                                failover takes long enough for clients to meet errors
+#                          [--profile lan|geo]   the timing profile. With the default, geo, a busy machine causes no elections, and the failover is long enough for clients to get errors
 #                          [--jar FILE]          the node; by default node/target/node.jar, built if its sources are newer
 #
-# Each client runs twice at once: plain, at a node that survives, and as a cluster client. It does its usual work, then INCR and SET in
-# rounds before, during and after the failover, then its usual work again. No acknowledged SET may be lost, and the counter must lie
-# between the INCRs acknowledged and those plus the ones of unknown outcome. Cluster libraries send again by themselves what was in flight
-# when their connection broke: there one INCR may count twice, and the line says so.
+# Each client runs in two modes at once: as a plain client of a node that survives, and as a cluster client. It runs common commands before and after the failover, and rounds of INCR and SET throughout. No acknowledged SET may be lost. The counter must include all acknowledged INCRs, and may include those with an unknown outcome. Cluster libraries resend the commands that were in flight when a connection broke, so one INCR may count twice, which the result line reports.
 #
-# Libraries come from the registries that Maven and npm use, in the versions of bench/redis-clients/pom.xml and package.json, and are kept
-# in bench/target. redis-cli, redis-benchmark and redis-py are those of this machine (Debian: redis-tools, python3-redis). One that is not
-# there is named and left out, unless it was asked for.
-# Exit code 0: all was right; 1: a client failed, and the logs stay; 2: it could not run.
+# Maven and npm download the library versions of bench/redis-clients/pom.xml and package.json into bench/target. redis-cli, redis-benchmark and redis-py must be installed (Debian: redis-tools, python3-redis). A missing client is reported and skipped, unless you have asked for it.
+# Exit code 0: all clients passed; 1: a client failed, and the logs are kept; 2: the script could not run.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 me="redis-clients.sh"
@@ -58,8 +51,7 @@ is_here() { # CLIENT
   esac > /dev/null
 }
 
-# A client's arguments: a folder, its name, the plain port, the cluster ports. When it has written for a while, or has failed, it makes
-# NAME-plain.ready and NAME-cluster.ready in the folder; it comes to its end once `failed-over` is there.
+# A client's arguments are a directory, its name, the plain port and the cluster ports. When it has written for a while, or has failed, it creates NAME-plain.ready and NAME-cluster.ready in the directory. It finishes once the file `failed-over` exists.
 start() { # CLIENT
   local command
   case "$1" in
@@ -72,11 +64,11 @@ start() { # CLIENT
     "${cluster_ports[(survivor + 1) % 3]}" "${cluster_ports[(survivor + 2) % 3]}" > "$work/$1.out" 2> "$work/$1.log" &
 }
 
-is_writing() { # CLIENT PID; or has ended
+is_writing() { # CLIENT PID: also succeeds if the client has exited
   ! kill -0 "$2" 2> /dev/null || { [ -e "$work/$1-plain.ready" ] && { [ "$1" = redis-benchmark ] || [ -e "$work/$1-cluster.ready" ]; }; }
 }
 
-is_led_by_another() { # than the survivor, to which leadership may have come by an election on a busy machine
+is_led_by_another() { # whether a node other than the survivor leads; a busy machine may cause an election
   find_leader && [ "$leader" -ne "$survivor" ]
 }
 
@@ -106,14 +98,14 @@ done
 start_cluster "$profile" 1500
 survivor=$follower
 pids=()
-# One after the other, and redis-benchmark last: many JVMs that start at once starve the nodes of a small machine.
+# The clients start one at a time, redis-benchmark last, because many starting JVMs would starve the nodes of CPU time.
 for ((place = ${#clients[@]} - 1; place >= 0; place--)); do
   start "${clients[place]}"
   pids[place]=$!
   await 60 is_writing "${clients[place]}" $! || echo "$me: ${clients[place]} does not write after 60 s" >&2
 done
 
-# The plain clients' node must survive: if it has become the leader, it is held still until another is.
+# The plain clients' node must survive. If it has become the leader, it is paused until another node leads.
 if ! is_led_by_another; then
   kill -STOP "${node_pids[survivor]}"
   await 30 is_led_by_another || true

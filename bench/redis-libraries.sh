@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the documented jobs of lock, rate-limit, cache and messaging libraries against a cluster of three of its own, through a kill -9 of the leader.
+# Starts a three-node cluster, and runs the documented jobs of lock, rate-limit, cache and messaging libraries against it, through a kill -9 of the leader.
 #
 #   bench/redis-libraries.sh [--jar FILE] [LIBRARY...]
 #

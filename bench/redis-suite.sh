@@ -1,16 +1,14 @@
 #!/usr/bin/env bash
-# Runs Redis' own tests of strings, counters, expiry, transactions, scans, pub/sub and scripts against a cluster of its own, through a node
-# that forwards. Prints how many passed, each that failed with its reason, and how many were left out for which command that Tenure lacks.
+# Starts a cluster, and runs Redis' own tests of strings, counters, expiry, transactions, scans, pub/sub and scripts through a follower. Prints the number of passed tests, each failure with its reason, and the number of tests skipped for each unsupported command.
 #
 #   bench/redis-suite.sh [--verbose]      names each test, also those that passed or were left out
-#                        [--units A,B]    of type/incr, expire, multi, scan, type/string, keyspace, pubsub, scripting; all by default
+#                        [--units A,B]    any of type/incr, expire, multi, scan, type/string, keyspace, pubsub and scripting (default: all)
 #                        [--source DIR]   Redis' unpacked source, of version 7.0; by default it is fetched from Debian
 #                        [--jar FILE]     the node; by default node/target/node.jar, built if its sources are newer
 #
-# The source package comes from where this machine gets Debian's packages; apt's own settings and lists stay as they are, and it needs no
-# root. It needs tclsh. bench/redis-clients/suite.tcl lists the commands that are lacking, and the known differences with their reasons.
+# The script downloads the source package from this machine's Debian mirror, without root and without changing apt's settings or lists. It needs tclsh. bench/redis-clients/suite.tcl lists the unsupported commands, and the known differences with their reasons.
 # Some tests of expiry allow only 100 ms, and may fail on a machine that is overloaded.
-# Exit code 0: no test failed but those; 1: another did, and the data stays; 2: it could not run.
+# Exit code 0: only known differences; 1: another test failed, and the data is kept; 2: the script could not run.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 me="redis-suite.sh"
@@ -56,7 +54,7 @@ provide_jar
 make_work_folder
 if [ -z "$redis_source" ]; then fetch_source; fi
 [ -f "$redis_source/tests/test_helper.tcl" ] || give_up "$redis_source is not Redis' source: it has no tests/test_helper.tcl"
-# Patient, so that a busy machine brings no election and no error; one test stores 4 MB.
+# The timeouts are long, so that a busy machine causes no election and no error. One test stores 4 MB.
 start_cluster geo 10000 "limits: {valueBytesMax: 8 MiB}"
 echo "tests of Redis $(sed -n 's/.*REDIS_VERSION "\(.*\)"/\1/p' "$redis_source/src/version.h")"
 timeout 1800 tclsh "$root/bench/redis-clients/suite.tcl" "$redis_source" "${plain_ports[follower]}" "$verbose" "${files[@]/#/unit/}" &

@@ -1,49 +1,44 @@
 #!/usr/bin/env bash
-# Measures a cluster that spans regions, from clients in each region, against what the distances allow.
+# Measures a multi-region cluster from clients in each region, and compares the latency with the network's round trips.
 #
 #   bench/run-geo.sh --local MATRIX     on this machine, behind an emulated network: gcp3 (us-east1, europe-west1,
 #                                       asia-northeast1), gcp3us (us-east1, us-central1, us-west1), gcp5 (all of these), or
 #                                       a file like bench/src/main/resources/io/tenure/bench/measure/geo/gcp3.matrix
-#     [--with etcd]                     the same of etcd, which is installed if apt-get and the right to use it are there
+#     [--with etcd]                     also measures etcd, and installs it with apt-get if that is permitted
 #     [--faults bulk,link]              a bulk writer on narrow links, and one cut link; give them --fault-seconds 20
-#     [--bulk-mbits N]                  the bandwidth of each link during the fault bulk; 20
+#     [--bulk-mbits N]                  the bandwidth of each link during the fault bulk (default: 20)
 #     [--tls]                           Tenure's nodes and clients use TLS
-#     [--data DIR] [--jvm-options OPTIONS]   of the nodes
-#   bench/run-geo.sh --inventory FILE   on hosts that are reached by ssh, a node and a load client on each; FILE has a line
-#                                       a host: id region address [ssh-destination [ssh-port]] [priority=N]. Copies the jars into
-#                                       a directory of its own, stops the nodes and removes all that afterwards
+#     [--data DIR] [--jvm-options OPTIONS]   the nodes' data directory and JVM options
+#   bench/run-geo.sh --inventory FILE   on ssh hosts, with a node and a load client on each. FILE has one line per host: id region address [ssh-destination [ssh-port]] [priority=N]. Afterwards, the script stops the nodes and deletes its files
 #     [--ssh-config FILE] [--base-port P] [--bind ADDRESS] [--dir DIR] [--jvm OPTIONS] [--runner NAME]
-#                                       as of deploy/ssh/cluster.sh; ports from 7500, directory tenure-geo, runner nohup
+#                                       as in deploy/ssh/cluster.sh (defaults: port 7500, directory tenure-geo, runner nohup)
 #     [--keep]                          leaves the nodes running
-#   bench/run-geo.sh --gcp              on machines of Google Cloud, which deploy/gcp/cluster.sh makes; they cost money until
-#                                       they are deleted, for which it asks in the end
-#     [--delete | --keep]               deletes them without asking; or doesn't ask
+#   bench/run-geo.sh --gcp              on Google Cloud machines that deploy/gcp/cluster.sh creates. They cost money until they are deleted, which the script offers at the end
+#     [--delete | --keep]               deletes or keeps the machines without asking
 #     [--name NAME] [--project ID] [--regions LIST] [--zones LIST] [--machine-type TYPE] [--state DIR] [--user NAME]
 #     [--disk-type TYPE] [--disk-size GB] [--base-port P] [--wait SECONDS] [--jvm OPTIONS]
 #     [--network NAME] [--subnets LIST] [--image-project ID] [--image-family NAME | --image NAME]
-#                                       as of deploy/gcp/cluster.sh; name tenure-geo, directory tenure-geo-gcp
+#                                       as in deploy/gcp/cluster.sh (defaults: name tenure-geo, directory tenure-geo-gcp)
 #     [--dry-run]                       prints the commands that make, deploy and delete, and runs none
-#   on hosts and machines
-#     [--settings FILE]                 further settings for every node, as in deploy/local/node0.yaml, but for where the
-#                                       leader belongs
-#   each of them
+#   With --inventory or --gcp:
+#     [--settings FILE]                 additional settings for every node, as in deploy/local/node0.yaml, except for leader placement
+#   In all modes:
 #     [--read-leases [all|REGION,...]]  gives read leases to the nodes in these regions (all), also reads through the Redis
 #                                       ports, and prints a verdict for each goal of read leases. The faults are then
 #                                       holder (kill -9 of the farthest holder) and crash, unless --faults names others
 #     [--early-commit]                  switches early commit on, measures SET and INCR through the SDK and the Redis ports and
 #                                       the reads that they may delay, and prints a verdict for each goal. The fault is then crash
 #     [--read-lease-prefix PREFIX]      the same measurements, with read leases for this prefix, such as config/; may be repeated
-#     [--adaptive]                      Tenure's nodes fit their timing to the distances
-#     [--seconds S] [--warmup S]        windows of 10 s after 2 s
-#     [--faults A,B,...]                what happens to the leader: of crash, silence, stop, transfer and, with --local,
-#                                       partition and cuts; all, if not told; or none
-#     [--times N]                       how often each of them is played; 1
-#     [--fault-seconds S] [--rate R]    how long each lasts (6), and operations a second in each region meanwhile (200)
-#     [--leader REGION]                 where the leader is; if not told, where the inventory has the highest priority, or
-#                                       else where writes take the least time
-#     [--out DIR]                       bench/target/geo-NAME-DATE
+#     [--adaptive]                      turns on adaptiveTiming
+#     [--seconds S] [--warmup S]        the length of each measurement (default: 10) and of its warm-up (default: 2)
+#     [--faults A,B,...]                the leader faults: none, or any of crash, silence, stop, transfer and, with --local, partition and cuts (default: all)
+#     [--times N]                       how often each fault is injected (default: 1)
+#     [--fault-seconds S] [--rate R]    the length of each fault (default: 6), and the operations per second in each region during it (default: 200)
+#     [--leader REGION]                 the leader's region (default: the one with the highest priority in the inventory, or else the one with the fastest writes)
+#     [--out DIR]                       the directory for the results (default: bench/target/geo-NAME-DATE)
 #
-# Writes geo.md, geo.html, geo.json, geo.png, summary.png and geo.hlog (histograms). Exit code 0: measured; 1: it could not be.
+# Writes geo.md, geo.html, geo.json, geo.png, summary.png and geo.hlog (histograms).
+# Exit code 0: the measurement is complete; 1: it failed.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 # shellcheck source=deploy/build.sh
@@ -54,7 +49,7 @@ me="run-geo.sh"
 # shellcheck source=bench/etcd.sh
 . "$root/bench/etcd.sh"
 
-usage() { # the lines at the top
+usage() { # prints the comment at the top of this file
   sed -n '2,/^set /p' "${BASH_SOURCE[0]}" | sed -n 's/^# \{0,1\}//p'
 }
 
@@ -122,7 +117,7 @@ leader=""
 out=""
 base_port=7500
 dir=tenure-geo
-node_dir="" # where deploy/ssh puts its files; $dir but on Google Cloud
+node_dir="" # the directory of deploy/ssh on the hosts; it equals $dir except on Google Cloud
 runner="nohup"
 keep=no
 delete=no
@@ -242,7 +237,7 @@ number --base-port "$base_port" 1024 55000
 # shellcheck source=bench/geo-hosts.sh
 . "$root/bench/geo-hosts.sh"
 
-# Further settings of the nodes, as an option in $deploy_options.
+# Adds the option for the nodes' additional settings to $deploy_options.
 choose_settings() {
   [ "$adaptive" = yes ] || [ -n "$settings" ] || return 0
   {
@@ -262,7 +257,7 @@ ssh_cluster() { # COMMAND [OPTION...]
 }
 
 stop_hosts() {
-  [ "$keep" = yes ] || gone="" # all of them go
+  [ "$keep" = yes ] || gone="" # all nodes are removed, so none needs a restart
   tidy_up
   remove_bench
   if [ "$keep" = yes ]; then
@@ -293,7 +288,7 @@ gcp_cluster() { # COMMAND [OPTION...]
     ${gcp_options[@]+"${gcp_options[@]}"}
 }
 
-# Never unasked, and never silent on what costs money.
+# Deletes the machines only with the user's consent, and otherwise warns that they still cost money.
 offer_to_delete() {
   tidy_up
   local by_hand

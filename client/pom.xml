@@ -18,7 +18,7 @@
     <sdk.shaded>io.tenure.client.shaded</sdk.shaded>
   </properties>
 
-  <!-- Who uses the SDK gets what is not optional. The rest is inside its jar under other names, or for the command alone. -->
+  <!-- Applications inherit only the required dependencies. The optional ones are shaded into the SDK, or only for kv. -->
   <dependencies>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -44,7 +44,7 @@
       <artifactId>jackson-core</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- For kv.jar alone: a command prints answers, not logs. Who uses the SDK chooses a logger of their own. -->
+    <!-- Only for kv.jar, which must print no logs. Applications choose their own logger. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>
@@ -92,7 +92,7 @@
               <goal>jar</goal>
             </goals>
             <configuration>
-              <!-- The command is not an API, nor is what the SDK's jar has under another name. -->
+              <!-- Neither kv nor the shaded libraries are part of the API. -->
               <excludePackageNames>io.tenure.cli,io.tenure.cli.*,io.tenure.client.logic,io.tenure.client.driver</excludePackageNames>
             </configuration>
           </execution>
@@ -105,11 +105,11 @@
           <execution>
             <id>default-jar</id>
             <configuration>
-              <!-- The last build has put the SDK in its place. -->
+              <!-- The previous build has replaced this jar with the shaded SDK, so it must be created again. -->
               <forceCreation>true</forceCreation>
             </configuration>
           </execution>
-          <!-- The other modules share Netty and protobuf with the client, so they take its classes as they are. -->
+          <!-- The other modules share Netty and protobuf with the client, so they use its unshaded classes. -->
           <execution>
             <id>plain</id>
             <goals>
@@ -126,7 +126,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <properties>
-            <!-- At the same time run only tests of classes that say so. -->
+            <!-- Tests run in parallel only if their class opts in. -->
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.config.strategy = fixed
@@ -135,7 +135,7 @@
           </properties>
         </configuration>
         <executions>
-          <!-- Tests of the artifact need it, and the phase `package` makes it. -->
+          <!-- These tests need the SDK's jar, which the phase `package` builds. -->
           <execution>
             <id>packaged</id>
             <phase>integration-test</phase>
@@ -168,14 +168,11 @@
               <goal>shade</goal>
             </goals>
             <configuration>
-              <!-- Beside the ordinary artifact, not instead of it. -->
+              <!-- The shaded jar is an additional file, and does not replace the module's artifact. -->
               <outputFile>${project.build.directory}/kv.jar</outputFile>
             </configuration>
           </execution>
-          <!--
-            The artifact itself. An application has a Netty and a protobuf of its own, older or newer ones: the SDK brings the parts
-            that it needs, under names that nobody else uses. Comes last, as it replaces what the command is made of.
-          -->
+          <!-- Builds the SDK's artifact. It relocates Netty and protobuf, because an application may use other versions of them. This execution comes last, because it replaces the jar from which kv.jar is built. -->
           <execution>
             <id>sdk</id>
             <phase>package</phase>
@@ -211,7 +208,7 @@
                   <pattern>io.tenure.protocol</pattern>
                   <shadedPattern>${sdk.shaded}.protocol</shadedPattern>
                 </relocation>
-                <!-- Its signatures speak of protobuf. -->
+                <!-- The signatures of these classes use protobuf types. -->
                 <relocation>
                   <pattern>io.tenure.client.logic</pattern>
                   <shadedPattern>${sdk.shaded}.logic</shadedPattern>
@@ -242,7 +239,7 @@
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>
-                    <!-- What speaks of the old names to others. -->
+                    <!-- These metadata files refer to the names before relocation. -->
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>google/protobuf/*.proto</exclude>

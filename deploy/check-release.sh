@@ -6,7 +6,7 @@
 set -euo pipefail
 case "${1:-}" in
   -h | --help)
-    sed -n '2,5s/^# //p' "$0"
+    sed -n '2,/^set /s/^# //p' "$0"
     exit 0
     ;;
 esac

@@ -49,7 +49,7 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
-    <!-- Its request logic forwards for the Redis and HTTP ports. -->
+    <!-- The Redis and HTTP ports forward requests to the leader with the client's retry logic. -->
     <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>client</artifactId>
@@ -106,7 +106,7 @@
       <artifactId>jqwik</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Stops the key table's readers between two steps. -->
+    <!-- Tests use it to pause a reader of the key table between two steps. -->
     <dependency>
       <groupId>net.bytebuddy</groupId>
       <artifactId>byte-buddy</artifactId>
@@ -229,7 +229,7 @@
               <goal>shade</goal>
             </goals>
             <configuration>
-              <!-- Beside the ordinary artifact, not instead of it. -->
+              <!-- The shaded jar is an additional file, and does not replace the module's artifact. -->
               <outputFile>${project.build.directory}/node.jar</outputFile>
               <filters combine.children="append">
                 <filter>

@@ -11,7 +11,7 @@
 
   <artifactId>protocol</artifactId>
   <name>Tenure protocol</name>
-  <description>What goes over the wire.</description>
+  <description>The wire protocol: messages, frames and limits.</description>
 
   <dependencies>
     <dependency>
@@ -62,7 +62,7 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <!-- Generates anew what changed, and keeps what is gone: after removing a message, clean this module. -->
+          <!-- The plugin does not delete outdated classes, so clean this module after you remove a message. -->
           <protocVersion>${protobuf.version}</protocVersion>
           <sourceDirectories>
             <sourceDirectory>${project.basedir}/src/main/protobuf</sourceDirectory>
@@ -81,7 +81,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
-          <!-- Generated code is compiled first and apart, without lint, so that ours can be compiled with all of it. -->
+          <!-- Generated code is compiled first, without the linters, so that all of them can run on the other code. -->
           <execution>
             <id>compile-generated</id>
             <phase>process-sources</phase>

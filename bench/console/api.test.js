@@ -1,4 +1,4 @@
-// What the console concludes from the response to a write, without a browser.
+// Tests how the console interprets the response to a write. It needs no browser.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isOutcomeUnknown, post } from "../../node/src/main/resources/io/tenure/api/http/console/api.js";

@@ -1,7 +1,7 @@
 // Headless Chromium that can reach only loopback.
 import assert from "node:assert/strict";
 import { chromium } from "playwright-core";
-import { PATIENCE_MILLIS } from "./cluster.js";
+import { TIMEOUT_MILLIS } from "./cluster.js";
 
 export const launchBrowser = () =>
   chromium.launch({
@@ -13,7 +13,7 @@ export const launchBrowser = () =>
 export async function newPage(browser, options) {
   // Each test cluster has its own CA, which the browser does not know.
   const page = await browser.newPage({ ignoreHTTPSErrors: true, viewport: { width: 1360, height: 860 }, ...options });
-  page.setDefaultTimeout(PATIENCE_MILLIS / 2);
+  page.setDefaultTimeout(TIMEOUT_MILLIS / 2);
   page.problems = [];
   page.on("pageerror", (error) => page.problems.push(error.stack));
   page.on("dialog", (dialog) => {

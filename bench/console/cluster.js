@@ -12,7 +12,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
-export const PATIENCE_MILLIS = 60_000;
+export const TIMEOUT_MILLIS = 60_000;
 export const REGIONS = ["us-east", "us-west", "eu-west"];
 
 const JAVA = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, "bin/java") : "java";
@@ -22,7 +22,7 @@ const jarArguments = (path) => [...QUICK_JVM, "-jar", inRepository(path)];
 
 /** Repeats `attempt` until it returns something truthy, and returns that. Its last error becomes the cause of a timeout. */
 export async function until(what, attempt) {
-  const deadline = Date.now() + PATIENCE_MILLIS;
+  const deadline = Date.now() + TIMEOUT_MILLIS;
   for (let failure; ; await pause(50)) {
     try {
       const result = await attempt();
@@ -34,7 +34,7 @@ export async function until(what, attempt) {
   }
 }
 
-/** These ports are below those of outgoing connections, so that none is taken before its node listens. */
+/** These ports are below the ephemeral range, so no outgoing connection takes one before its node listens. */
 let nextPort = Math.floor(Math.random() * 1000);
 export async function freePort() {
   return until("a free port", async () => {
@@ -161,7 +161,7 @@ export class Cluster {
 
   /** Creates a user, and returns its token. */
   async addUser(name, ...rights) {
-    await this.kv("--timeout", `${PATIENCE_MILLIS}ms`, "user", "add", name, ...rights, "--token-out", `${name}.token`);
+    await this.kv("--timeout", `${TIMEOUT_MILLIS}ms`, "user", "add", name, ...rights, "--token-out", `${name}.token`);
     return readFileSync(join(this.directory, `${name}.token`), "utf8").trim();
   }
 

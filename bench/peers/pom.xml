@@ -12,12 +12,12 @@
 
   <artifactId>peers</artifactId>
   <name>Tenure peers</name>
-  <description>Other systems, as bench/compare.sh runs them beside Tenure. Part of no product; built by the profile `peers`.</description>
+  <description>The systems that bench/compare.sh compares with Tenure. The profile `peers` builds them.</description>
 
   <properties>
     <main.class>io.tenure.peers.PeersMain</main.class>
 
-    <!-- Every version of what is compared. -->
+    <!-- The versions of the compared systems. -->
     <aeron.version>1.51.0</aeron.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jraft.version>1.4.1</jraft.version>
@@ -25,14 +25,14 @@
     <snappy.version>1.1.10.8</snappy.version>
     <spotbugs.version>4.10.5</spotbugs.version>
     <zookeeper.version>3.9.5</zookeeper.version>
-    <!-- What they were released with, where the product has another. -->
+    <!-- The library versions that those systems were released with, where Tenure uses another version. -->
     <agrona.version>2.4.1</agrona.version>
     <protobuf.version>3.25.8</protobuf.version>
   </properties>
 
   <dependencyManagement>
     <dependencies>
-      <!-- One Netty for all that use one: SOFAJRaft's transport and the client of etcd. -->
+      <!-- SOFAJRaft's transport and the etcd client must use the same version of Netty. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -48,7 +48,7 @@
       <groupId>io.tenure</groupId>
       <artifactId>bench</artifactId>
       <version>${project.version}</version>
-      <!-- The load generator alone: what Tenure itself stands on has no place beside what the others stand on. -->
+      <!-- Only the load generator is needed. Tenure's dependencies would conflict with those of the other systems. -->
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -99,14 +99,14 @@
       <artifactId>zookeeper</artifactId>
       <version>${zookeeper.version}</version>
     </dependency>
-    <!-- Annotations in ZooKeeper's classes that the compiler wants to understand. -->
+    <!-- The compiler warns if it cannot resolve these annotations in ZooKeeper's classes. -->
     <dependency>
       <groupId>com.github.spotbugs</groupId>
       <artifactId>spotbugs-annotations</artifactId>
       <version>${spotbugs.version}</version>
       <scope>provided</scope>
     </dependency>
-    <!-- ZooKeeper's server takes it for granted. -->
+    <!-- ZooKeeper's server needs this library at run time. -->
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>

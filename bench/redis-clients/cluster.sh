@@ -1,6 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2034
-# A cluster on loopback, of three nodes unless `node_ids` is shortened, for the scripts that run Redis' clients and tests against it.
-# Sourced; the caller sets `me`, `root` and, to use a jar as it is, `jar`. Everything lives in `work`, and ends with the caller.
+# Runs a cluster on loopback for the scripts that test Redis clients. It has three nodes unless `node_ids` is shortened. The caller sets `me`, `root` and optionally `jar`, and sources this file. All files are in `work`, and the nodes stop when the caller exits.
 
 java=java
 if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi
@@ -63,7 +62,7 @@ provide_jar() {
   build_if_outdated node || exit 2
 }
 
-# Below the range from which the system gives ports to outgoing connections, so that none is taken before its node listens.
+# These ports are below the ephemeral range, so no outgoing connection takes one before its node listens.
 free_ports() { # COUNT
   perl -MIO::Socket::INET -e '
     my ($wanted, $base, $first) = (shift, shift, int rand 1000);

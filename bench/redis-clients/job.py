@@ -1,6 +1,6 @@
-"""redis-py with default settings, plain and cluster at once; bench/redis-clients.sh tells the steps and the arguments.
+"""Runs redis-py with default settings, as a plain and a cluster client at once.
 
-Each holds a Lock through the failover.
+Each client holds a Lock through the failover. bench/redis-clients.sh describes the steps and the arguments.
 """
 import itertools
 import pathlib
@@ -56,7 +56,7 @@ def work(name, mode):
     def on_error(error):
         nonlocal client
         traceback.print_exc()
-        # Version 4.3 can't get over a master that is gone ("cannot pickle '_thread.lock' object"): only a new client helps.
+        # Version 4.3 does not recover from a lost master ("cannot pickle '_thread.lock' object"), so it needs a new client.
         if isinstance(error, redis.exceptions.RedisClusterException):
             client = held.redis = connect(mode)
             count["anew"] += 1

@@ -7,7 +7,7 @@ main_class() { # CLIENT
   case "$1" in jedis*) echo JedisJob ;; lettuce*) echo LettuceJob ;; spring) echo SpringJob ;; esac
 }
 
-fetch() { # CLIENT; what is there and up to date stays
+fetch() { # CLIENT: does nothing if its libraries are up to date
   case "$1" in
     node-redis | ioredis)
       if cmp -s "$programs/package.json" "$built/npm.done"; then return; fi

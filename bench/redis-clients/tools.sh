@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
-# redis-cli, plain and with -c, or redis-benchmark, which refuses a cluster of one master and so is plain only;
-# bench/redis-clients.sh tells the steps and the arguments.
+# Runs redis-cli, with and without -c, or redis-benchmark. The latter runs only as a plain client, because it refuses a cluster with one master. bench/redis-clients.sh describes the steps and the arguments.
 set -uo pipefail
 folder="$1"
 tool="$2"
@@ -64,7 +63,7 @@ run_benchmark() {
   name="redis-benchmark-plain"
   title="redis-benchmark $version, plain"
   cli=(redis-cli -p "$plain_port")
-  # It ends at the first error, without telling how far it came; and it never ends if nobody listens.
+  # redis-benchmark exits at the first error without reporting its progress, and hangs if the port is closed.
   benchmark=(timeout --foreground 30 redis-benchmark -p "$plain_port" -c 10 -n 200)
   write_round() {
     if "${benchmark[@]}" -q incr "$name:counter" > /dev/null; then acknowledged=$((acknowledged + 200)); else unknown=$((unknown + 200)); fi

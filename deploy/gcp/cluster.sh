@@ -261,7 +261,7 @@ make_regions() { # ZONE...
 make_region() { # REGION NUMBER
   local own="$name-$1" options=("--network=$name" "--region=$1" "--description=tenure_id=$mark")
   has "$subnets" "$own" || gc compute networks subnets create "$own" "${options[@]}" "--range=10.70.$2.0/24"
-  # Machines without a public address reach the package mirrors through it.
+  # Machines without a public address reach the package mirrors through the NAT gateway.
   if ! has "$routers" "$own"; then
     gc compute routers create "$own" "${options[@]}"
     routers+=$'\n'"$own,"

@@ -62,7 +62,7 @@ matches() { # VALUE REGEX
 }
 
 check_options() {
-  # Names of machines and subnets begin with it and must not be longer than 63 characters.
+  # The names of machines and subnets begin with the cluster's name, and are limited to 63 characters.
   matches "$name" '[a-z]([a-z0-9-]{0,18}[a-z0-9])?' || fail "--name must be up to 20 lowercase letters, digits and dashes, not '$name'"
   [ -z "$project" ] || matches "$project" '([a-z0-9.-]+:)?[a-z][a-z0-9-]{4,28}[a-z0-9]' || fail "'$project' is not a valid project ID"
   matches "$machine_type" '[a-z0-9]+(-[a-z0-9]+)+' || fail "'$machine_type' is not a machine type such as n2d-standard-2"

@@ -28,7 +28,7 @@ members:
 redis:
   port: 7260                       # For ordinary clients. The node forwards commands to the leader.
   clusterPort: 7270                # For Redis Cluster clients. The node redirects them to the leader.
-  optional: true                   # Start without a port that is in use, and log a warning. By default, the node refuses to start.
+  optional: true                   # If a port is in use, start without it and warn. By default, the start fails.
 #   bindAddress: 127.0.0.1         # Use 0.0.0.0 for all interfaces. The top-level bindAddress does not apply here.
 #   timeoutMillis: 1500            # A command fails after this time. Keep it below your clients' timeout.
 #   readOnlyStalenessMillis: 0     # How stale a GET may be after READONLY. With 0, it is linearizable.

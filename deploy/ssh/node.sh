@@ -228,7 +228,7 @@ restore_node() { # ID CHECKSUM
   local settings="$here/node$1.yaml"
   [ -z "$access" ] || settings="$etc/node$1.yaml"
   [ "$(data_on_host "$here" "$1" auto)" = empty ] || fail "node $1 already has data on $(hostname)"
-  # The note comes first, so that complete data never lacks it. data_on_host ignores it until then.
+  # The marker file is written first, so that complete data never lacks it. data_on_host ignores it until then.
   say "restored $2" > "$here/node$1.restored"
   # The command's advice on the next steps is for a restore by hand.
   (umask 027 && $access "$java" ${jvm[@]+"${jvm[@]}"} -jar "$here/node.jar" restore --conf "$settings" -) \

@@ -1,7 +1,5 @@
 #!/usr/bin/env bash
-# Has a real gcloud read every command that deploy/gcp/cluster.sh prints in a dry run. gcloud reads the whole command line
-# before it looks for an account; it is given none, and no network (unshare, so Linux only), so it can't do anything.
-# Not part of the build: few machines have gcloud, and it takes two seconds a command.
+# Checks that a real gcloud can parse every command of a dry run of deploy/gcp/cluster.sh. gcloud parses the command line before it looks for an account. It gets no account and no network (through unshare, so only on Linux), and therefore cannot change anything. The build does not run this script, because few machines have gcloud, and each command takes two seconds.
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 
@@ -23,7 +21,7 @@ touch "$folder"/state/{ssh-keys,startup-script} # gcloud reads the files that a 
 {
   "$here/../cluster.sh" make --dry-run --project my-project --state "$folder/state"
   "$here/../cluster.sh" delete --dry-run --project my-project --state "$folder/state"
-  # These are not in a dry run: what is asked of an existing cluster, and by ssh.
+  # A dry run omits these commands, which query an existing cluster or are run by ssh.
   printf 'gcloud compute firewall-rules update tenure-cluster --allow=tcp:7100-7103,tcp:7200-7203 --project=my-project --quiet\n'
   printf 'gcloud compute instances start tenure-0 --zone=us-east1-b --project=my-project --quiet\n'
   printf 'gcloud compute instances add-metadata tenure-0 --zone=us-east1-b --metadata-from-file=ssh-keys=%s --project=my-project --quiet\n' \
@@ -33,7 +31,7 @@ touch "$folder"/state/{ssh-keys,startup-script} # gcloud reads the files that a 
 
 count=0
 while IFS= read -r line; do
-  # Printed so that a shell can read it, by our own script.
+  # Our own script has quoted the line for a shell.
   words=()
   eval "words=($line)"
   said="$(unshare -n "${words[@]}" 2>&1 < /dev/null)" && fail "it ran, which it must not: $line"

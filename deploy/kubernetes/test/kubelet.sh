@@ -31,7 +31,7 @@ bind_claims() {
   done
 }
 
-# The functions below it use its variables.
+# The functions that follow use the variables of this function.
 run_pod() { # UID NAME ADDRESS
   local uid="$1" name="$2" address="$3" dir="$work/pods/$1" code=0 process
   api POST "pods/$name/binding" "{\"metadata\": {\"name\": \"$name\"}, \"target\": {\"name\": \"local\"}}" > /dev/null

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Projects of people who use the SDK; SdkConsumersIT copies them away and builds them with the packaged artifact. -->
+<!-- Sample applications. SdkConsumersIT copies them, and builds them against the packaged SDK. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>example</groupId>

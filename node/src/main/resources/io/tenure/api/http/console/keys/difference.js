@@ -1,4 +1,4 @@
-// Shows how two values differ. Whatever they contain, they are only ever text.
+// Shows how two values differ. Their contents are always rendered as text, never as markup.
 import { html, useMemo } from "../libraries.js";
 import { hex } from "./bytes.js";
 import { indentJson } from "./json.js";

@@ -1,4 +1,4 @@
-// Shows keys and values. Whatever they contain, they are only ever text.
+// Shows keys and values. Their contents are always rendered as text, never as markup.
 import { size } from "../format.js";
 import { html, useMemo, useState } from "../libraries.js";
 import { Choice } from "../parts/basics.js";
