@@ -89,7 +89,10 @@
     <protobuf-maven-plugin.version>3.10.3</protobuf-maven-plugin.version>
     <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
 
-    <!-- The JDK internals that Agrona (jdk.internal.misc) and Chronicle (the rest) use. One list is for manifests, and one for test JVMs. Keep them equal. -->
+    <!--
+      The JDK internals that Agrona (jdk.internal.misc) and Chronicle (the rest) use. One list is for manifests, and one
+      for test JVMs. Keep them equal.
+    -->
     <manifest.opens>java.base/jdk.internal.misc java.base/jdk.internal.util java.base/java.io java.base/java.lang java.base/java.lang.reflect java.base/java.nio java.base/java.util java.base/sun.nio.ch</manifest.opens>
     <manifest.exports>java.base/jdk.internal.misc java.base/jdk.internal.ref java.base/jdk.internal.util java.base/sun.nio.ch jdk.unsupported/sun.misc</manifest.exports>
     <test.opens>
@@ -499,7 +502,10 @@
           <configuration>
             <parameters>true</parameters>
             <compilerArgs>
-              <!-- By default, each string concatenation is linked at its first use, which can block the network thread for milliseconds. -->
+              <!--
+                By default, each string concatenation is linked at its first use, which can block the network thread for
+                milliseconds.
+              -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
@@ -554,7 +560,10 @@
               <filter>
                 <artifact>*:*</artifact>
                 <excludes>
-                  <!-- A shaded jar must not include the signatures, module descriptors, manifests or build files of its libraries. -->
+                  <!--
+                    A shaded jar must not include the signatures, module descriptors, manifests or build files of its
+                    libraries.
+                  -->
                   <exclude>META-INF/*.SF</exclude>
                   <exclude>META-INF/*.DSA</exclude>
                   <exclude>META-INF/*.RSA</exclude>
@@ -748,7 +757,9 @@
         </plugins>
       </build>
     </profile>
-    <!-- The linters run in the compiler, which would skip classes that an earlier build with -DskipTests has compiled. -->
+    <!--
+      The linters run in the compiler, which would skip classes that an earlier build with -DskipTests has compiled.
+    -->
     <profile>
       <id>recompile-unlinted</id>
       <activation>

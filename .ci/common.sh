@@ -1,4 +1,5 @@
-# What the checks in this directory share. It sets $root to the checkout, and $work to a temporary directory that the caller removes.
+# What the checks in this directory share. It sets $root to the checkout, and $work to a temporary directory that the
+# caller removes.
 # shellcheck shell=bash disable=SC2034
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 work="$(mktemp -d)"
@@ -8,8 +9,8 @@ fail() {
   exit 1
 }
 
-# Gives Maven a local repository with everything that it has downloaded, but without Tenure's own artifacts. Those could hide a
-# broken build, and a check must not install any.
+# Gives Maven a local repository with everything that it has downloaded, but without Tenure's own artifacts. Those could
+# hide a broken build, and a check must not install any.
 hide_installed_tenure() {
   local real="$HOME/.m2/repository" entry
   # Downloads are kept only below directories that exist already.

@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
-# Checks that a real Prometheus fires each alert of deploy/monitoring/alerts.yaml. The script starts a cluster, injects the fault behind each alert, and then runs each query of the dashboard. It takes about two minutes.
+# Checks that a real Prometheus fires each alert of deploy/monitoring/alerts.yaml. The script starts a cluster, injects
+# the fault behind each alert, and then runs each query of the dashboard. It takes about two minutes.
 #
 #   bench/alerts.sh [--base-port P]
 #
-# Node N uses the loopback ports P+100+N, P+200+N and P+280+N, and Prometheus uses P+290 (default P: 7600). The script needs prometheus, promtool, curl, jq, openssl, and the jars (mvn package -DskipTests).
+# Node N uses the loopback ports P+100+N, P+200+N and P+280+N, and Prometheus uses P+290 (default P: 7600). The script
+# needs prometheus, promtool, curl, jq, openssl, and the jars (mvn package -DskipTests).
 # Exit code 1: an alert did not fire or a query had no data; 2: the script could not run.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
@@ -85,7 +87,8 @@ answers() { ask --fail --output /dev/null "$1"; }
 prometheus="127.0.0.1:$((base + 290))"
 jvm=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx64m)
 
-# The profile geo keeps a busy machine from firing alerts. The heap has room for 16 MiB of data, and the disk quota of node 2 is smaller.
+# The profile geo keeps a busy machine from firing alerts. The heap has room for 16 MiB of data, and the disk quota of
+# node 2 is smaller.
 start_node() { # ID
   local id members="" settings="clusterId: alerts
 profile: geo

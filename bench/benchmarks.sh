@@ -1,12 +1,14 @@
 #!/usr/bin/env bash
 # Runs the JMH benchmarks, with the GC profiler, and writes their results as JSON.
 #
-#   bench/benchmarks.sh [--out FILE] [JMH ARGUMENTS]    runs all, in about 15 minutes (default FILE: bench/target/benchmarks.json)
+#   bench/benchmarks.sh [--out FILE] [JMH ARGUMENTS]    runs all, in about 15 minutes (default FILE:
+#                                                       bench/target/benchmarks.json)
 #   bench/benchmarks.sh Commit -p folder=DIR            runs those whose names match; DIR must be on a disk, not a tmpfs
 #   bench/benchmarks.sh -f 1 -wi 1 -i 1 -w 1 -r 1       runs each for a second, as a smoke test
 #   bench/benchmarks.sh -h                              lists the arguments of JMH
 #
-# The first benchmark that fails ends the run, unless "-foe false" is given. bench/benchmarks-compare.sh compares two result files.
+# The first benchmark that fails ends the run, unless "-foe false" is given. bench/benchmarks-compare.sh compares two
+# result files.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 # shellcheck source=deploy/build.sh

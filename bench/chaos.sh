@@ -1,11 +1,15 @@
 #!/usr/bin/env bash
-# Starts a cluster, injects one fault after another under load, and verifies the clients' history and the nodes' logs. The load has SET, GET, a counter, a lock, transactions, deletes and compare-and-set. With --plain, it has only SET and GET.
+# Starts a cluster, injects one fault after another under load, and verifies the clients' history and the nodes' logs.
+# The load has SET, GET, a counter, a lock, transactions, deletes and compare-and-set. With --plain, it has only SET and
+# GET.
 #
 #   bench/chaos.sh --minutes M [--nodes N] [--seed S]   the defaults are 10 minutes, 3 nodes and a random seed
-#   bench/chaos.sh --read-leases                        all members hold read leases, which one more fault switches off and on; fails if the holders served no read
+#   bench/chaos.sh --read-leases                        all members hold read leases, which one more fault switches off
+#                                                       and on; fails if the holders served no read
 #   bench/chaos.sh --regions gcp3 --profile geo         nodes and clients are in regions, with delays between them
 #     [--early-commit]                                  fails unless a quarter of the writes is confirmed early
-#     [--prefix-leases] [--binary-values]               read leases for changing prefixes, also on a learner; Base64 in the log
+#     [--prefix-leases] [--binary-values]               read leases for changing prefixes, also on a learner; Base64 in
+#                                                       the log
 #     [--old-build DIR]                                 one node and one client are those of this built checkout
 #   bench/chaos.sh --help                               lists the options for faults, clients, rates and keys
 #

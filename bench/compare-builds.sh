@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # Usage: bench/compare-builds.sh BASELINE [OPTIONS]
 #
-# Checks whether this checkout is slower than BASELINE, which is a commit or the directory of a checkout that is already built.
-# A commit is built in a temporary directory, and this checkout is built if its jars are missing or older than its sources.
+# Checks whether this checkout is slower than BASELINE, which is a commit or the directory of a checkout that is already
+# built. A commit is built in a temporary directory, and this checkout is built if its jars are missing or older than
+# its sources.
 #
-# Three nodes of each build run with the same JVM options. One load generator warms them up and measures them alternately.
-# The result shows medians, quartiles and the ratio of current to baseline. A difference of up to 5% counts as equal.
-# The measurement takes about 8 minutes, and needs a machine that does nothing else.
+# Three nodes of each build run with the same JVM options. One load generator warms them up and measures them
+# alternately. The result shows medians, quartiles and the ratio of current to baseline. A difference of up to 5% counts
+# as equal. The measurement takes about 8 minutes, and needs a machine that does nothing else.
 #
 #   --figures A,B,...      What to measure (default: all but cost).
 #                            latency    the p50 of one write at a time
@@ -21,11 +22,13 @@
 #   --sets N               SETs in one such measurement (default: 2000000).
 #   --kills N              Failovers of each build (default: 5).
 #   --warmup S             Seconds of warm-up for each build (default: 48).
-#   --setting LINE         A setting for the nodes of this checkout only, such as 'earlyCommit: true'. It may be repeated.
+#   --setting LINE         A setting for the nodes of this checkout only, such as 'earlyCommit: true'. It may be
+#                          repeated.
 #   --jvm-options OPTIONS  Additional JVM options for all nodes.
 #   --data DIR             A directory for the data and the output of the nodes, which is kept afterwards.
 #
-# Without --data, the nodes keep their data under TMPDIR (default: /tmp), which must be on a disk. The script deletes it at the end.
+# Without --data, the nodes keep their data under TMPDIR (default: /tmp), which must be on a disk. The script deletes it
+# at the end.
 #
 # Exit codes: 0 if no figure is worse, 1 if one is worse, 2 if the comparison could not run.
 set -euo pipefail

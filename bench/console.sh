@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
-# Checks the browser console: ESLint, the type checker, and tests that drive headless Chromium against real clusters on loopback.
+# Checks the browser console: ESLint, the type checker, and tests that drive headless Chromium against real clusters on
+# loopback.
 #
 #   bench/console.sh [--keys N]          the number of keys in the test of a large cluster (default: 50000)
 #                    [--only PATTERN]    runs only the tests whose names match, without the linters
 #                    [--lint]            runs only the linters
 #                    [--screenshots DIR] writes pictures of every view instead, in several states and themes
 #
-# It needs the jars (mvn package -DskipTests), Node.js 20.19 or later with npm, and Chromium: in the PATH, or named by CHROMIUM.
-# The tools of bench/console/package.json are installed into bench/target.
+# It needs the jars (mvn package -DskipTests), Node.js 20.19 or later with npm, and Chromium: in the PATH, or named by
+# CHROMIUM. The tools of bench/console/package.json are installed into bench/target.
 # Exit code 0: all checks passed; 1: one failed; 2: they could not run.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"

@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154
-# Installs etcd or Redis, for the scripts that measure them beside Tenure. Sourced; the caller sets `me`. Runs on bash 3.2 and up.
+# Installs etcd or Redis, for the scripts that measure them beside Tenure. Sourced; the caller sets `me`. Runs on bash
+# 3.2 and up.
 
 provide_etcd() { provide etcd etcd-server etcd; }
 

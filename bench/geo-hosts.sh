@@ -1,5 +1,7 @@
 # shellcheck shell=bash disable=SC2154,SC2034
-# The part of bench/run-geo.sh that runs load clients on remote hosts, injects leader faults and writes the report. That script sources this file, and provides its options as variables and the hosts in the arrays of deploy/ssh/common.sh. It runs on bash 3.2 and later.
+# The part of bench/run-geo.sh that runs load clients on remote hosts, injects leader faults and writes the report. That
+# script sources this file, and provides its options as variables and the hosts in the arrays of deploy/ssh/common.sh.
+# It runs on bash 3.2 and later.
 
 results=""
 reported=no
@@ -198,7 +200,8 @@ note_facts() {
   if commit="$(git -C "$root" rev-parse --short=12 HEAD 2> /dev/null)"; then facts+=(--fact "commit=$commit"); fi
 }
 
-# Runs the load in all regions and writes the report. It starts again if the leader changes, because results with different leaders cannot be combined.
+# Runs the load in all regions and writes the report. It starts again if the leader changes, because results with
+# different leaders cannot be combined.
 measure_load() {
   local attempt code
   for attempt in 1 2 3; do

@@ -146,7 +146,10 @@
               <runOrder>alphabetical</runOrder>
             </configuration>
           </execution>
-          <!-- These tests run commands as users type them, with the default timeouts, so no cluster under load runs beside them. -->
+          <!--
+            These tests run commands as users type them, with the default timeouts, so no cluster under load runs beside
+            them.
+          -->
           <execution>
             <id>release</id>
             <phase>integration-test</phase>

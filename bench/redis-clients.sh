@@ -1,14 +1,24 @@
 #!/usr/bin/env bash
-# Starts a three-node cluster, runs real Redis clients against it, and kills the leader (kill -9) while they write. Prints one result line for each client.
+# Starts a three-node cluster, runs real Redis clients against it, and kills the leader (kill -9) while they write.
+# Prints one result line for each client.
 #
-#   bench/redis-clients.sh [--clients A,B,...]   any of redis-cli, redis-benchmark, jedis, jedis-old, lettuce, lettuce-old, spring, node-redis, ioredis and redis-py (default: all)
+#   bench/redis-clients.sh [--clients A,B,...]   any of redis-cli, redis-benchmark, jedis, jedis-old, lettuce,
+#                                                lettuce-old, spring, node-redis, ioredis and redis-py (default: all)
 #                          [--short]             redis-cli, redis-benchmark, jedis and lettuce
-#                          [--profile lan|geo]   the timing profile. With the default, geo, a busy machine causes no elections, and the failover is long enough for clients to get errors
-#                          [--jar FILE]          the node; by default node/target/node.jar, built if its sources are newer
+#                          [--profile lan|geo]   the timing profile. With the default, geo, a busy machine causes no
+#                                                elections, and the failover is long enough for clients to get errors
+#                          [--jar FILE]          the node; by default node/target/node.jar, built if its sources are
+#                                                newer
 #
-# Each client runs in two modes at once: as a plain client of a node that survives, and as a cluster client. It runs common commands before and after the failover, and rounds of INCR and SET throughout. No acknowledged SET may be lost. The counter must include all acknowledged INCRs, and may include those with an unknown outcome. Cluster libraries resend the commands that were in flight when a connection broke, so one INCR may count twice, which the result line reports.
+# Each client runs in two modes at once: as a plain client of a node that survives, and as a cluster client. It runs
+# common commands before and after the failover, and rounds of INCR and SET throughout. No acknowledged SET may be lost.
+# The counter must include all acknowledged INCRs, and may include those with an unknown outcome. Cluster libraries
+# resend the commands that were in flight when a connection broke, so one INCR may count twice, which the result line
+# reports.
 #
-# Maven and npm download the library versions of bench/redis-clients/pom.xml and package.json into bench/target. redis-cli, redis-benchmark and redis-py must be installed (Debian: redis-tools, python3-redis). A missing client is reported and skipped, unless you have asked for it.
+# Maven and npm download the library versions of bench/redis-clients/pom.xml and package.json into bench/target.
+# redis-cli, redis-benchmark and redis-py must be installed (Debian: redis-tools, python3-redis). A missing client is
+# reported and skipped, unless you have asked for it.
 # Exit code 0: all clients passed; 1: a client failed, and the logs are kept; 2: the script could not run.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
@@ -51,7 +61,9 @@ is_here() { # CLIENT
   esac > /dev/null
 }
 
-# A client's arguments are a directory, its name, the plain port and the cluster ports. When it has written for a while, or has failed, it creates NAME-plain.ready and NAME-cluster.ready in the directory. It finishes once the file `failed-over` exists.
+# A client's arguments are a directory, its name, the plain port and the cluster ports. When it has written for a while,
+# or has failed, it creates NAME-plain.ready and NAME-cluster.ready in the directory. It finishes once the file
+# `failed-over` exists.
 start() { # CLIENT
   local command
   case "$1" in

@@ -1,14 +1,16 @@
 #!/usr/bin/env bash
-# Starts a three-node cluster, and runs the documented jobs of lock, rate-limit, cache and messaging libraries against it, through a kill -9 of the leader.
+# Starts a three-node cluster, and runs the documented jobs of lock, rate-limit, cache and messaging libraries against
+# it, through a kill -9 of the leader.
 #
 #   bench/redis-libraries.sh [--jar FILE] [LIBRARY...]
 #
-# The libraries are redlock, rate-limiter-flexible, socket.io, spring-lock, bucket4j, django-redis, laravel, celery and traefik; all by default.
-# Each job connects to the two followers, works until the leader is killed, works on, and checks the outcome: a lock has one holder at a
-# time, and a count lies between what was acknowledged and that plus the requests that ended with an error. Socket.IO also has a server on the leader.
+# The libraries are redlock, rate-limiter-flexible, socket.io, spring-lock, bucket4j, django-redis, laravel, celery and
+# traefik; all by default. Each job connects to the two followers, works until the leader is killed, works on, and
+# checks the outcome: a lock has one holder at a time, and a count lies between what was acknowledged and that plus the
+# requests that ended with an error. Socket.IO also has a server on the leader.
 #
-# npm and Maven fetch their libraries into bench/target. The others must be installed: traefik, and Debian's python3-django-redis,
-# python3-celery, php-cli, php-redis and php-laravel-framework.
+# npm and Maven fetch their libraries into bench/target. The others must be installed: traefik, and Debian's
+# python3-django-redis, python3-celery, php-cli, php-redis and php-laravel-framework.
 # Exit code 0: all jobs passed; 1: one failed, and the logs stay; 2: it could not run.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"

@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
-# Compares a rate limiter's script with INCR on one hot key. 48 clients are spread over a cluster of three nodes that this script starts.
+# Compares a rate limiter's script with INCR on one hot key. 48 clients are spread over a cluster of three nodes that
+# this script starts.
 #
-#   bench/redis-scripts.sh [--requests N]   for each node and measurement; 20000 by default. The same number warms the nodes up first
+#   bench/redis-scripts.sh [--requests N]   for each node and measurement; 20000 by default. The same number warms the
+#                                           nodes up first
 #                          [--jar FILE]     the node; by default node/target/node.jar, built if its sources are newer
 #
 # It needs redis-benchmark and redis-cli.

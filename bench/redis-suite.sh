@@ -1,13 +1,17 @@
 #!/usr/bin/env bash
-# Starts a cluster, and runs Redis' own tests of strings, counters, expiry, transactions, scans, pub/sub and scripts through a follower. Prints the number of passed tests, each failure with its reason, and the number of tests skipped for each unsupported command.
+# Starts a cluster, and runs Redis' own tests of strings, counters, expiry, transactions, scans, pub/sub and scripts
+# through a follower. Prints the number of passed tests, each failure with its reason, and the number of tests skipped
+# for each unsupported command.
 #
 #   bench/redis-suite.sh [--verbose]      names each test, also those that passed or were left out
-#                        [--units A,B]    any of type/incr, expire, multi, scan, type/string, keyspace, pubsub and scripting (default: all)
+#                        [--units A,B]    any of type/incr, expire, multi, scan, type/string, keyspace, pubsub and
+#                                         scripting (default: all)
 #                        [--source DIR]   Redis' unpacked source, of version 7.0; by default it is fetched from Debian
 #                        [--jar FILE]     the node; by default node/target/node.jar, built if its sources are newer
 #
-# The script downloads the source package from this machine's Debian mirror, without root and without changing apt's settings or lists. It needs tclsh. bench/redis-clients/suite.tcl lists the unsupported commands, and the known differences with their reasons.
-# Some tests of expiry allow only 100 ms, and may fail on a machine that is overloaded.
+# The script downloads the source package from this machine's Debian mirror, without root and without changing apt's
+# settings or lists. It needs tclsh. bench/redis-clients/suite.tcl lists the unsupported commands, and the known
+# differences with their reasons. Some tests of expiry allow only 100 ms, and may fail on a machine that is overloaded.
 # Exit code 0: only known differences; 1: another test failed, and the data is kept; 2: the script could not run.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"

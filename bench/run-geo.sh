@@ -2,39 +2,51 @@
 # Measures a multi-region cluster from clients in each region, and compares the latency with the network's round trips.
 #
 #   bench/run-geo.sh --local MATRIX     on this machine, behind an emulated network: gcp3 (us-east1, europe-west1,
-#                                       asia-northeast1), gcp3us (us-east1, us-central1, us-west1), gcp5 (all of these), or
-#                                       a file like bench/src/main/resources/io/tenure/bench/measure/geo/gcp3.matrix
+#                                       asia-northeast1), gcp3us (us-east1, us-central1, us-west1), gcp5 (all of these),
+#                                       or a file like bench/src/main/resources/io/tenure/bench/measure/geo/gcp3.matrix
 #     [--with etcd]                     also measures etcd, and installs it with apt-get if that is permitted
 #     [--faults bulk,link]              a bulk writer on narrow links, and one cut link; give them --fault-seconds 20
 #     [--bulk-mbits N]                  the bandwidth of each link during the fault bulk (default: 20)
 #     [--tls]                           Tenure's nodes and clients use TLS
 #     [--data DIR] [--jvm-options OPTIONS]   the nodes' data directory and JVM options
-#   bench/run-geo.sh --inventory FILE   on ssh hosts, with a node and a load client on each. FILE has one line per host: id region address [ssh-destination [ssh-port]] [priority=N]. Afterwards, the script stops the nodes and deletes its files
+#   bench/run-geo.sh --inventory FILE   on ssh hosts, with a node and a load client on each. FILE has one line per host:
+#                                       id region address [ssh-destination [ssh-port]] [priority=N]. Afterwards, the
+#                                       script stops the nodes and deletes its files
 #     [--ssh-config FILE] [--base-port P] [--bind ADDRESS] [--dir DIR] [--jvm OPTIONS] [--runner NAME]
-#                                       as in deploy/ssh/cluster.sh (defaults: port 7500, directory tenure-geo, runner nohup)
+#                                       as in deploy/ssh/cluster.sh (defaults: port 7500, directory tenure-geo, runner
+#                                       nohup)
 #     [--keep]                          leaves the nodes running
-#   bench/run-geo.sh --gcp              on Google Cloud machines that deploy/gcp/cluster.sh creates. They cost money until they are deleted, which the script offers at the end
+#   bench/run-geo.sh --gcp              on Google Cloud machines that deploy/gcp/cluster.sh creates. They cost money
+#                                       until they are deleted, which the script offers at the end
 #     [--delete | --keep]               deletes or keeps the machines without asking
 #     [--name NAME] [--project ID] [--regions LIST] [--zones LIST] [--machine-type TYPE] [--state DIR] [--user NAME]
 #     [--disk-type TYPE] [--disk-size GB] [--base-port P] [--wait SECONDS] [--jvm OPTIONS]
 #     [--network NAME] [--subnets LIST] [--image-project ID] [--image-family NAME | --image NAME]
-#                                       as in deploy/gcp/cluster.sh (defaults: name tenure-geo, directory tenure-geo-gcp)
+#                                       as in deploy/gcp/cluster.sh (defaults: name tenure-geo, directory
+#                                       tenure-geo-gcp)
 #     [--dry-run]                       prints the commands that make, deploy and delete, and runs none
 #   With --inventory or --gcp:
-#     [--settings FILE]                 additional settings for every node, as in deploy/local/node0.yaml, except for leader placement
+#     [--settings FILE]                 additional settings for every node, as in deploy/local/node0.yaml, except for
+#                                       leader placement
 #   In all modes:
-#     [--read-leases [all|REGION,...]]  gives read leases to the nodes in these regions (all), also reads through the Redis
-#                                       ports, and prints a verdict for each goal of read leases. The faults are then
-#                                       holder (kill -9 of the farthest holder) and crash, unless --faults names others
-#     [--early-commit]                  switches early commit on, measures SET and INCR through the SDK and the Redis ports and
-#                                       the reads that they may delay, and prints a verdict for each goal. The fault is then crash
-#     [--read-lease-prefix PREFIX]      the same measurements, with read leases for this prefix, such as config/; may be repeated
+#     [--read-leases [all|REGION,...]]  gives read leases to the nodes in these regions (all), also reads through the
+#                                       Redis ports, and prints a verdict for each goal of read leases. The faults are
+#                                       then holder (kill -9 of the farthest holder) and crash, unless --faults names
+#                                       others
+#     [--early-commit]                  switches early commit on, measures SET and INCR through the SDK and the Redis
+#                                       ports and the reads that they may delay, and prints a verdict for each goal. The
+#                                       fault is then crash
+#     [--read-lease-prefix PREFIX]      the same measurements, with read leases for this prefix, such as config/; may be
+#                                       repeated
 #     [--adaptive]                      turns on adaptiveTiming
 #     [--seconds S] [--warmup S]        the length of each measurement (default: 10) and of its warm-up (default: 2)
-#     [--faults A,B,...]                the leader faults: none, or any of crash, silence, stop, transfer and, with --local, partition and cuts (default: all)
+#     [--faults A,B,...]                the leader faults: none, or any of crash, silence, stop, transfer and, with
+#                                       --local, partition and cuts (default: all)
 #     [--times N]                       how often each fault is injected (default: 1)
-#     [--fault-seconds S] [--rate R]    the length of each fault (default: 6), and the operations per second in each region during it (default: 200)
-#     [--leader REGION]                 the leader's region (default: the one with the highest priority in the inventory, or else the one with the fastest writes)
+#     [--fault-seconds S] [--rate R]    the length of each fault (default: 6), and the operations per second in each
+#                                       region during it (default: 200)
+#     [--leader REGION]                 the leader's region (default: the one with the highest priority in the
+#                                       inventory, or else the one with the fastest writes)
 #     [--out DIR]                       the directory for the results (default: bench/target/geo-NAME-DATE)
 #
 # Writes geo.md, geo.html, geo.json, geo.png, summary.png and geo.hlog (histograms).
@@ -281,7 +293,8 @@ on_given_hosts() {
   measure
 }
 
-# ---------------------------------------------------------------------------------------------- on machines that are made
+# ---------------------------------------------------------------------------------------------- on machines that are
+# made
 
 gcp_cluster() { # COMMAND [OPTION...]
   "$root/deploy/gcp/cluster.sh" "$@" --state "$state" --name "$name" --base-port "$base_port" \

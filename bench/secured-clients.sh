@@ -4,9 +4,9 @@
 #
 #   bench/secured-clients.sh [--jar FILE]   the node; by default node/target/node.jar, built if its sources are newer
 #
-# The examples are taken from the pages. Only host names, ports and Prometheus' scrape interval are replaced, and the Java examples get
-# imports and a main method. The libraries are those of bench/redis-clients.sh. It needs client/target/kv.jar, and redis-cli, curl,
-# prometheus, node, npm and mvn.
+# The examples are taken from the pages. Only host names, ports and Prometheus' scrape interval are replaced, and the
+# Java examples get imports and a main method. The libraries are those of bench/redis-clients.sh. It needs
+# client/target/kv.jar, and redis-cli, curl, prometheus, node, npm and mvn.
 # Exit code 0: all examples work; 1: an example failed, and the logs stay; 2: it could not run.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"

@@ -18,7 +18,9 @@
     <sdk.shaded>io.tenure.client.shaded</sdk.shaded>
   </properties>
 
-  <!-- Applications inherit only the required dependencies. The optional ones are shaded into the SDK, or only for kv. -->
+  <!--
+    Applications inherit only the required dependencies. The optional ones are shaded into the SDK, or only for kv.
+  -->
   <dependencies>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -172,7 +174,10 @@
               <outputFile>${project.build.directory}/kv.jar</outputFile>
             </configuration>
           </execution>
-          <!-- Builds the SDK's artifact. It relocates Netty and protobuf, because an application may use other versions of them. This execution comes last, because it replaces the jar from which kv.jar is built. -->
+          <!--
+            Builds the SDK's artifact. It relocates Netty and protobuf, because an application may use other versions of
+            them. This execution comes last, because it replaces the jar from which kv.jar is built.
+          -->
           <execution>
             <id>sdk</id>
             <phase>package</phase>

@@ -1,5 +1,5 @@
-# Builds what a script needs, if it is missing or older than its sources. Scripts set $root to the checkout, and source this file.
-# It runs on bash 3.2 and later.
+# Builds what a script needs, if it is missing or older than its sources. Scripts set $root to the checkout, and source
+# this file. It runs on bash 3.2 and later.
 # shellcheck shell=bash disable=SC2154
 
 # Runs Maven without tests and linters. Its output goes to standard error, because that of many scripts is a report.
@@ -30,8 +30,8 @@ describe_product() { # NAME
   fi
 }
 
-# Each NAME is a jar (kv, node, bench, benchmarks or peers), or "tests". That stands for the node's test classes, and the list of
-# their libraries in node/target/test.classpath. Returns 1 if the build fails.
+# Each NAME is a jar (kv, node, bench, benchmarks or peers), or "tests". That stands for the node's test classes, and
+# the list of their libraries in node/target/test.classpath. Returns 1 if the build fails.
 build_if_outdated() { # NAME...
   local name file module sources files=() modules="" arguments=(package) is_missing=no newer="" begun status=0
   for name in "$@"; do
@@ -52,7 +52,8 @@ build_if_outdated() { # NAME...
 
   echo "Building Tenure. This takes a minute or two, plus the first downloads." >&2
   begun="$(mktemp)"
-  # Maven does not rewrite a file whose sources are newer but unchanged, so without the touch the next run would build again.
+  # Maven does not rewrite a file whose sources are newer but unchanged, so without the touch the next run would build
+  # again.
   if run_maven "$root" "${arguments[@]}" -pl "$modules" -am; then touch -r "$begun" "${files[@]}"; else status=1; fi
   rm -f "$begun"
   return "$status"
@@ -61,7 +62,8 @@ build_if_outdated() { # NAME...
 # Builds node.jar, kv.jar and the SDK of another commit of this repository in a new directory.
 build_commit() { # COMMIT DIRECTORY
   mkdir "$2" && git -C "$root" archive "$1" | tar -x -C "$2" || return 1
-  # Commits up to 0.2.0 compile their tests in every build, and their JVM options conflict with a collector in MAVEN_OPTS.
+  # Commits up to 0.2.0 compile their tests in every build, and their JVM options conflict with a collector in
+  # MAVEN_OPTS.
   rm -rf "$2"/{client,node}/src/test
   cp "$root/.mvn/jvm.config" "$2/.mvn/"
   run_maven "$2" package -pl client,node -am -Dlint.skip -Dmaven.javadoc.skip

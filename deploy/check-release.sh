@@ -2,7 +2,8 @@
 # Checks a commit before it is released. It takes several minutes, so continuous integration does not run it.
 #   deploy/check-release.sh [GIT_URL]      (default: this repository)
 # The script builds two fresh clones in different directories, time zones and umasks, and checks that their archives are
-# identical. In the first clone, it also runs the tests of the archive, including the commands of docs/getting-started.md.
+# identical. In the first clone, it also runs the tests of the archive, including the commands of
+# docs/getting-started.md.
 set -euo pipefail
 case "${1:-}" in
   -h | --help)

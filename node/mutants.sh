@@ -4,12 +4,12 @@
 #   node/mutants.sh [NAME...]              all mutants in node/src/test/mutants, or the named ones
 #   node/mutants.sh --explored [NAME...]   the same with the explorer, for the mutants that have an "Explored:" line
 #
-# A mutant survives if its test passes, fails without the mutant too, or takes more than a minute. It also survives if it
-# does not apply or compile. The source files are never changed. docs/internals/testing.md describes the file format.
+# A mutant survives if its test passes, fails without the mutant too, or takes more than a minute. It also survives if
+# it does not apply or compile. The source files are never changed. docs/internals/testing.md describes the file format.
 #
 # Exit code 0: all mutants were killed; 1: a mutant survived or the build failed; 2: bad arguments.
-# TENURE_TEST_CLASSPATH: the libraries of the node's tests. If it is set, Maven does not run, and the classes in */target
-# must be up to date. Each Maven run of this script leaves a suitable value in node/target/test.classpath.
+# TENURE_TEST_CLASSPATH: the libraries of the node's tests. If it is set, Maven does not run, and the classes in
+# */target must be up to date. Each Maven run of this script leaves a suitable value in node/target/test.classpath.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 cd "$root"

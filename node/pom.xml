@@ -16,7 +16,10 @@
   <properties>
     <main.class>io.tenure.server.cli.Main</main.class>
     <console.vendor>${project.build.outputDirectory}/io/tenure/api/http/console/vendor</console.vendor>
-    <!-- The simulator needs the optimizing compiler and a large young generation. Less inlining halves the compiler's work. -->
+    <!--
+      The simulator needs the optimizing compiler and a large young generation. Less inlining halves the compiler's
+      work.
+    -->
     <full.jvm>-XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -XX:InitialRAMPercentage=12 -XX:NewRatio=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</full.jvm>
   </properties>
 

@@ -9,7 +9,10 @@ export const launchBrowser = () =>
     args: ["--disable-gpu", "--disable-quic", "--no-proxy-server", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
   });
 
-/** Opens a tab with its own storage. `page.problems` collects exceptions, violations of the content security policy, and logged errors. */
+/**
+ * Opens a tab with its own storage. `page.problems` collects exceptions, violations of the content security policy, and
+ * logged errors.
+ */
 export async function newPage(browser, options) {
   // Each test cluster has its own CA, which the browser does not know.
   const page = await browser.newPage({ ignoreHTTPSErrors: true, viewport: { width: 1360, height: 860 }, ...options });
@@ -28,8 +31,8 @@ export async function newPage(browser, options) {
 }
 
 /**
- * Runs `use` with a tab at the address, and then fails if the page has had any problem. Chromium logs each failed request as an error, so
- * `failedRequests` matches those that the test provokes.
+ * Runs `use` with a tab at the address, and then fails if the page has had any problem. Chromium logs each failed
+ * request as an error, so `failedRequests` matches those that the test provokes.
  */
 export async function withPage(browser, url, use, failedRequests) {
   const page = await newPage(browser);

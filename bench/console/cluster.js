@@ -20,7 +20,9 @@ const QUICK_JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx1g"];
 const inRepository = (path) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 const jarArguments = (path) => [...QUICK_JVM, "-jar", inRepository(path)];
 
-/** Repeats `attempt` until it returns something truthy, and returns that. Its last error becomes the cause of a timeout. */
+/**
+ * Repeats `attempt` until it returns something truthy, and returns that. Its last error becomes the cause of a timeout.
+ */
 export async function until(what, attempt) {
   const deadline = Date.now() + TIMEOUT_MILLIS;
   for (let failure; ; await pause(50)) {

@@ -1,4 +1,5 @@
-// Tests the console against an unsecured three-node cluster. The tests run in order: the first needs the old format, and the last ones kill nodes.
+// Tests the console against an unsecured three-node cluster. The tests run in order: the first needs the old format,
+// and the last ones kill nodes.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";

@@ -1,4 +1,5 @@
-// Writes pictures of every view to the directory that its argument names. The cluster spans three emulated regions, and has some load.
+// Writes pictures of every view to the directory that its argument names. The cluster spans three emulated regions, and
+// has some load.
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";

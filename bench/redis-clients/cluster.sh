@@ -1,5 +1,7 @@
 # shellcheck shell=bash disable=SC2154,SC2034
-# Runs a cluster on loopback for the scripts that test Redis clients. It has three nodes unless `node_ids` is shortened. The caller sets `me`, `root` and optionally `jar`, and sources this file. All files are in `work`, and the nodes stop when the caller exits.
+# Runs a cluster on loopback for the scripts that test Redis clients. It has three nodes unless `node_ids` is shortened.
+# The caller sets `me`, `root` and optionally `jar`, and sources this file. All files are in `work`, and the nodes stop
+# when the caller exits.
 
 java=java
 if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi

@@ -1,4 +1,5 @@
-// Runs node-redis or ioredis with default settings, as a plain and a cluster client at once. bench/redis-clients.sh describes the steps and the arguments.
+// Runs node-redis or ioredis with default settings, as a plain and a cluster client at once. bench/redis-clients.sh
+// describes the steps and the arguments.
 'use strict';
 const { deepStrictEqual: same, ok, rejects } = require('node:assert');
 const fs = require('node:fs');

@@ -56,7 +56,8 @@ def work(name, mode):
     def on_error(error):
         nonlocal client
         traceback.print_exc()
-        # Version 4.3 does not recover from a lost master ("cannot pickle '_thread.lock' object"), so it needs a new client.
+        # Version 4.3 does not recover from a lost master ("cannot pickle '_thread.lock' object"), so it needs a new
+        # client.
         if isinstance(error, redis.exceptions.RedisClusterException):
             client = held.redis = connect(mode)
             count["anew"] += 1

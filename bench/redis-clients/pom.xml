@@ -1,5 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Gives bench/redis-clients.sh the class paths of the Java clients, one per profile. It is not a module of the build. -->
+<!--
+  Gives bench/redis-clients.sh the class paths of the Java clients, one per profile. It is not a module of the build.
+-->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.tenure</groupId>

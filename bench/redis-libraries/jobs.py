@@ -1,4 +1,5 @@
-"""The jobs of django-redis, Celery and Traefik. bench/redis-libraries.sh passes the library, a directory and two ports."""
+"""The jobs of django-redis, Celery and Traefik. bench/redis-libraries.sh passes the library, a directory and two ports.
+"""
 import http.client
 import pathlib
 import signal
@@ -17,7 +18,9 @@ urls = [f"redis://127.0.0.1:{port}/0" for port in ports]
 
 
 def through_failover(one_round):
-    """Repeats a round before, during and after the failover. Returns how many succeeded, and how many got an error from a node."""
+    """Repeats a round before, during and after the failover. Returns how many succeeded, and how many got an error from
+    a node.
+    """
     counts = [0, 0]
 
     def run_until(is_done):

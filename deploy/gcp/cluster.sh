@@ -221,7 +221,8 @@ make_firewall() { # NAME OPTION...
     "--target-tags=$(network_tag)" "--description=tenure_id=$mark"
 }
 
-# A custom network refuses all incoming traffic that no rule allows. This rule admits only machines that have the cluster's tag.
+# A custom network refuses all incoming traffic that no rule allows. This rule admits only machines that have the
+# cluster's tag.
 open_ports() {
   local port rules="" sorted
   sorted="$(printf '%s\n' "${id_list[@]}" | in_order)"
@@ -290,7 +291,8 @@ make_machine() { # ID ZONE
     # A deleted machine with this name had another host key.
     [ ! -f "$state/known_hosts" ] || ssh-keygen -q -R "$own" -f "$state/known_hosts" > /dev/null 2>&1 || true
   fi
-  # TERMINATE: a live migration would stop the monotonic clock while other nodes keep running, which leases do not allow.
+  # TERMINATE: a live migration would stop the monotonic clock while other nodes keep running, which leases do not
+  # allow.
   gc compute instances create "$own" "--zone=$2" "--machine-type=$machine_type" "--subnet=$(subnet_in "${2%-*}")" \
     --no-address "$(image_option)" "--image-project=$image_project" --boot-disk-type=pd-balanced \
     "--disk=name=$own-data,device-name=tenure-data,mode=rw,boot=no,auto-delete=no" "--tags=$(network_tag)" "$labels" \
@@ -344,7 +346,8 @@ write_ssh_config() {
   } > "$state/ssh_config"
 }
 
-# ---------------------------------------------------------------------------------------------- deploy, check, start, stop
+# ---------------------------------------------------------------------------------------------- deploy, check, start,
+# stop
 
 ready() { # IDS: waits until each of these machines has mounted its disk and installed a JDK
   local i answer code deadline=$((SECONDS + wait_seconds)) said="$state/ssh.err"
@@ -410,7 +413,8 @@ over_ssh() { # COMMAND [ARGUMENT...]
   done
   case "$1" in deploy | *-node) choose_layout ;; esac
   arguments+=(${layout[@]+"${layout[@]}"} --certs "$certs")
-  # The option of make applies only to the first deployment, because each further one would move a running cluster to the next stage.
+  # The option of make applies only to the first deployment, because each further one would move a running cluster to
+  # the next stage.
   if was_given --secure || [[ "$1" = deploy && "$secure" = yes && ! -d "$certs" ]]; then arguments+=(--secure); fi
   [ "$1" != deploy ] || [ "$yes" = no ] || arguments+=(--yes)
   ! was_given --wait || arguments+=(--wait "$wait_seconds")

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034
-# The commands add-node, remove-node and replace-node of deploy/gcp/cluster.sh, which sources this file. They create and delete the
-# machines, and deploy/ssh/cluster.sh changes the members in between. It runs on bash 3.2 and later.
+# The commands add-node, remove-node and replace-node of deploy/gcp/cluster.sh, which sources this file. They create and
+# delete the machines, and deploy/ssh/cluster.sh changes the members in between. It runs on bash 3.2 and later.
 
 change_machines() {
   local id
@@ -23,7 +23,8 @@ zone_of() { # ID: prints nothing if there is no such machine
   done
 }
 
-# Adds the new machines to the lists, unless an interrupted command has done so. The zones are in the order of the IDs as typed.
+# Adds the new machines to the lists, unless an interrupted command has done so. The zones are in the order of the IDs
+# as typed.
 plan_new_machines() {
   local id zone known i=0 typed="${change[*]}"
   [ -n "$adding" ] || return 0

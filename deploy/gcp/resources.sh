@@ -2,8 +2,9 @@
 # Calls gcloud, and finds out which resources belong to the cluster. deploy/gcp/cluster.sh sources this file. It runs on
 # bash 3.2 and later.
 #
-# Each resource is marked with a random ID from the state directory, $mark: machines and disks in a label, and the others
-# in their description. Version 0.3.0 marked nothing, so its clusters have unmarked=yes, and are recognized by their shape.
+# Each resource is marked with a random ID from the state directory, $mark: machines and disks in a label, and the
+# others in their description. Version 0.3.0 marked nothing, so its clusters have unmarked=yes, and are recognized by
+# their shape.
 
 # Otherwise, a list that has failed prints a warning, and looks like an empty one.
 export CLOUDSDK_COMPUTE_ALLOW_PARTIAL_ERROR=false

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs as root at each start of a machine (metadata key startup-script): mounts the data disk, installs a JDK, and records the result
-# in /run/tenure/state. The nodes are installed by deploy/ssh/cluster.sh and started by systemd.
+# Runs as root at each start of a machine (metadata key startup-script): mounts the data disk, installs a JDK, and
+# records the result in /run/tenure/state. The nodes are installed by deploy/ssh/cluster.sh and started by systemd.
 set -euo pipefail
 
 # Tests set a prefix for all paths.

@@ -59,9 +59,11 @@ tls:
   #   generate       A Job creates a CA and the certificates with "tenure certs", and stores them in Secrets.
   #   cert-manager   cert-manager issues them. Also set createIssuer or issuerRef.
   #   secrets        You create the Secrets.
-  #   none           There is no TLS and no authentication, so every pod in the Kubernetes cluster can read and write all keys.
+  #   none           There is no TLS and no authentication, so every pod in the Kubernetes cluster can read and write
+  #                  all keys.
   mode: generate
-  # The name that all certificates carry. The default is NAME.NAMESPACE, with the name of the StatefulSet. It cannot change later.
+  # The name that all certificates carry. The default is NAME.NAMESPACE, with the name of the StatefulSet. It cannot
+  # change later.
   realm: ""
   # The node certificate is valid for the pods, the client Service and localhost, and for these DNS names.
   extraNames: []
@@ -82,7 +84,8 @@ tls:
 clusterDomain: cluster.local
 
 # A pod is ready no sooner than this after its start. A new pod has a new IP address, and the cluster's DNS commonly
-# caches the old one for 30 seconds. If the next pod stopped earlier, nodes and clients might not reach a majority or the leader.
+# caches the old one for 30 seconds. If the next pod stopped earlier, nodes and clients might not reach a majority or
+# the leader.
 readinessDelaySeconds: 30
 
 # A deleted pod keeps serving this long, until Services and load balancers no longer send it new connections.
@@ -128,7 +131,8 @@ backup:
   claim: ""
   # In UTC.
   schedule: "0 3 * * *"
-  # A backup fails if it has not ended after this time, which includes the wait for its pod. The next one can then start.
+  # A backup fails if it has not ended after this time, which includes the wait for its pod. The next one can then
+  # start.
   timeoutSeconds: 10800
   # After each backup, all but this many files of this cluster are deleted.
   keep: 7

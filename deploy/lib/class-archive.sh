@@ -1,8 +1,10 @@
 # shellcheck shell=sh disable=SC2154,SC3067
-# A class data sharing (CDS) archive lets the JVM map the classes of kv instead of loading and verifying them at each start.
-# bin/kv sources this file, and creates the archive on first use in the user's cache directory. kv also works without it.
+# A class data sharing (CDS) archive lets the JVM map the classes of kv instead of loading and verifying them at each
+# start. bin/kv sources this file, and creates the archive on first use in the user's cache directory. kv also works
+# without it.
 
-# Sets $class_archive and $archived_jar, and succeeds if there is an archive for this Java runtime, jar and options. Creates it if necessary.
+# Sets $class_archive and $archived_jar, and succeeds if there is an archive for this Java runtime, jar and options.
+# Creates it if necessary.
 find_class_archive() {
   case "${XDG_CACHE_HOME:-}" in
     /*) cache="$XDG_CACHE_HOME/tenure" ;;
@@ -49,7 +51,8 @@ dump_class_archive() {
   cd "$work" || return 1 # The JVM would expand %p in a longer path, and writes crash reports to its working directory.
   [ "$archived_jar" = "$jar" ] || { rm -f "$archived_jar" && cp "$jar" "$archived_jar"; } || return 1
   "$java" $jvm_options -XX:DumpLoadedClassList=loaded -cp "$archived_jar" io.tenure.cli.TrainingRun || return 1
-  # Java 25 links classes for the "@cp" lines, and then leaves out those with old bytecode, which includes all of picocli.
+  # Java 25 links classes for the "@cp" lines, and then leaves out those with old bytecode, which includes all of
+  # picocli.
   grep -v '^@cp ' loaded > classes || return 1
   "$java" $jvm_options -Xshare:dump -XX:SharedClassListFile=classes -XX:SharedArchiveFile=kv.jsa -cp "$archived_jar" || return 1
   mv -f kv.jsa "$class_archive" || return 1

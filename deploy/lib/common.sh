@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034
-# Functions for up.sh, down.sh and deploy/ssh. They source this file, locally and on the hosts. It runs on bash 3.2 and later.
+# Functions for up.sh, down.sh and deploy/ssh. They source this file, locally and on the hosts. It runs on bash 3.2 and
+# later.
 
 say() { printf '%s\n' "$*"; }
 fail() {
@@ -38,9 +39,9 @@ was_given() { # OPTION
   return 1
 }
 
-# Reads the arguments that follow $command. VALUED and FLAGS list the options with and without a value. The option --a-b sets the
-# variable a_b, unless it is listed as --a-b=VARIABLE. A flag sets yes, and --no-a sets a to no. The caller provides the function
-# usage, and add_without if it accepts --without.
+# Reads the arguments that follow $command. VALUED and FLAGS list the options with and without a value. The option --a-b
+# sets the variable a_b, unless it is listed as --a-b=VARIABLE. A flag sets yes, and --no-a sets a to no. The caller
+# provides the function usage, and add_without if it accepts --without.
 read_arguments() { # VALUED FLAGS ARGUMENT...
   local valued="$1" flags="$2" listed kind variable
   shift 2
@@ -104,8 +105,9 @@ is_node() { # PID ID
   return 1
 }
 
-# Starts a node in the background, and leaves its PID in $!. Until the forked shell has become the node, is_node does not recognize it.
-# Therefore the process writes its own pid file, and the script that launched it watches it with is_alive.
+# Starts a node in the background, and leaves its PID in $!. Until the forked shell has become the node, is_node does
+# not recognize it. Therefore the process writes its own pid file, and the script that launched it watches it with
+# is_alive.
 launch_node() { # DIR ID COMMAND...
   # shellcheck disable=SC2016 # the new shell expands these
   nohup sh -c 'echo $$ > "$0" && exec "$@"' "$1/node_$2.pid" "${@:3}" < /dev/null > "$1/node_$2.out" 2>&1 &
@@ -150,7 +152,8 @@ read_small_file() { # FILE [as_root]
   ${2:-} head -c 65536 "$1" 2> /dev/null | LC_ALL=C tr -d '\000'
 }
 
-# Refuses a path that the user expected the shell to expand. It would create a directory named ~ or ${HOME} in the current one.
+# Refuses a path that the user expected the shell to expand. It would create a directory named ~ or ${HOME} in the
+# current one.
 check_path() { # OPTION PATH
   # shellcheck disable=SC2088
   case "$2" in
@@ -175,7 +178,8 @@ ports_of() { # ID BASE_PORT REDIS HTTP: the last two are yes or no
   for kind in $kinds; do say "$("${kind}_port" "$1" "$2")"; done
 }
 
-# Refuses a port that does not exist, or that two nodes of one host would use. Standard input has a line "ID HOST" for each node.
+# Refuses a port that does not exist, or that two nodes of one host would use. Standard input has a line "ID HOST" for
+# each node.
 check_ports() { # BASE_PORT REDIS HTTP
   local id host port problem
   problem="$(while read -r id host; do
@@ -234,9 +238,10 @@ await_caught_up() { # SECONDS SKIPPED_IDS KV_COMMAND...
   fi
 }
 
-# Runs `kv status` until CHECK accepts its table, and leaves the last table in $table. Callers print that one, so that the result and
-# the table always agree. On a busy machine one run of kv can take many seconds, most of them before it has sent anything. Therefore
-# only a retry that began after the deadline ends the wait, and each run that used up its timeout doubles that of the next.
+# Runs `kv status` until CHECK accepts its table, and leaves the last table in $table. Callers print that one, so that
+# the result and the table always agree. On a busy machine one run of kv can take many seconds, most of them before it
+# has sent anything. Therefore only a retry that began after the deadline ends the wait, and each run that used up its
+# timeout doubles that of the next.
 await_status() { # DEADLINE CHECK KV_COMMAND...: the deadline is a value of $SECONDS
   local began timeout_seconds=5 is_retry=no
   while :; do
@@ -334,7 +339,8 @@ data_on_host() { # DIR ID RUNNER
   fi
 }
 
-# Prints a node's security.stage, or "none", followed by a word for each CA that it trusts. Prints nothing if it is not installed.
+# Prints a node's security.stage, or "none", followed by a word for each CA that it trusts. Prints nothing if it is not
+# installed.
 security_on_host() { # DIR ID
   local stage
   [ -f "$1/node$2.runner" ] || return 0

@@ -12,7 +12,8 @@ local_jvm_options() { # FILE USER_OPTIONS NODES
   read_jvm_options "$1" "$2" "$3" "node local"
 }
 
-# Options for a server. With an empty NODES_PER_HOST, nothing is known about the host, so no memory is claimed in advance.
+# Options for a server. With an empty NODES_PER_HOST, nothing is known about the host, so no memory is claimed in
+# advance.
 server_jvm_options() { # FILE USER_OPTIONS NODES_PER_HOST
   case "$3" in
     '') read_jvm_options "$1" "$2" 1 "node server" ;;
@@ -52,7 +53,8 @@ read_jvm_options() { # FILE USER_OPTIONS NODES SECTIONS
 add_jvm_option() { # OPTION USER_OPTIONS NODES
   case "$1" in
     -XX:+Use*GC)
-      # The JVM refuses two collectors, so one that the user names takes precedence. Every JVM also reads these three variables.
+      # The JVM refuses two collectors, so one that the user names takes precedence. Every JVM also reads these three
+      # variables.
       for jvm_word in $2 ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}; do
         case "$jvm_word" in -XX:+Use*GC) return 0 ;; esac
       done

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Runs the six scenarios of the assignment with five node processes and the assignment's timing (leases of 8 s, elections after
-# 5 to 10 s), on free ports and in a temporary directory. It prints PASS or FAIL for each, with the evidence from the files.
+# Runs the six scenarios of the assignment with five node processes and the assignment's timing (leases of 8 s,
+# elections after 5 to 10 s), on free ports and in a temporary directory. It prints PASS or FAIL for each, with the
+# evidence from the files.
 # Usage: assignment.sh [OPTION...]. To list the options, run: java -jar bench/target/bench.jar scenarios --help
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"

@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034
-# The procedures that change a running cluster. up.sh and deploy/ssh/cluster.sh share them. It runs on bash 3.2 and later.
+# The procedures that change a running cluster. up.sh and deploy/ssh/cluster.sh share them. It runs on bash 3.2 and
+# later.
 #
 # The script that sources this file provides $wait_seconds, $yes, $records (from recorded_members) and these functions:
 #   await_leader        waits until all nodes have caught up and sets $leader, or prints the status table and returns 1
@@ -10,7 +11,8 @@
 #   resume_node ID      starts that node, unless it is running
 #   delete_node ID      stops that node and deletes its files
 
-# Starts the stopped nodes, and then restarts the running ones one at a time. The leader is last, so that leadership moves only once.
+# Starts the stopped nodes, and then restarts the running ones one at a time. The leader is last, so that leadership
+# moves only once.
 rolling_restart() { # STOPPED_IDS RUNNING_IDS
   local id left="$2"
   for id in $1; do restart_node "$id"; done

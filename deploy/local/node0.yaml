@@ -24,7 +24,8 @@ members:
 # Use 0.0.0.0 behind NAT or in a container.
 # bindAddress: 127.0.0.1
 
-# Ports for Redis clients (docs/redis.md). Each is off unless it is set. Without `security`, anyone who can connect can write.
+# Ports for Redis clients (docs/redis.md). Each is off unless it is set. Without `security`, anyone who can connect can
+# write.
 redis:
   port: 7260                       # For ordinary clients. The node forwards commands to the leader.
   clusterPort: 7270                # For Redis Cluster clients. The node redirects them to the leader.
@@ -48,7 +49,8 @@ http:
 # `none` turns off that warning.
 # security: none
 #
-# To use TLS on all ports and make clients authenticate (docs/security.md), write this instead. Paths start at the directory of this file.
+# To use TLS on all ports and make clients authenticate (docs/security.md), write this instead. Paths start at the
+# directory of this file.
 #   > security:
 #   >   ca: ca.pem                   # The trusted CAs.
 #   >   certificate: node0.pem       # This node's certificate.
@@ -61,7 +63,8 @@ http:
 # The node keeps its data in logs_node_<nodeId> inside this directory. A relative path starts at the working directory.
 dataDir: assignment
 
-# The timing profile: `lan` for one data center, `geo` for round trips of up to 300 ms, or `assignment` for leases of 2 to 10 seconds.
+# The timing profile: `lan` for one data center, `geo` for round trips of up to 300 ms, or `assignment` for leases of 2
+# to 10 seconds.
 #              heartbeatMillis        leaseMillis   electionTimeoutMillis   strictLease
 #   lan                      50               350                400..700         false
 #   geo                     150              1200              1400..2200         false
@@ -73,29 +76,33 @@ profile: lan
 # leaseMillis: 350
 # electionTimeoutMillis: {min: 400, max: 700}
 
-# With true, the leader adapts the timing to the round-trip times that it measures, which speeds up failover across regions.
-# Leases are never shorter than those of `lan`. Use the same value on all nodes. The profile `assignment` does not allow it.
+# With true, the leader adapts the timing to the round-trip times that it measures, which speeds up failover across
+# regions. Leases are never shorter than those of `lan`. Use the same value on all nodes. The profile `assignment` does
+# not allow it.
 # adaptiveTiming: false
 
-# With true, a leader without a valid lease refuses reads and writes. With false, it serves both by contacting a majority.
+# With true, a leader without a valid lease refuses reads and writes. With false, it serves both by contacting a
+# majority.
 # strictLease: false
 
-# With true, a distant follower confirms writes to its nearby clients, which saves them a round trip. In exchange, linearizable reads
-# of a key wait for a write to it that is in flight (docs/regions.md). The leader's value counts. It cannot be used with strictLease.
+# With true, a distant follower confirms writes to its nearby clients, which saves them a round trip. In exchange,
+# linearizable reads of a key wait for a write to it that is in flight (docs/regions.md). The leader's value counts. It
+# cannot be used with strictLease.
 # earlyCommit: false
 
-# The first delete, condition or transaction upgrades the cluster to storage format 2. The first change of members, user, read lease or
-# atomic write of over 1,000 keys upgrades it to format 3. Neither upgrade can be undone.
-# With 1 or 2 on any member, such requests are refused, so that you can still roll back to an older version (docs/upgrading.md).
+# The first delete, condition or transaction upgrades the cluster to storage format 2. The first change of members,
+# user, read lease or atomic write of over 1,000 keys upgrades it to format 3. Neither upgrade can be undone. With 1 or
+# 2 on any member, such requests are refused, so that you can still roll back to an older version (docs/upgrading.md).
 # With 3, `kv upgrade-format` is refused.
 # formatMax: 4
 
-# For a new cluster, `dataFormat: 4` does what `kv upgrade-format --yes` does: binary values become faster, and read leases can cover
-# prefixes. Version 0.2.0 cannot read that format. With `auto`, requests upgrade the cluster only as far as format 3.
+# For a new cluster, `dataFormat: 4` does what `kv upgrade-format --yes` does: binary values become faster, and read
+# leases can cover prefixes. Version 0.2.0 cannot read that format. With `auto`, requests upgrade the cluster only as
+# far as format 3.
 # dataFormat: auto
 
-# The largest error in the rate of this machine's clock, up to 0.2. The default of 10% covers the 8.33% by which chrony may slew a clock.
-# The usable lease shrinks by about twice this fraction. Each node may have its own value.
+# The largest error in the rate of this machine's clock, up to 0.2. The default of 10% covers the 8.33% by which chrony
+# may slew a clock. The usable lease shrinks by about twice this fraction. Each node may have its own value.
 # clockDriftMax: 0.1
 
 # With `shared`, one thread runs the network, the Raft core and the state machine, which is best on few cores.
@@ -105,7 +112,8 @@ profile: lan
 # dump.txt is a trace of elections, votes, leases, requests and commits.
 # dump:
 #   enabled: true
-#   dumpLinesPerSecond: 2000       # The rate limit for lines about log entries and requests. Other lines are not limited.
+#   dumpLinesPerSecond: 2000       # The rate limit for lines about log entries and requests. Other lines are not
+#                                  # limited.
 #   fileBytesMax: 64 MiB           # At this size, dump.txt is rotated to dump.1.txt.
 #   filesKept: 2                   # The number of rotated files to keep.
 #   values: true                   # Whether values are shown. With `security`, the default is false.
@@ -115,28 +123,36 @@ profile: lan
 #   valueBytesMax: 1 MiB               # The maximum value size, up to 8 MiB.
 #   connectionsMax: 10000              # The maximum number of client connections on each port.
 #   clientRingBytes: 16 MiB            # The size of the request queue. When it is full, clients receive BUSY.
-#   sessionsMax: 10000                 # The number of client sessions that are remembered to deduplicate retried writes.
+#   sessionsMax: 10000                 # The number of client sessions that are remembered to deduplicate retried
+#                                      # writes.
 #   requestWindow: 4096                # The maximum number of writes in flight in one session.
 #   outstandingRequestsMax: 65536      # The maximum number of requests in flight. Further requests receive BUSY.
-#   outstandingPerConnectionMax: 8192  # With this many requests in flight on a connection, the node stops reading from it.
+#   outstandingPerConnectionMax: 8192  # With this many requests in flight on a connection, the node stops reading from
+#                                      # it.
 #   peerQueueBytesMax: 64 MiB          # The size of the send queue for one peer.
 #   batchBytesMax: 1 MiB               # The maximum size of the log entries in one message to a peer.
-#   inflightBytesMax: 8 MiB            # The maximum size of the entries that were sent to a peer and are not yet on its disk.
+#   inflightBytesMax: 8 MiB            # The maximum size of the entries that were sent to a peer and are not yet on its
+#                                      # disk.
 #   uncommittedBytesMax: 64 MiB        # The maximum size of all uncommitted entries. Further writes receive BUSY.
-#   logWindowBytesMax: 16 MiB          # The memory for recent entries that lagging followers need. Older ones are read from disk.
+#   logWindowBytesMax: 16 MiB          # The memory for recent entries that lagging followers need. Older ones are read
+#                                      # from disk.
 #   segmentBytes: 64 MiB               # At this size, logs.txt is rolled and a new log segment begins.
 #   diskDeadlineMillis: 3000           # A leader steps down if a disk write takes longer than this.
-#   diskReserveBytes: 64 MiB           # The free space that is reserved for votes and leases. With less, writes are refused.
-#   dataBytesMax: 1048576 GiB          # A disk quota for the data directory, including the reserve. The default means no quota.
+#   diskReserveBytes: 64 MiB           # The free space that is reserved for votes and leases. With less, writes are
+#                                      # refused.
+#   dataBytesMax: 1048576 GiB          # A disk quota for the data directory, including the reserve. The default means
+#                                      # no quota.
 
-# A snapshot (snapshot.txt) holds all keys and values as of one log entry. The node deletes older log segments after it writes one.
+# A snapshot (snapshot.txt) holds all keys and values as of one log entry. The node deletes older log segments after it
+# writes one.
 # snapshots:
-#   everyLogBytes: 128 MiB             # Write a snapshot after this much log, or after the size of the last snapshot if that is larger.
+#   everyLogBytes: 128 MiB             # Write a snapshot after this much log, or after the size of the last snapshot if
+#                                      # that is larger.
 #   keepLogBytes: 64 MiB               # Keep this much log from before the snapshot, for lagging followers.
 #   bytesPerSecondMax: 64 MiB          # The rate limit for writing a snapshot and for sending one to a peer.
 
-# The scrub verifies the node's files in the background. If the log or the snapshot is corrupt, the node stops serving until it has
-# repaired the file from its peers.
+# The scrub verifies the node's files in the background. If the log or the snapshot is corrupt, the node stops serving
+# until it has repaired the file from its peers.
 # scrub:
 #   everyMillis: 30000                 # The minimum time between the starts of two passes.
 #   bytesPerSecondMax: 4 MiB           # The rate limit for reading.
@@ -151,14 +167,18 @@ profile: lan
 
 # The connections to other members (docs/regions.md).
 # links:
-#   congestionControl: system          # With bbr, the default of the profile geo, lost packets cost little throughput. It needs Linux.
-#   compress: false                    # With true, compress entries and snapshots between regions. Their lengths show through TLS.
+#   congestionControl: system          # With bbr, the default of the profile geo, lost packets cost little throughput.
+#                                      # It needs Linux.
+#   compress: false                    # With true, compress entries and snapshots between regions. Their lengths show
+#                                      # through TLS.
 
 # Placement moves leadership automatically, without client errors (docs/regions.md). Use the same values on all nodes.
 # placement:
-#   preferredRegion: us-east1          # Prefer members in this region, whatever their priority. By default, no region is preferred.
+#   preferredRegion: us-east1          # Prefer members in this region, whatever their priority. By default, no region
+#                                      # is preferred.
 #   settleMillis: 10000                # How long a better member must have been healthy before leadership moves to it.
-#   byLatency: false                   # With true, prefer the member that gives clients clearly lower latency (see `kv placement`).
+#   byLatency: false                   # With true, prefer the member that gives clients clearly lower latency (see `kv
+#                                      # placement`).
 #   byHealth: false                    # With true (profile geo), leave a member with bad links or a slow disk.
 
 # One of error, warn, info, debug and trace.

@@ -1,7 +1,8 @@
 # shellcheck shell=bash disable=SC2154,SC2034
 # The commands of up.sh for a cluster that is already running. up.sh sources this file. It runs on bash 3.2 and later.
 
-# Sets $base, $profile, $early_commit and $data_format as the running nodes have them, unless they were given as options.
+# Sets $base, $profile, $early_commit and $data_format as the running nodes have them, unless they were given as
+# options.
 read_running_options() {
   local id file text port
   id="$(running_ids)"

@@ -34,12 +34,14 @@ END
 
 is_generated() { [[ "$(read_small_file "$1")" = '# Written by deploy/local/up.sh'* ]]; } # FILE
 
-# Prints settings without the lines that differ between two generated files: the first one, and those for members and security.
+# Prints settings without the lines that differ between two generated files: the first one, and those for members and
+# security.
 comparable() { # TEXT
   tail -n +2 <<< "$1" | grep -vxF -e "$security_line" -e "$(member_lines "$(sed -n 's/^  - {id: \([0-9]*\),.*/\1/p' <<< "$1")")"
 }
 
-# A file without that first line belongs to the user. A file that has the line but differs is renamed, so that no edit is lost.
+# A file without that first line belongs to the user. A file that has the line but differs is renamed, so that no edit
+# is lost.
 write_conf() { # ID
   local file="$data/node$1.yaml" new count=1
   [ "$conf_folder" != "$here" ] || return 0
@@ -104,7 +106,8 @@ create_certificates() {
   write_env_file "$data/env.sh" "$data/certs"
 }
 
-# Sets the environment for kv. The caller's variables may be those of another cluster, so they stay only for settings with their own TLS.
+# Sets the environment for kv. The caller's variables may be those of another cluster, so they stay only for settings
+# with their own TLS.
 set_credentials() {
   if [ "$secure" = yes ]; then
     [ -f "$data/certs/root.key" ] || fail "$data/certs/root.key is missing. Stop the cluster, delete $data/certs, and start it again."

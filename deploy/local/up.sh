@@ -148,7 +148,8 @@ local_jvm_options "$here/../jvm.options" "${JAVA_OPTS:-} ${TENURE_JAVA_OPTS:-}" 
 read -r -a node_jvm <<< "$jvm_options"
 command_jvm_options "$here/../jvm.options" ""
 read -r -a kv_jvm <<< "$jvm_options"
-# Newer JVMs warn about sun.misc.Unsafe, which Netty and Chronicle use. This flag turns the warning off, but older JVMs refuse it.
+# Newer JVMs warn about sun.misc.Unsafe, which Netty and Chronicle use. This flag turns the warning off, but older JVMs
+# refuse it.
 quiet=--sun-misc-unsafe-memory-access=allow
 if "$java" "${node_jvm[@]}" "$quiet" -version > /dev/null 2>&1; then
   node_jvm+=("$quiet")
@@ -244,8 +245,8 @@ settled=no # whether the nodes are to outlive this script
 
 stop_all() {
   local pid signal=TERM tenths=0
-  # This uses the shell's job list and repeats the signal, because a process that has just been forked does not look like a node yet,
-  # and can lose a signal.
+  # This uses the shell's job list and repeats the signal, because a process that has just been forked does not look
+  # like a node yet, and can lose a signal.
   for pid in $(jobs -p); do
     while is_alive "$pid"; do
       [ "$tenths" -lt "$end_tenths_max" ] || signal=KILL
@@ -303,7 +304,8 @@ say "$table"
 if [ "$has_changed" = yes ]; then update_members "$(generated_addresses)"; fi
 grant_read_leases "${ids[*]}"
 
-# This reads the nodes' logs instead of trying ports. An open port may belong to another program, and the user may have changed the settings.
+# This reads the nodes' logs instead of trying ports. An open port may belong to another program, and the user may have
+# changed the settings.
 listener() { # SETTING: prints HOST:PORT of the first node that has this listener
   for id in "${ids[@]}"; do
     sed -n "s/.* listens on \([^ ]*\) ($1).*/\1/p" "$data/node_$id.out"

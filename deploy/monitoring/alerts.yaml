@@ -1,5 +1,6 @@
-# Prometheus alert rules for Tenure. List this file under rule_files. The rules expect one job for each cluster, with "tenure" in its
-# name and the HTTP ports of all members as targets. docs/monitoring.md explains each alert, and bench/alerts.sh tests them.
+# Prometheus alert rules for Tenure. List this file under rule_files. The rules expect one job for each cluster, with
+# "tenure" in its name and the HTTP ports of all members as targets. docs/monitoring.md explains each alert, and
+# bench/alerts.sh tests them.
 #
 # The names and conditions in the first group follow etcd's monitoring mixin (contrib/mixin in etcd-io/etcd).
 groups:

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Runs a cluster on hosts that you can reach with ssh. Run it with --help for the options. It runs on bash 3.2 and later.
+# Runs a cluster on hosts that you can reach with ssh. Run it with --help for the options. It runs on bash 3.2 and
+# later.
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 root="$(cd "$here/../.." && pwd)"

@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034
-# Functions for the scripts that work on several hosts. They set `me` and source this file. It runs on bash 3.2 and later.
+# Functions for the scripts that work on several hosts. They set `me` and source this file. It runs on bash 3.2 and
+# later.
 #
 # An inventory names the hosts of a cluster, with one line per node:
 #
@@ -52,7 +53,8 @@ text_of() { # FILE
       ;;
     *) [ "$(LC_ALL=C tr -d '\000' < "$1" | wc -c)" -eq "$(wc -c < "$1")" ] || fail "$1 has NUL bytes, so it is not UTF-8 text; save it as UTF-8" ;;
   esac
-  # Byte-order marks, carriage returns and non-breaking spaces are matched as bytes, because comments may be in another encoding.
+  # Byte-order marks, carriage returns and non-breaking spaces are matched as bytes, because comments may be in another
+  # encoding.
   if [ -n "$encoding" ]; then iconv -f "$encoding" -t UTF-8 "$1"; else cat "$1"; fi \
     | LC_ALL=C sed -e $'s/\357\273\277//g' -e $'s/\302\240/ /g' -e $'s/\r$//' | tr '\r' '\n'
 }

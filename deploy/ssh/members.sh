@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034
-# The commands add-node, remove-node and replace-node of deploy/ssh/cluster.sh, which sources this file. The procedure is in
-# deploy/local/changes.sh. It runs on bash 3.2 and later.
+# The commands add-node, remove-node and replace-node of deploy/ssh/cluster.sh, which sources this file. The procedure
+# is in deploy/local/changes.sh. It runs on bash 3.2 and later.
 
 change_nodes() {
   local id

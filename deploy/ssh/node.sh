@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Controls one node on this host. deploy/ssh/cluster.sh copies this script to each host, next to the jars, and runs it there.
+# Controls one node on this host. deploy/ssh/cluster.sh copies this script to each host, next to the jars, and runs it
+# there.
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 me="node.sh"
@@ -176,7 +177,8 @@ install_node() { # ID RUNNER
     printf 'dataDir: "%s"\n' "$data"
   } > "$here/node$1.yaml.new"
   check_settings "$1" "$here/node.jar.new" "$here/node$1.yaml.new" "$runner"
-  # Newer JVMs warn about sun.misc.Unsafe, which Netty and Chronicle use. Older JVMs refuse the flag that turns the warning off.
+  # Newer JVMs warn about sun.misc.Unsafe, which Netty and Chronicle use. Older JVMs refuse the flag that turns the
+  # warning off.
   jvm="$(cat "$here/jvm_options")"
   if "$java" --sun-misc-unsafe-memory-access=allow -version > /dev/null 2>&1; then
     jvm="$jvm --sun-misc-unsafe-memory-access=allow"
@@ -246,7 +248,8 @@ finish_restore() { # ID
   fi
 }
 
-# A founding node that was down during the first change of members starts only with the founding list, so it keeps the list that it has.
+# A founding node that was down during the first change of members starts only with the founding list, so it keeps the
+# list that it has.
 settings_to_install() { # ID RUNNER
   local founders listed
   founders="$(members_on_host "$here" "$1" "$2" | ids_in founding)"
@@ -259,7 +262,8 @@ settings_to_install() { # ID RUNNER
   fi
 }
 
-# With systemd, all clusters use the same paths. One would replace the other, and removing it would delete the data of both.
+# With systemd, all clusters use the same paths. One would replace the other, and removing it would delete the data of
+# both.
 refuse_other_cluster() { # ID
   if as_root test -f "$etc/node$1.yaml"; then
     there="$(as_root sed -n 's/^clusterId: //p' "$etc/node$1.yaml")"

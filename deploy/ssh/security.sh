@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2154,SC2034
 # TLS for deploy/ssh/cluster.sh, which sources this file. It runs on bash 3.2 and later.
 #
-# The nodes' settings say whether a cluster is secured, so a forgotten option cannot turn TLS off. The CA stays in the directory $certs
-# on this machine. Keys travel only on the standard input of ssh.
+# The nodes' settings say whether a cluster is secured, so a forgotten option cannot turn TLS off. The CA stays in the
+# directory $certs on this machine. Keys travel only on the standard input of ssh.
 
 stages=(none accept connect require)
 manual=docs/security.md#secure-a-running-cluster
@@ -16,7 +16,8 @@ rank_of() { # STAGE
   case "$1" in none) say 0 ;; accept) say 1 ;; connect) say 2 ;; require) say 3 ;; *) fail "a host reported the unknown stage '$1'" ;; esac
 }
 
-# Moves the user's own security settings from $further to $further_security, because they must share a line with those of this script.
+# Moves the user's own security settings from $further to $further_security, because they must share a line with those
+# of this script.
 read_security_options() {
   certs="${certs:-$inventory.certs}"
   check_path --certs "$certs"
@@ -213,7 +214,8 @@ on_node_with_its_key() { # INDEX ARGUMENTS...
   if [ "$stage" = none ]; then on_node "$@"; else on_node_with "${addresses[$1]}" "$@"; fi
 }
 
-# kv runs on a host, because this machine may be unable to reach the client ports. In the stage accept, some nodes may not have TLS yet.
+# kv runs on a host, because this machine may be unable to reach the client ports. In the stage accept, some nodes may
+# not have TLS yet.
 on_node_as_root() { # INDEX ARGUMENTS...
   case "$stage" in none | accept) on_node "$@" ;; *) on_node_with root "$@" ;; esac
 }

@@ -1,7 +1,8 @@
 # Three nodes on one machine, with TLS and authentication. Build the jars first (mvn package -DskipTests), then
 #   docker compose -f deploy/docker/secure/compose.yaml up --build --wait
 #   docker compose -f deploy/docker/secure/compose.yaml run --rm kv status
-# No port is published, because the nodes send clients to the leader by its host name. Clients join the network `tenure-secure`.
+# No port is published, because the nodes send clients to the leader by its host name. Clients join the network
+# `tenure-secure`.
 
 # The name keeps these volumes apart from those of ../compose.yaml, which would serve the data without TLS.
 name: tenure-secure

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Runs in the service `certs` of compose.yaml, where each directory below the current one is a volume. It creates the certificates that
-# are missing, and gives each container only its own key. The arguments go to `tenure certs`.
+# Runs in the service `certs` of compose.yaml, where each directory below the current one is a volume. It creates the
+# certificates that are missing, and gives each container only its own key. The arguments go to `tenure certs`.
 set -eu
 
 tenure certs --out ca --realm docker --nodes node0,node1,node2 --extra-names localhost,127.0.0.1 "$@"

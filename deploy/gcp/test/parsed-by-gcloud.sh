@@ -1,5 +1,8 @@
 #!/usr/bin/env bash
-# Checks that a real gcloud can parse every command of a dry run of deploy/gcp/cluster.sh. gcloud parses the command line before it looks for an account. It gets no account and no network (through unshare, so only on Linux), and therefore cannot change anything. The build does not run this script, because few machines have gcloud, and each command takes two seconds.
+# Checks that a real gcloud can parse every command of a dry run of deploy/gcp/cluster.sh. gcloud parses the command
+# line before it looks for an account. It gets no account and no network (through unshare, so only on Linux), and
+# therefore cannot change anything. The build does not run this script, because few machines have gcloud, and each
+# command takes two seconds.
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 

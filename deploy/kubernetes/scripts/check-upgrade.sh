@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Refuses an upgrade or a rollback that would stop the pod of a member, or would keep restarted pods from starting or from talking
-# to the others.
+# Refuses an upgrade or a rollback that would stop the pod of a member, or would keep restarted pods from starting or
+# from talking to the others.
 set -euo pipefail
 
 refuse() {
@@ -8,7 +8,8 @@ refuse() {
   exit 1
 }
 
-# All pods share one ConfigMap, so invalid settings would keep every node from restarting, not just the first one to be upgraded.
+# All pods share one ConfigMap, so invalid settings would keep every node from restarting, not just the first one to be
+# upgraded.
 host="$NAME-0.$DOMAIN"
 accepts() { # LINE...: whether the new image accepts these settings
   printf '%s\n' "$@" > /tmp/node.yaml

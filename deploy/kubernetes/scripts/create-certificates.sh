@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Creates those of the Secrets $SECRET_ca, $SECRET_node, $SECRET_root and $SECRET_monitor that are missing. The existing ones are
-# mounted in /etc/tenure. The CA is stored first, so the next run completes one that was interrupted.
+# Creates those of the Secrets $SECRET_ca, $SECRET_node, $SECRET_root and $SECRET_monitor that are missing. The existing
+# ones are mounted in /etc/tenure. The CA is stored first, so the next run completes one that was interrupted.
 set -euo pipefail
 umask 077
 account=/var/run/secrets/kubernetes.io/serviceaccount

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Waits until every pod is a voter, and gives each the read lease that the arguments describe. The Job's deadline limits the wait.
+# Waits until every pod is a voter, and gives each the read lease that the arguments describe. The Job's deadline limits
+# the wait.
 set -euo pipefail
 
 all_have_joined() {

@@ -3,7 +3,8 @@
 set -euo pipefail
 cd /backups
 
-# A backup that was killed leaves its temporary file, and such files would fill the volume. A running one keeps changing its own.
+# A backup that was killed leaves its temporary file, and such files would fill the volume. A running one keeps changing
+# its own.
 find . -maxdepth 1 -name '.tenure-backup-*.tmp' -mmin +180 -print -delete
 
 kv backup --timeout 30s "$CLUSTER_ID-$(date -u +%Y%m%dT%H%M%SZ).backup"

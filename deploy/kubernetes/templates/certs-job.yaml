@@ -8,7 +8,8 @@ metadata:
   {{- include "tenure.metadata" (list . "-certs" "certs") | nindent 2 }}
   annotations: {{ toJson $beforeJob }}
 ---
-# The Job cannot read, change or delete a Secret through the API, so it cannot replace the CA. It sees its own Secrets as volumes.
+# The Job cannot read, change or delete a Secret through the API, so it cannot replace the CA. It sees its own Secrets
+# as volumes.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

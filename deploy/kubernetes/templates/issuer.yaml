@@ -16,8 +16,8 @@ spec:
   secretName: {{ $name }}-issuer
   issuerRef: {kind: Issuer, name: {{ $name }}-self-signed}
   commonName: {{ $name }} CA
-  # Applications have copies of this certificate. By default it would last 90 days, and since cert-manager 1.18 each renewal would
-  # change its key. It lasts ten years, and the copies can be replaced during the last one.
+  # Applications have copies of this certificate. By default it would last 90 days, and since cert-manager 1.18 each
+  # renewal would change its key. It lasts ten years, and the copies can be replaced during the last one.
   duration: 87600h0m0s
   renewBefore: 8760h0m0s
   privateKey: {algorithm: ECDSA, size: 256, encoding: PKCS8, rotationPolicy: Never}

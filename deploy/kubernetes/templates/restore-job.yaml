@@ -1,6 +1,7 @@
 {{- if .Values.restore.file }}
 {{- $name := include "tenure.name" . -}}
-# The StatefulSet finds this claim by its name. It is not a hook, because Helm deletes an existing hook resource to create it again.
+# The StatefulSet finds this claim by its name. It is not a hook, because Helm deletes an existing hook resource to
+# create it again.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

@@ -65,8 +65,8 @@ spec:
             - {name: redis, containerPort: {{ $ports.redis }}}
             - {name: redis-cluster, containerPort: {{ $ports.redisCluster }}}
             - {name: http, containerPort: {{ $ports.http }}}
-          # Services send new connections to a pod for a moment after its deletion. The hook must not remove the member, because it
-          # also runs on every restart and drain. The built-in sleep action would need Kubernetes 1.30.
+          # Services send new connections to a pod for a moment after its deletion. The hook must not remove the member,
+          # because it also runs on every restart and drain. The built-in sleep action would need Kubernetes 1.30.
           lifecycle: {preStop: {exec: {command: [sleep, {{ quote $shutdownDelay }}]}}}
           # /livez responds as soon as the JVM has allocated its heap, before the node has joined or read its log.
           startupProbe: {httpGet: {path: /livez, port: http}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 150}

@@ -32,8 +32,8 @@ spec:
             - {name: NEW_SETTINGS, value: {{ toYaml $settings | quote }}}
             - {name: PEER_PORT, value: {{ quote .Values.ports.peer }}}
             - {name: CLIENT_PORT, value: {{ quote .Values.ports.client }}}
-            # The ConfigMap still describes the running cluster. Argo CD also runs this Job before the first installation,
-            # so the ConfigMap and the Secrets are optional.
+            # The ConfigMap still describes the running cluster. Argo CD also runs this Job before the first
+            # installation, so the ConfigMap and the Secrets are optional.
             - {name: OLD_REPLICAS, valueFrom: {configMapKeyRef: {name: {{ $name }}, key: replicas, optional: true}}}
             - {name: OLD_FIXED_VALUES, valueFrom: {configMapKeyRef: {name: {{ $name }}, key: fixedValues, optional: true}}}
             - {name: TENURE_CLUSTER, valueFrom: {configMapKeyRef: {name: {{ $name }}, key: cluster, optional: true}}}

@@ -1,10 +1,11 @@
 # shellcheck shell=bash disable=SC2154
-# Stands in for the container runtime. scenarios.sh sources this file. A pod's command runs unchanged under bubblewrap, which gives it
-# its own paths and a read-only root. The programs are those of this machine, and so is the network.
+# Stands in for the container runtime. scenarios.sh sources this file. A pod's command runs unchanged under bubblewrap,
+# which gives it its own paths and a read-only root. The programs are those of this machine, and so is the network.
 
 dockerfile="$repository/deploy/docker/Dockerfile"
 
-# Performs the COPY and ENV instructions of the Dockerfile, and sets $image to the options of bubblewrap that all containers share.
+# Performs the COPY and ENV instructions of the Dockerfile, and sets $image to the options of bubblewrap that all
+# containers share.
 build_image() {
   local words path java_home
   while read -r -a words; do
@@ -28,7 +29,8 @@ build_image() {
   while IFS=' =' read -r -a words; do image+=(--setenv "${words[@]:1}"); done < <(grep '^ENV ' "$dockerfile")
 }
 
-# Fills the volumes, and writes the container's options and command to DIR/container. It fails while a volume is missing.
+# Fills the volumes, and writes the container's options and command to DIR/container. It fails while a volume is
+# missing.
 prepare_container() { # DIR ADDRESS
   local dir="$1" address="$2" kind options command
   for kind in configmaps secrets persistentvolumeclaims; do api GET "$kind"; done > "$dir/objects.json"

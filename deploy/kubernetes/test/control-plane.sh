@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
-# A real Kubernetes API server with its etcd and controllers, on loopback. scenarios.sh sources this file, and sets $work,
-# $base_port and $namespace.
+# A real Kubernetes API server with its etcd and controllers, on loopback. scenarios.sh sources this file, and sets
+# $work, $base_port and $namespace.
 
 api_port=$((base_port + 2))
 

@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154
-# Runs the scripts of the chart's Jobs with their rendered variables. lint.sh sources this file. Files in $pod/api stand in for the API server.
+# Runs the scripts of the chart's Jobs with their rendered variables. lint.sh sources this file. Files in $pod/api stand
+# in for the API server.
 pod="$work/pod"
 mkdir -p "$pod"/{bin,api,account,backups}
 echo token > "$pod/account/token"

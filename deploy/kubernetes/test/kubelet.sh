@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154
-# Stands in for the scheduler, the kubelet, the volume provisioner and the cluster's DNS. scenarios.sh sources this file.
-# Each pod has its own loopback address, and the directory $work/pods/UID. $work/pods/NAME links to the newest pod of that name.
-# A pod does not start while $work/held/NAME exists. A container that fails is recorded in $work/crashes.
+# Stands in for the scheduler, the kubelet, the volume provisioner and the cluster's DNS. scenarios.sh sources this
+# file. Each pod has its own loopback address, and the directory $work/pods/UID. $work/pods/NAME links to the newest pod
+# of that name. A pod does not start while $work/held/NAME exists. A container that fails is recorded in $work/crashes.
 
 run_kubelet() {
   local count=1 pods uid name is_deleted
@@ -10,7 +10,8 @@ run_kubelet() {
     bind_claims
     api GET services | jq -r --slurpfile pods <(echo "$pods") -f "$here/hosts.jq" > "$work/dns/hosts.new"
     mv "$work/dns/hosts.new" "$work/dns/hosts"
-    # A pod that is deleted without a grace period keeps running, as it does on a machine that is cut off from the API server.
+    # A pod that is deleted without a grace period keeps running, as it does on a machine that is cut off from the API
+    # server.
     while read -r uid name is_deleted; do
       if [ ! -d "$work/pods/$uid" ]; then
         mkdir "$work/pods/$uid"
@@ -63,7 +64,8 @@ report() { # PHASE IS_READY
     || echo "$name is gone"
 }
 
-# Runs the pod's probes with their own periods and thresholds. The file `started` shows that the startup probe has succeeded.
+# Runs the pod's probes with their own periods and thresholds. The file `started` shows that the startup probe has
+# succeeded.
 probe_until_stopped() {
   local -A url period timeout threshold failures due
   local probe values is_ready=False

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# The quick checks of the chart, which CI runs: helm lint and the rendering of its main variants, its refusal of bad values, its alerts,
-# the scripts of its Jobs, and a node's check of the rendered settings. It needs a built node.jar and promtool.
-# Without helm in the PATH, it installs one with micromamba.
+# The quick checks of the chart, which CI runs: helm lint and the rendering of its main variants, its refusal of bad
+# values, its alerts, the scripts of its Jobs, and a node's check of the rendered settings. It needs a built node.jar
+# and promtool. Without helm in the PATH, it installs one with micromamba.
 set -euo pipefail
 chart="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 work="$(mktemp -d)"
@@ -95,7 +95,8 @@ promtool test rules "$work/backup-alerts.yaml" > "$work/checked" 2>&1 || fail "t
 # shellcheck source=deploy/kubernetes/test/jobs.sh
 . "$chart/test/jobs.sh"
 
-# Runs the check before an upgrade as it is rendered, with its files in $work. Without OLD_REPLICAS, it checks only the settings.
+# Runs the check before an upgrade as it is rendered, with its files in $work. Without OLD_REPLICAS, it checks only the
+# settings.
 check_upgrade() { # VALUES
   local settings
   settings="$(render --set "$1" --show-only templates/upgrade-check-job.yaml | sed -n 's/.*NEW_SETTINGS, value: "\(.*\)"}$/\1/p')"

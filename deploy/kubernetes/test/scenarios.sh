@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# Installs the chart on a real Kubernetes API server, and operates the cluster while an application writes. It fails if an acknowledged
-# write is lost, a write fails, or a node crashes or fails its liveness probe. It takes about ten minutes, and runs only on Linux.
+# Installs the chart on a real Kubernetes API server, and operates the cluster while an application writes. It fails if
+# an acknowledged write is lost, a write fails, or a node crashes or fails its liveness probe. It takes about ten
+# minutes, and runs only on Linux.
 #   deploy/kubernetes/test/scenarios.sh [BASE_PORT]
-# It listens on eight loopback ports from BASE_PORT (23000). It needs built jars and the programs below; docs/kubernetes.md says more.
+# It listens on eight loopback ports from BASE_PORT (23000). It needs built jars and the programs below;
+# docs/kubernetes.md says more.
 set -euo pipefail
 shopt -s inherit_errexit
 export LC_ALL=C

@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154
-# An application that writes throughout the scenarios, as a user and through the client Service. scenarios.sh sources this file.
+# An application that writes throughout the scenarios, as a user and through the client Service. scenarios.sh sources
+# this file.
 
 # Each transaction prints its number only once it is acknowledged, and a failure goes to standard error.
 start_writer() {

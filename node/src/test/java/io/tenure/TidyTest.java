@@ -102,6 +102,20 @@ final class TidyTest {
     }
 
     @Test
+    void commentLinesOutsideJavaFitIn120Columns() {
+        Pattern comment = Pattern.compile("(?m)^ *(?:(?:#|//|/?\\*+) .*|<!--(?s:.*?)-->)");
+        List<String> complaints = new ArrayList<>();
+        for (String file : Repository.files(".*\\.(sh|bash|js|py|proto|ya?ml)|.*pom\\.xml|(\\.ci|deploy)/[^.]*")) {
+            comment.matcher(Repository.read(file))
+                    .results()
+                    .flatMap(match -> match.group().lines())
+                    .filter(line -> line.length() > 120)
+                    .forEach(line -> complaints.add(file + ": " + line.strip()));
+        }
+        assertThat(complaints).isEmpty();
+    }
+
+    @Test
     void nothingIsLeftUnfinished() {
         assertThat(found(UNFINISHED, Source::lines)).as("unfinished places").isEmpty();
     }

@@ -26,8 +26,8 @@ export const hasStatus = (error, ...statuses) => error instanceof ApiError && st
 export const isUnreachable = (error) => Boolean(hasStatus(error, 0, 502));
 
 /**
- * Whether a write that failed with this error may have been applied. A proxy may send 503 after it has passed the request on,
- * so that status is a refusal only with the node's JSON body.
+ * Whether a write that failed with this error may have been applied. A proxy may send 503 after it has passed the
+ * request on, so that status is a refusal only with the node's JSON body.
  * @param {unknown} error
  */
 export function isOutcomeUnknown(error) {

@@ -1,5 +1,5 @@
-// index.html loads the libraries as classic scripts. Their module builds import each other by name, which needs an inline import map,
-// and the content security policy allows nothing inline.
+// index.html loads the libraries as classic scripts. Their module builds import each other by name, which needs an
+// inline import map, and the content security policy allows nothing inline.
 
 /**
  * @typedef {object} Globals

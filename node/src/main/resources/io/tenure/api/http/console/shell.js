@@ -32,7 +32,9 @@ const VIEWS = [
   { name: "members", title: "Members", View: Members, isAllowed: mayMonitor },
 ];
 
-/** @param {{identity: import("./poll.js").Polled<Api.Identity> & {data: Api.Identity}, onSignOut?: () => void}} props */
+/**
+ * @param {{identity: import("./poll.js").Polled<Api.Identity> & {data: Api.Identity}, onSignOut?: () => void}} props
+ */
 export function Shell({ identity, onSignOut }) {
   const me = identity.data;
   const place = usePlace();

@@ -1,6 +1,9 @@
 // Keys and values are bytes. This file converts them to text and back without loss.
 
-/** @typedef {string} Bytes A string with one character from U+0000 to U+00FF for each byte. It compares and sorts as the node does. */
+/**
+ * @typedef {string} Bytes A string with one character from U+0000 to U+00FF for each byte. It compares and sorts as the
+ *   node does.
+ */
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
@@ -60,8 +63,8 @@ export function toEscaped(bytes, kept = "") {
 }
 
 /**
- * As `toEscaped`, for a key or prefix. It also escapes what would make two keys look alike: spaces at an end or in a row,
- * and letters that Unicode normally writes with other bytes.
+ * As `toEscaped`, for a key or prefix. It also escapes what would make two keys look alike: spaces at an end or in a
+ * row, and letters that Unicode normally writes with other bytes.
  * @param {Bytes} bytes
  */
 export const toName = (bytes) =>

@@ -19,8 +19,9 @@ import { KeyName, Value } from "./value.js";
  */
 
 /**
- * Changes a key only if it is as the user saw it. After a conflict, the next attempt expects the state that the conflict has shown.
- * The user must accept each conflict first, so that a second click or key press cannot pass it unseen.
+ * Changes a key only if it is as the user saw it. After a conflict, the next attempt expects the state that the
+ * conflict has shown. The user must accept each conflict first, so that a second click or key press cannot pass it
+ * unseen.
  * @param {Bytes} key
  * @param {ChangeProps} props
  */
@@ -51,7 +52,8 @@ export function useCheckedChange(key, { seen, onSaved }) {
 
 /**
  * The other change may be the user's own, from an earlier attempt whose outcome was unknown. So the text blames nobody.
- * @param {{change: ReturnType<typeof useCheckedChange>, consent?: string}} props `consent` labels the box that accepts the conflict
+ * @param {{change: ReturnType<typeof useCheckedChange>, consent?: string}} props `consent` labels the box that accepts
+ *   the conflict
  */
 export function Conflict({ change: { conflict, isNew, isBlocked, setAccepted }, consent }) {
   const element = useRef(/** @type {HTMLElement | null} */ (null));
@@ -112,7 +114,10 @@ export function TtlDialog(props) {
   `;
 }
 
-/** Says what the typed TTL means, unless there is another hint. @param {{text: string, hint?: string, onChange: (text: string) => void}} props */
+/**
+ * Says what the typed TTL means, unless there is another hint.
+ * @param {{text: string, hint?: string, onChange: (text: string) => void}} props
+ */
 export function TtlField({ text, hint, onChange }) {
   const { millis, problem } = parseTtl(text);
   const meaning = millis ? `The key will expire ${duration(millis)} after you save.` : "The key will not expire.";

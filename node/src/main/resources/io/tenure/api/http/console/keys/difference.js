@@ -14,7 +14,10 @@ const INDENTED_CHARACTERS_MAX = 4 << 20;
 /** Long lines are split, so that a change far inside one is visible. */
 const LINE_PART = /.{1,400}/gsu;
 
-/** Gives both values the same form: indented JSON, text, or hex digits. An absent key has no lines. @param {(Bytes | undefined)[]} values */
+/**
+ * Gives both values the same form: indented JSON, text, or hex digits. An absent key has no lines.
+ * @param {(Bytes | undefined)[]} values
+ */
 function linesOf(values) {
   const texts = values.map((value) => readable(value ?? ""));
   if (texts.includes(undefined)) return values.map((value) => (value?.match(/.{1,8}/gs) ?? []).map((part) => [...part].map(hex).join(" ")));

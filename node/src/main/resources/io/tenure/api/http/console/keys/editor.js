@@ -50,7 +50,10 @@ export function Editor(props) {
   `;
 }
 
-/** Points out what the field does not show, such as a pasted space at the end. @param {{text: string, onChange: (text: string) => void}} props */
+/**
+ * Points out what the field does not show, such as a pasted space at the end.
+ * @param {{text: string, onChange: (text: string) => void}} props
+ */
 function KeyField({ text, onChange }) {
   const key = fromEscaped(text);
   return html`
@@ -74,7 +77,10 @@ function KeyField({ text, onChange }) {
 function ValueField({ draft, value, onChange }) {
   const [problem, setProblem] = useState("");
   const [beforeFile, setBeforeFile] = useState(/** @type {Draft | undefined} */ (undefined));
-  /** @param {Draft} changed @param {Draft} [replaced] what a file has replaced, which the browser's own undo cannot restore */
+  /**
+   * @param {Draft} changed
+   * @param {Draft} [replaced] what a file has replaced, which the browser's own undo cannot restore
+   */
   function change(changed, replaced) {
     setBeforeFile(replaced);
     setProblem("");

@@ -14,7 +14,8 @@ import { Value } from "./value.js";
 
 /**
  * The changes of a key below a revision. The node searches its files for them, so they are loaded only on request.
- * @param {{name: Bytes, before?: number, newer?: Change[], onRestore: OnRestore}} props `newer` has the changes that are shown above
+ * @param {{name: Bytes, before?: number, newer?: Change[], onRestore: OnRestore}} props `newer` has the changes that
+ *   are shown above
  */
 export function KeyHistory({ name, before, newer = [], onRestore }) {
   const history = usePoll((signal) => readHistory(name, before, signal), Infinity);

@@ -1,4 +1,5 @@
-// Indents JSON for display. Parsing and printing it again would round large numbers, reorder fields, and drop repeated ones.
+// Indents JSON for display. Parsing and printing it again would round large numbers, reorder fields, and drop repeated
+// ones.
 
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
 

@@ -2,7 +2,10 @@
 
 /** @typedef {{kind: "same" | "removed" | "added", text: string}} Line */
 
-/** The table of the longest common subsequence has at most so many cells. A larger difference is shown as one replacement. */
+/**
+ * The table of the longest common subsequence has at most so many cells. A larger difference is shown as one
+ * replacement.
+ */
 const CELLS_MAX = 4_000_000;
 
 /** @param {Line["kind"]} kind @param {string[]} texts @returns {Line[]} */

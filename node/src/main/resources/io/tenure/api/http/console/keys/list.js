@@ -16,7 +16,10 @@ const LAYOUTS = [
   ["flat", "Flat"],
 ];
 
-/** One page of keys, which follows changes until the user pauses it. @param {{prefix: Bytes, start?: Bytes, layout?: string, selected?: Bytes, linkWith: LinkWith}} props */
+/**
+ * One page of keys, which follows changes until the user pauses it.
+ * @param {{prefix: Bytes, start?: Bytes, layout?: string, selected?: Bytes, linkWith: LinkWith}} props
+ */
 export function KeyList({ prefix, start, layout, selected, linkWith }) {
   const listing = { prefix, start, isFlat: layout === "flat" };
   const [isLive, setLive] = useState(true);

@@ -12,7 +12,10 @@ import { fromEscaped, fromText, toEscaped, toText } from "./bytes.js";
  * @property {(text: string) => Bytes | undefined} parse returns nothing if the text is not valid
  */
 
-/** Returns the value if it is UTF-8 without control characters other than tabs and line endings. @param {Bytes} bytes */
+/**
+ * Returns the value if it is UTF-8 without control characters other than tabs and line endings.
+ * @param {Bytes} bytes
+ */
 export function readable(bytes) {
   const text = toText(bytes);
   return text === undefined || /[^\P{Cc}\t\r\n]/u.test(text) ? undefined : text;

@@ -1,4 +1,5 @@
-// Reads and writes keys. The console polls what is on the screen and opens no watch, so its cost does not grow with the rate of changes.
+// Reads and writes keys. The console polls what is on the screen and opens no watch, so its cost does not grow with the
+// rate of changes.
 import { get, hasStatus, post } from "../api.js";
 import { fromJson, toUrl } from "./bytes.js";
 
@@ -6,15 +7,26 @@ import { fromJson, toUrl } from "./bytes.js";
 /** @typedef {{value: Bytes, revision: number}} Version */
 /** @typedef {Api.History["changes"][number]} Change */
 /** @typedef {{prefix: Bytes, start?: Bytes, isFlat: boolean}} Listing A flat listing has no folders. */
-/** @typedef {{key: Bytes, revision: number, preview?: Version}} KeyRow The preview has the start of the value, and may be older than the row. */
+/**
+ * @typedef {{key: Bytes, revision: number, preview?: Version}} KeyRow The preview has the start of the value, and may
+ *   be older than the row.
+ */
 /** @typedef {{key: Bytes, keyCount?: number}} FolderRow Its `key` is the prefix of its keys. */
-/** @typedef {{rows: (KeyRow | FolderRow)[], remaining: number, nextStart?: Bytes}} Page `remaining` counts the keys of this page and all later pages. */
-/** @typedef {{version?: Version, revision: number, ttlMillis?: number | null, expiryTime?: number}} KeyState An absent key has no version. */
+/**
+ * @typedef {{rows: (KeyRow | FolderRow)[], remaining: number, nextStart?: Bytes}} Page `remaining` counts the keys of
+ *   this page and all later pages.
+ */
+/**
+ * @typedef {{version?: Version, revision: number, ttlMillis?: number | null, expiryTime?: number}} KeyState An absent
+ *   key has no version.
+ */
 
 /** Each of these characters ends the name of a folder. */
 export const DELIMITERS = "/:";
 
-/** The pause between two loads of a page or a key. Each load reads through the leader, which slows its writes a little. */
+/**
+ * The pause between two loads of a page or a key. Each load reads through the leader, which slows its writes a little.
+ */
 export const RELOAD_MILLIS = 2000;
 
 /** A node may need this long to rebuild a past state. */
@@ -55,7 +67,11 @@ const byKey = (one, other) => (one.key < other.key ? -1 : 1);
 /** The least key after a key, or after all keys of a folder. @param {KeyRow | FolderRow} row */
 const keyAfter = (row) => ("revision" in row ? `${row.key}\0` : row.key.slice(0, -1) + String.fromCharCode(row.key.charCodeAt(row.key.length - 1) + 1));
 
-/** Uses a range, because a browser would rewrite a path such as /keys/a/../b. @param {Bytes} key @param {AbortSignal} [signal] */
+/**
+ * Uses a range, because a browser would rewrite a path such as /keys/a/../b.
+ * @param {Bytes} key
+ * @param {AbortSignal} [signal]
+ */
 const readVersion = async (key, signal) => (await scan({ start: key, end: `${key}\0` }, signal)).entries[0];
 
 /**
@@ -87,7 +103,11 @@ export async function previousStart(listing) {
   return hasMore ? [...entries, ...folders].sort(byKey)[0]?.key : undefined;
 }
 
-/** Returns a function that loads the current state of one key. @param {Bytes} key @returns {(signal?: AbortSignal) => Promise<KeyState>} */
+/**
+ * Returns a function that loads the current state of one key.
+ * @param {Bytes} key
+ * @returns {(signal?: AbortSignal) => Promise<KeyState>}
+ */
 export function keyLoader(key) {
   /** @type {Version | undefined} */
   let version;
@@ -109,7 +129,12 @@ export function keyLoader(key) {
 export const readHistory = (key, before, signal) =>
   get(`/history?key=${toUrl(key)}${before ? `&before=${before}` : ""}`, signal, PAST_TIMEOUT_MILLIS);
 
-/** The complete value of a change, of which the history may have only the start. @param {Bytes} key @param {Change} change @param {AbortSignal} [signal] */
+/**
+ * The complete value of a change, of which the history may have only the start.
+ * @param {Bytes} key
+ * @param {Change} change
+ * @param {AbortSignal} [signal]
+ */
 export async function readFullValue(key, { revision, value, valueBase64, truncated }, signal) {
   if (!truncated) return fromJson(value, valueBase64);
   /** @type {Api.Page} */
@@ -143,5 +168,9 @@ export async function changeKey(key, { version, expiryTime }, step) {
 /** @param {Api.Prefix[]} granted */
 export const prefixesOf = (granted) => [...new Set(granted.map(({ prefix, prefixBase64 }) => fromJson(prefix, prefixBase64)))].sort();
 
-/** Whether the granted prefixes cover a key, or all keys with a prefix. @param {Api.Prefix[]} granted @param {Bytes} key */
+/**
+ * Whether the granted prefixes cover a key, or all keys with a prefix.
+ * @param {Api.Prefix[]} granted
+ * @param {Bytes} key
+ */
 export const covers = (granted, key) => prefixesOf(granted).some((prefix) => key.startsWith(prefix));

@@ -8,7 +8,11 @@ const DURATION = new RegExp(`^(?=.)${UNITS.map(([unit]) => `(?:(${NUMBER}) ?(?:$
 /** A hundred years, which is the node's limit. */
 const DAYS_MAX = 36_525;
 
-/** An empty text means no TTL, and has neither field. @param {string} text @returns {{millis?: number, problem?: string}} */
+/**
+ * An empty text means no TTL, and has neither field.
+ * @param {string} text
+ * @returns {{millis?: number, problem?: string}}
+ */
 export function parseTtl(text) {
   if (text === "") return {};
   const numbers = DURATION.exec(text.trim())?.slice(1).map((number = "0") => Number(number.replace(",", "")));

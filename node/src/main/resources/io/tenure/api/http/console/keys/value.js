@@ -17,7 +17,10 @@ const JSON_LAYOUTS = [
   [true, "Raw"],
 ];
 
-/** Shows a whole key, with the prefix that all keys of a list share in a lighter color. @param {{name: Bytes, prefix?: Bytes}} props */
+/**
+ * Shows a whole key, with the prefix that all keys of a list share in a lighter color.
+ * @param {{name: Bytes, prefix?: Bytes}} props
+ */
 export function KeyName({ name, prefix = "" }) {
   if (!name) return html`<em class="muted">The empty key</em>`;
   const text = toName(name);

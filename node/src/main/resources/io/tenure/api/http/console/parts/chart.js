@@ -5,7 +5,9 @@ import { themeEvents } from "./theme.js";
 
 const HEIGHT = 190;
 
-/** @typedef {{label: string, tone: string, values: (number | null)[]}} Series `tone` names a color variable of base.css. */
+/**
+ * @typedef {{label: string, tone: string, values: (number | null)[]}} Series `tone` names a color variable of base.css.
+ */
 /** @typedef {(value: number) => string} Format */
 
 /**

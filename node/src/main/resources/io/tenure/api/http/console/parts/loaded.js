@@ -18,7 +18,8 @@ function explain(error) {
 }
 
 /**
- * Shows polled data, a placeholder until it arrives, or the error. After an error, the last data stays and is marked as old.
+ * Shows polled data, a placeholder until it arrives, or the error. After an error, the last data stays and is marked as
+ * old.
  * @template T
  * @param {object} props
  * @param {import("../poll.js").Polled<T>} props.polled

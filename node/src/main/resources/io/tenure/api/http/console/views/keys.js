@@ -51,7 +51,10 @@ export function Keys({ identity, cluster, parameters }) {
   `;
 }
 
-/** Links to the folders above a prefix. @param {{prefix: Bytes, granted: Api.Prefix[], linkWith: import("../keys/list.js").LinkWith}} props */
+/**
+ * Links to the folders above a prefix.
+ * @param {{prefix: Bytes, granted: Api.Prefix[], linkWith: import("../keys/list.js").LinkWith}} props
+ */
 function Breadcrumbs({ prefix, granted, linkWith }) {
   const names = ["", ...prefix.split(new RegExp(`(?<=[${DELIMITERS}])`)).filter(Boolean)];
   const crumbs = names.map((name, index) => {
