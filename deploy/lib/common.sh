@@ -312,27 +312,27 @@ choose_runner() { # auto|systemd|nohup: prints the runner for this host
 
 # Returns 3 if the node has data that the host's jar cannot list, as is the case up to version 0.3.0.
 members_on_host() { # DIR ID RUNNER
-  local folder access jar="$1/node.jar"
+  local directory access jar="$1/node.jar"
   find_data "$@"
-  $access test -d "$folder" 2> /dev/null || return 0
+  $access test -d "$directory" 2> /dev/null || return 0
   [ ! -f "$jar.new" ] || jar="$jar.new"
-  read_records "$jar" "$access" "$folder"
+  read_records "$jar" "$access" "$directory"
 }
 
-find_data() { # DIR ID RUNNER: sets $folder, and sets $access to as_root if reading it needs that
-  folder="$1/data/logs_node_$2" access=""
+find_data() { # DIR ID RUNNER: sets $directory, and sets $access to as_root if reading it needs that
+  directory="$1/data/logs_node_$2" access=""
   if [ "$(read_small_file "$1/node$2.runner" || choose_runner "$3")" = systemd ]; then
-    folder="$prefix/var/lib/tenure/logs_node_$2" access=as_root
+    directory="$prefix/var/lib/tenure/logs_node_$2" access=as_root
   fi
 }
 
 # Prints "restored CHECKSUM" for the first node of an incomplete restore, "used" for other data, and otherwise "empty".
 data_on_host() { # DIR ID RUNNER
-  local folder access
+  local directory access
   find_data "$@"
-  if $access test ! -e "$folder" || $access test -e "$folder/restore-unfinished"; then
+  if $access test ! -e "$directory" || $access test -e "$directory/restore-unfinished"; then
     say empty
-  elif [ -f "$1/node$2.restored" ] && [ -z "$($access find "$folder/" -name 'metadata*')" ]; then
+  elif [ -f "$1/node$2.restored" ] && [ -z "$($access find "$directory/" -name 'metadata*')" ]; then
     say empty # the restore ended right after it had created the directory
   else
     read_small_file "$1/node$2.restored" || say used

@@ -114,15 +114,15 @@ public final class ClusterCommands {
         }
 
         private int awaitAll(long deadlineNanos) {
-            CatchUp catchUp = new CatchUp(skipped);
-            ClusterStatus status = catchUp.await(kv.client(), deadlineNanos);
-            List<String> problems = catchUp.problemsIn(status);
+            MemberReadiness readiness = new MemberReadiness(skipped);
+            ClusterStatus status = readiness.await(kv.client(), deadlineNanos);
+            List<String> problems = readiness.problemsIn(status);
             if (!problems.isEmpty()) {
                 return unhealthy(String.join("; ", problems));
             }
             String members = skipped.isEmpty() ? "all members" : "all members except " + skipped;
             ClusterAnswers.printHealthy(kv.out(), kv.format(), status.leader().getAsInt(), members + " have caught up");
-            warn(catchUp.warnings(status));
+            warn(readiness.warnings(status));
             warnOf(status);
             return ExitCode.DONE;
         }

@@ -7,6 +7,7 @@ import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.CorruptionException;
+import io.tenure.storage.format.MemberRecord;
 import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.snapshot.CorruptSnapshotException;
 import io.tenure.storage.snapshot.SnapshotReader;

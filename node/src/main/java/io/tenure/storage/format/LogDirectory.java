@@ -32,8 +32,8 @@ import java.util.regex.Pattern;
 public final class LogDirectory {
     static final String TEXT = "logs.txt";
     static final String INDEX = "logs.idx";
-    public static final String MEMBERS = "members.txt";
-    public static final String CONFIGURATION = "configuration.txt";
+    static final String MEMBERS = "members.txt";
+    static final String CONFIGURATION = "configuration.txt";
     static final String FORMATS = "formats.txt";
     static final String TIME = "time.txt";
 

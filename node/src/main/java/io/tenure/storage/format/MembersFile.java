@@ -90,11 +90,6 @@ public final class MembersFile {
         }
     }
 
-    /** Returns the {@link #founders} of a directory whose node ID is unknown. */
-    public static Optional<List<Integer>> foundersIn(Disk disk, String directory) {
-        return new MembersFile(disk, directory, -1).founders();
-    }
-
     /** Records the founding members that the cluster has reported, unless the file has them. The caller has locked the directory. */
     public void learn(List<Integer> founders) {
         try {

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** The wait of {@code kv health --all}: every member must follow one leader, have caught up and be able to vote. */
-final class CatchUp {
+final class MemberReadiness {
     /** Limits how long a dead host delays each poll. */
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(5);
 
@@ -23,7 +23,7 @@ final class CatchUp {
     /** The leader's commit index when all members first followed it. Under load, its current index is always ahead. */
     private long goalIndex = -1;
 
-    CatchUp(Set<Integer> skipped) {
+    MemberReadiness(Set<Integer> skipped) {
         this.skipped = skipped;
     }
 

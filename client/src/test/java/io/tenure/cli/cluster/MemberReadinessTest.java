@@ -9,22 +9,22 @@ import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-final class CatchUpTest {
-    private final CatchUp catchUp = new CatchUp(Set.of());
+final class MemberReadinessTest {
+    private final MemberReadiness readiness = new MemberReadiness(Set.of());
 
     @Test
     void theGoalIsTheCommitIndexAtWhichAllMembersFirstFollowedTheLeader() {
-        assertThat(catchUp.problemsIn(status(5, null))).containsExactly("node 1 at b is unreachable (down)");
-        assertThat(catchUp.problemsIn(status(7, report(-1, 7, ""))))
+        assertThat(readiness.problemsIn(status(5, null))).containsExactly("node 1 at b is unreachable (down)");
+        assertThat(readiness.problemsIn(status(7, report(-1, 7, ""))))
                 .containsExactly("node 1 at b does not follow the leader, node 0");
-        assertThat(catchUp.problemsIn(status(10, report(0, 9, ""))))
+        assertThat(readiness.problemsIn(status(10, report(0, 9, ""))))
                 .containsExactly("node 1 at b has committed only 9 of 10 entries");
-        assertThat(catchUp.problemsIn(status(20, report(0, 10, "")))).isEmpty();
+        assertThat(readiness.problemsIn(status(20, report(0, 10, "")))).isEmpty();
     }
 
     @Test
     void withoutMetricsAnyTroubleCounts() {
-        assertThat(catchUp.problemsIn(status(5, report(0, 5, "rejoining"))))
+        assertThat(readiness.problemsIn(status(5, report(0, 5, "rejoining"))))
                 .containsExactly("node 1 at b reports a problem (rejoining)");
     }
 

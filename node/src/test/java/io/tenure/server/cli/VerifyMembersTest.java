@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Pins the output of {@code tenure verify --members}, which the deployment scripts read. */
-final class MemberRecordTest {
+final class VerifyMembersTest {
     private static final Path RELEASES = Path.of("src/test/resources/folders");
 
     @TempDir

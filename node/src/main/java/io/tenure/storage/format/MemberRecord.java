@@ -1,14 +1,8 @@
-package io.tenure.server.cli;
+package io.tenure.storage.format;
 
 import io.tenure.cluster.KnownPeer;
 import io.tenure.raft.Configuration;
 import io.tenure.storage.disk.Disk;
-import io.tenure.storage.format.ConfigurationFile;
-import io.tenure.storage.format.LogDirectory;
-import io.tenure.storage.format.MembersFile;
-import io.tenure.storage.format.Metadata;
-import io.tenure.storage.format.MetadataFiles;
-import io.tenure.storage.format.StorageException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -20,9 +14,9 @@ import java.util.stream.Stream;
  *
  * @param kind one of the kinds that {@code tenure verify --help} lists
  */
-record MemberRecord(String kind, List<Integer> ids, String file) {
+public record MemberRecord(String kind, List<Integer> ids, String file) {
     /** Returns the most reliable member list that has a valid checksum. The node may be running. */
-    static Optional<MemberRecord> ofMembers(Disk disk, String directory) {
+    public static Optional<MemberRecord> ofMembers(Disk disk, String directory) {
         ConfigurationFile changes = ConfigurationFile.read(disk, directory);
         Configuration newest = changes.configuration();
         if (newest != null) {
@@ -35,7 +29,8 @@ record MemberRecord(String kind, List<Integer> ids, String file) {
         if (changes.exists() && !changes.isRemoved()) {
             return Optional.empty(); // The file is corrupt, but it shows that the founding list is outdated.
         }
-        return MembersFile.foundersIn(disk, directory)
+        return new MembersFile(disk, directory, -1) // Reading needs no node ID.
+                .founders()
                 .map(ids -> new MemberRecord("founding", ids, directory + '/' + LogDirectory.MEMBERS))
                 .or(() -> metadata(disk, directory)
                         .filter(stored ->
@@ -45,18 +40,18 @@ record MemberRecord(String kind, List<Integer> ids, String file) {
     }
 
     /** Returns a record with the node's own ID if the node is rejoining. */
-    static Optional<MemberRecord> ofRejoin(Disk disk, String directory) {
+    public static Optional<MemberRecord> ofRejoin(Disk disk, String directory) {
         return metadata(disk, directory)
                 .filter(stored -> stored.hardState().rejoining())
                 .map(stored -> new MemberRecord(
                         "rejoining", List.of(stored.identity().nodeId()), directory + '/' + MetadataFiles.NAME));
     }
 
-    String toLine() {
+    public String toLine() {
         return kind + '\t' + words(ids) + '\t' + file;
     }
 
-    static String words(List<Integer> ids) {
+    public static String words(List<Integer> ids) {
         return ids.stream().sorted().map(String::valueOf).collect(Collectors.joining(" "));
     }
 
