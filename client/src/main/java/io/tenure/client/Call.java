@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.function.Function;
 import java.util.function.ToLongBiFunction;
 
-/** One call of a user on its way to the event loop and back; also what its result means to the user. */
+/** One SDK call. It is handed to the event loop, and converts the result into a return value or an exception. */
 abstract class Call<T> {
     final ClientFuture<T> future = new ClientFuture<>();
     final long deadlineNanos;
@@ -36,7 +36,7 @@ abstract class Call<T> {
         future.completedBy(thread);
     }
 
-    /** Of key and value. */
+    /** Returns the size of the call's keys and values. */
     int bytes() {
         return 0;
     }
@@ -44,7 +44,7 @@ abstract class Call<T> {
     /** Starts the operation and returns its number. Event loop only. */
     abstract long start(RequestLogic logic, long now);
 
-    /** Tells the user. */
+    /** Completes the caller's future with the result. */
     abstract void finish(Result result);
 
     /**
@@ -56,28 +56,30 @@ abstract class Call<T> {
         return new NotDoneException("not done: " + because, -1, -1, cause);
     }
 
-    /** Tells the user that the client itself failed. */
+    /** Fails the call because the client itself has failed. */
     void fail(String because, Throwable cause) {
         end(leave(because, cause));
     }
 
-    /** Tells the user that it did not succeed. */
+    /** Completes the caller's future with the exception. */
     void end(TenureException exception) {
         future.completeExceptionally(exception);
     }
 
-    /** A write, or a write asked for again. */
+    /** A new write, or the retry of a write whose outcome was unknown. */
     abstract static class Write extends Call<WriteResult> implements Caller {
         private static final AtomicReferenceFieldUpdater<Write, Object> NAME =
                 AtomicReferenceFieldUpdater.newUpdater(Write.class, Object.class, "name");
 
-        /** Nobody waits for the write any longer, which had that name, or none if it is null. */
+        /**
+         * Marks a write whose caller has stopped waiting. {@code name} is its request ID, or null if it had none yet.
+         */
         private record Left(WriteId name) {}
 
         /** The write's {@link WriteId}, null before it has one, or {@link Left}. */
         private volatile Object name;
 
-        /** Null for a new write. */
+        /** The request ID that is being retried, or null for a new write. */
         final RequestId asked;
 
         Write(RequestId asked, long deadlineNanos) {
@@ -85,7 +87,7 @@ abstract class Call<T> {
             this.asked = asked;
         }
 
-        /** What to ask again with, under this name. */
+        /** Returns the public request ID with which the user can retry this write. */
         abstract RequestId under(WriteId id);
 
         @Override
@@ -114,7 +116,9 @@ abstract class Call<T> {
             return asked != null || id == null ? asked : under(id);
         }
 
-        /** Either who leaves sees the name, or it is never used. */
+        /**
+         * Sets the ID atomically: either a caller that stops waiting sees the ID, or the write is never sent with it.
+         */
         @Override
         public boolean named(WriteId newName) {
             Object before = name;
@@ -186,7 +190,7 @@ abstract class Call<T> {
         }
     }
 
-    /** A read of any bytes, and of any number of keys. */
+    /** A read of any number of keys, whose keys and values may be binary. */
     static final class ReadVersions<T> extends Call<T> {
         private final List<ByteString> keys;
         private final ReadOptions options;
@@ -276,7 +280,7 @@ abstract class Call<T> {
 
     /** A read of one key, as text. */
     static final class Read extends Call<ReadResult> {
-        /** The value alone. */
+        /** The future for callers that want only the value. */
         final ClientFuture<Optional<String>> value = new ClientFuture<>();
 
         private final ByteString keyBytes;
@@ -345,7 +349,7 @@ abstract class Call<T> {
         }
     }
 
-    /** Leadership is to move. */
+    /** A leadership transfer. */
     static final class Transfer extends Call<TransferResult> {
         private final int target;
 
@@ -447,7 +451,7 @@ abstract class Call<T> {
         }
     }
 
-    /** A question to one node. Ends with what the node says or with a {@link Result.Failed}. */
+    /** A status request to one node. It completes with the status or with a {@link Result.Failed}. */
     static final class Status extends Call<Result> {
         private final String address;
         private final boolean wantsSlowWrites;
@@ -474,7 +478,7 @@ abstract class Call<T> {
         }
     }
 
-    /** For a change that has no request ID. */
+    /** Returns the exception for a failed change that has no request ID. */
     private static TenureException refusalOrUnknown(Result.Failed failed) {
         return failed.failure() == Result.Failure.UNKNOWN
                 ? new OutcomeUnknownException(failed.reason(), failed.node(), failed.term(), null, denialIn(failed))

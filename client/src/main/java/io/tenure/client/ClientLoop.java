@@ -36,7 +36,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the request logic on one event loop: brings calls and answers in, carries actions out, flushes once a turn. */
+/**
+ * Runs the request logic on one event loop. It passes in calls and responses, performs the resulting actions, and
+ * flushes once per iteration.
+ */
 final class ClientLoop implements RequestDriver.Owner {
     private static final String CLOSED = "the client was closed";
 
@@ -56,7 +59,7 @@ final class ClientLoop implements RequestDriver.Owner {
     private final ExecutorService resolvers;
 
     private final Queue<Call<?>> inbox = new ConcurrentLinkedQueue<>();
-    /** Calls made on the event loop, when the answer to another call is told. Event loop only. */
+    /** Calls that were made from callbacks. Only the event loop uses this queue. */
     private final Queue<Call<?>> ownInbox = new ArrayDeque<>();
 
     private final AtomicBoolean isTurnDue = new AtomicBoolean();
@@ -113,12 +116,12 @@ final class ClientLoop implements RequestDriver.Owner {
         return LoggerFactory.getLogger(ClientLoop.class);
     }
 
-    /** For other clients to share. */
+    /** Returns the event loop thread, which other clients may share. */
     ClientThread thread() {
         return thread;
     }
 
-    /** For other clients to share; null without TLS. */
+    /** Returns the credentials that other clients may share, or null without TLS. */
     CredentialFiles credentials() {
         return credentials;
     }
@@ -140,17 +143,17 @@ final class ClientLoop implements RequestDriver.Owner {
         return cluster != null && cluster.haveMembersChanged() ? cluster.addresses() : List.of();
     }
 
-    /** Any thread. */
+    /** Any thread may call it. */
     long earlyConfirmations() {
         return earlyConfirmations.get();
     }
 
-    /** Where the session stands. Any thread. */
+    /** Returns the highest log index that this client has seen. Any thread may call it. */
     long sessionIndex() {
         return sessionIndex.get();
     }
 
-    /** Has calls made from now on see no less than a session that stood there. Any thread. */
+    /** Makes later session reads reflect at least this log index. Any thread may call it. */
     void continueSession(long index) {
         if (index > sessionIndex.get()) {
             sessionIndex.accumulateAndGet(index, Math::max);
@@ -162,12 +165,12 @@ final class ClientLoop implements RequestDriver.Owner {
         sessionPolicy = policy;
     }
 
-    /** When a call made now must have its outcome. */
+    /** Returns the deadline of a call that starts now. */
     long deadlineNanos() {
         return now() + options.timeout().toNanos();
     }
 
-    /** Ends with the future, or once an attempt might have taken its time. */
+    /** Returns a future that completes with the given one, or after one attempt timeout. */
     @SuppressWarnings("FutureReturnValueIgnored") // To complete a future that is complete changes nothing.
     CompletableFuture<Void> orAttempt(CompletableFuture<Void> future) {
         CompletableFuture<Void> either = future.copy();
@@ -196,7 +199,7 @@ final class ClientLoop implements RequestDriver.Owner {
         return isInLoop() || (parent != null && parent.isInLoop());
     }
 
-    /** A copy of the future that a callback of this client cannot wait for. */
+    /** Returns a copy of the future that refuses blocking waits on this client's callback thread. */
     <T> CompletableFuture<T> handOut(CompletableFuture<T> future) {
         ClientFuture<Void> start = new ClientFuture<>();
         start.completedBy(loop);
@@ -204,7 +207,7 @@ final class ClientLoop implements RequestDriver.Owner {
         return start.thenCompose(nothing -> future);
     }
 
-    /** Takes a call over; it is finished by the loop, or at once if there is no room. Any thread. */
+    /** Queues a call for the event loop, or fails it at once if too much is in flight. Any thread may call it. */
     void submit(Call<?> call) {
         call.runsOn(loop);
         String refusal = admit(call);
@@ -241,7 +244,7 @@ final class ClientLoop implements RequestDriver.Owner {
         outstandingBytes.addAndGet(-call.bytes());
     }
 
-    /** The loop is gone: what it has not taken was never sent. */
+    /** Fails the queued calls after the event loop has stopped. They were never sent. */
     private void refuseInbox() {
         for (Call<?> call = inbox.poll(); call != null; call = inbox.poll()) {
             refuse(call, CLOSED);
@@ -256,7 +259,7 @@ final class ClientLoop implements RequestDriver.Owner {
         call.finish(new Result.Failed(Result.Failure.NOT_DONE, -1, -1, "not done: " + reason, null));
     }
 
-    /** A defect must not leave a call waiting: it ends them all, and the client. */
+    /** Runs a step. If it throws, all calls fail and the client closes, so that a bug leaves no call waiting. */
     @Override
     public void run(Runnable step) {
         try {
@@ -304,7 +307,7 @@ final class ClientLoop implements RequestDriver.Owner {
         }
     }
 
-    /** Does what the logic asks for until it asks for nothing more, then sends and sets the clock. */
+    /** Performs all pending actions of the request logic, then flushes and schedules the next timer. */
     @Override
     public void onInput() {
         earlyConfirmations.addAndGet(logic.takeEarlyConfirmationCount());
@@ -375,14 +378,14 @@ final class ClientLoop implements RequestDriver.Owner {
         }
     }
 
-    /** Any thread. */
+    /** Any thread may call it. */
     Optional<String> clusterId() {
         return Optional.ofNullable(identity.get())
                 .map(ClusterIdentity::toString)
                 .or(options::clusterId);
     }
 
-    /** Any thread. */
+    /** Any thread may call it. */
     List<String> clusterWarnings() {
         return clusterWarnings;
     }
@@ -399,7 +402,7 @@ final class ClientLoop implements RequestDriver.Owner {
         }
     }
 
-    /** Ends all calls, and the thread if no other client has it; waits for that unless the loop itself calls. */
+    /** Ends all calls, and stops the thread unless another client shares it. It blocks, except on the event loop. */
     void close() {
         closed = true;
         Future<?> ended;

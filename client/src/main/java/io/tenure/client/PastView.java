@@ -30,7 +30,7 @@ public final class PastView {
     /** Null if the view was chosen by its revision. */
     private final Instant time;
 
-    /** Nodes differ slightly about it, so the first page with keys decides for all pages. */
+    /** The cluster time of this state. Nodes differ slightly, so the first page with keys fixes it for all pages. */
     private final AtomicLong clusterTimeMillis;
 
     private PastView(HistoryRequests requests, long revision, Instant time, AtomicLong clusterTimeMillis) {

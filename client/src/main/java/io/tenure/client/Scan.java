@@ -14,7 +14,7 @@ public final class Scan {
     private static final int LIMIT_DEFAULT = 250;
 
     private final ScanRequest wire;
-    /** Null for those of the client. */
+    /** Null to use the client's default read options. */
     private final ReadOptions readOptions;
 
     private Scan(ScanRequest.Builder wire, ReadOptions readOptions) {
@@ -60,7 +60,7 @@ public final class Scan {
         return new Scan(wire.toBuilder(), Objects.requireNonNull(newOptions, "readOptions is null"));
     }
 
-    /** What is left once it has come to that key, in a state that has that index at least. */
+    /** Returns the scan for the keys after {@code key}, which must read a state at {@code index} or later. */
     Scan beyond(ByteString key, long index) {
         KeySpan.Builder span = wire.getSpan().toBuilder();
         return new Scan(

@@ -50,8 +50,8 @@ import java.util.stream.Stream;
  */
 public final class TenureClient implements AutoCloseable {
     /**
-     * Beyond the deadline, for a thread that is held up by somebody's callback. Counted in pieces: when the whole process was stopped,
-     * or its host slept, only one of them is over, and the client's thread has time to say what it knows.
+     * Extra wait after the deadline, in case a callback delays the client's thread. The wait is split into short steps,
+     * so a pause of the whole process uses up only one, and the thread still has time to report the outcome.
      */
     private static final Duration GRACE = Duration.ofMillis(50);
 
@@ -688,7 +688,7 @@ public final class TenureClient implements AutoCloseable {
         return new Call.PlainSet(Utf8.encode("key", key), Utf8.encode("value", value), asked, loop.deadlineNanos());
     }
 
-    /** What is text needs nothing that an older node lacks. */
+    /** Uses a plain SET if the key and value are UTF-8, because older nodes support that too. */
     private Call.Write setOfBytes(byte[] key, byte[] value) {
         Step step = Step.set(key, value);
         return step.wire.getKey().isValidUtf8() && step.wire.getValue().isValidUtf8()
@@ -824,7 +824,7 @@ public final class TenureClient implements AutoCloseable {
     }
 
     private <T> T await(Call<T> call) {
-        // First: who is refused must not have added to a counter all the same.
+        // Check before submitting, so that a refused call has no effect.
         refuseInCallback();
         loop.submit(call);
         return await(call.future, call::leave);
@@ -833,7 +833,7 @@ public final class TenureClient implements AutoCloseable {
     /**
      * Waits for the outcome.
      *
-     * @param leave what to tell if it does not come, by the reason and its cause
+     * @param leave builds the exception from a reason and a cause if the wait is abandoned
      */
     private <T> T await(CompletableFuture<T> future, BiFunction<String, Throwable, TenureException> leave) {
         refuseInCallback();

@@ -25,7 +25,7 @@ public final class Transaction implements Serializable {
         this.wire = wire;
     }
 
-    /** As {@code when(condition).then(step)}, without the one in between. */
+    /** Equals {@code when(condition).then(step)}, without allocating the intermediate transaction. */
     static Transaction conditional(Condition condition, Step step) {
         return new Transaction(TransactionRequest.newBuilder()
                 .addConditions(condition.wire)
@@ -67,7 +67,7 @@ public final class Transaction implements Serializable {
         return new Transaction(made.build());
     }
 
-    /** The key of the first step, for people. */
+    /** Returns the key of the first step, for display. */
     String firstKey() {
         return wire.getStepsCount() == 0 ? "" : wire.getSteps(0).getKey().toStringUtf8();
     }
@@ -93,7 +93,7 @@ public final class Transaction implements Serializable {
         return new Stored(wire.toByteArray());
     }
 
-    /** As on the wire, which every later release reads. */
+    /** The serialized form. It uses the wire format, which every later release can read. */
     private static final class Stored implements Serializable {
         private static final long serialVersionUID = 1L;
 

@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/** Strings to the bytes of the wire, and nothing lost on the way. */
+/** Converts between strings and UTF-8, and rejects input that cannot be converted without loss. */
 final class Utf8 {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long LOWEST_BITS = 0x0101_0101_0101_0101L;
@@ -22,29 +22,29 @@ final class Utf8 {
      * The string in UTF-8.
      *
      * @param what names the string in the error
-     * @throws InvalidRequestException if half a surrogate pair stands in it: no UTF-8 can say that
+     * @throws InvalidRequestException if it contains an unpaired surrogate, which UTF-8 cannot encode
      */
     static ByteString encode(String what, String text) {
         if (text == null) {
             throw new NullPointerException(what + " is null");
         }
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        // Half a pair becomes a question mark.
+        // The JDK encodes an unpaired surrogate as a question mark.
         if (hasQuestionMark(bytes)) {
             requirePairs(what, text);
         }
         return UnsafeByteOperations.unsafeWrap(bytes);
     }
 
-    /** A copy of what the caller may change; {@code what} names it in the error. */
+    /** Copies the array, because the caller may modify it later. {@code what} names it in an error. */
     static ByteString copy(String what, byte[] bytes) {
         return ByteString.copyFrom(Objects.requireNonNull(bytes, () -> what + " is null"));
     }
 
     /**
-     * The text that these bytes are.
+     * Decodes the bytes.
      *
-     * @throws IllegalStateException if they are none
+     * @throws IllegalStateException if they are not valid UTF-8
      */
     static String decode(String what, ByteString bytes) {
         String text = bytes.toStringUtf8();
@@ -55,7 +55,7 @@ final class Utf8 {
         return text;
     }
 
-    /** Looks at eight bytes at a time: one that equals the mark becomes 0, and 0 alone borrows from its own highest bit. */
+    /** Tests eight bytes at a time: XOR turns each question mark into 0, which a bit trick then detects. */
     private static boolean hasQuestionMark(byte[] bytes) {
         int at = 0;
         for (; at <= bytes.length - Long.BYTES; at += Long.BYTES) {

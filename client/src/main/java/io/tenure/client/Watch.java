@@ -24,7 +24,7 @@ public final class Watch {
     Watch(TenureClient client, ClientOptions options, KeyRange range, WatchPosition position, boolean remembers) {
         this.client = client;
         this.position = Objects.requireNonNull(position, "position is null");
-        // Within one time-out other nodes can be tried.
+        // Keep the long poll short enough to try other nodes within the timeout.
         long waitMillis =
                 Math.min(options.attemptTimeout().toMillis(), options.timeout().toMillis() / 4);
         logic = new WatchLogic(
@@ -64,7 +64,7 @@ public final class Watch {
      */
     public CompletableFuture<Changes> nextAsync() {
         begin();
-        // A copy, as nothing would be run for a future that the caller has cancelled.
+        // Return a copy, because cancelling the original would skip the callback that clears the flag.
         return ask().whenComplete((changes, failure) -> isAsked.set(false)).copy();
     }
 

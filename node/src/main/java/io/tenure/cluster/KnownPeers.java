@@ -36,11 +36,11 @@ public final class KnownPeers {
 
     private static final String OLD_COPY = " its data directory was restored from an old copy, so " + WAY_OUT;
 
-    /** Far more than a cluster has members. */
+    /** The limit on peer records, which is far above the size of any cluster. */
     static final int KEPT_MAX = 100;
 
     private final SortedMap<Integer, KnownPeer> known = new TreeMap<>();
-    /** Those that knew, when they connected last, that they have forgotten. */
+    /** The peers whose last handshake declared that they are rejoining after a loss of data. */
     private final Set<Integer> rejoining = new HashSet<>();
 
     private final Map<Integer, String> addresses = new ConcurrentHashMap<>();
@@ -51,17 +51,17 @@ public final class KnownPeers {
     private final Supplier<List<KnownPeer>> noted;
     private final List<IntConsumer> shutOut = new ArrayList<>();
 
-    /** Counts what was learnt; by peer, the number at which something was learnt of it last. */
+    /** A counter of updates to the records. The map below has its value at each peer's last update. */
     private int revision;
 
     private final Map<Integer, Integer> revisions = new HashMap<>();
 
-    /** Goes on with what is known, and holds what it learns for noted at once. */
+    /** Starts from the persisted records, and treats each update as durable at once. */
     public KnownPeers(List<KnownPeer> remembered, Consumer<List<KnownPeer>> changed, int formatMax) {
         this(remembered, changed, formatMax, new Quarantine(Optional.empty(), () -> false, () -> {}));
     }
 
-    /** The same, for a node that records its own quarantine. */
+    /** Like the constructor above, for a node that records its own quarantine. */
     public KnownPeers(
             List<KnownPeer> remembered, Consumer<List<KnownPeer>> changed, int formatMax, Quarantine quarantine) {
         this.quarantine = quarantine;
@@ -72,10 +72,10 @@ public final class KnownPeers {
     }
 
     /**
-     * Goes on with what is known.
+     * Starts from the persisted records.
      *
-     * @param changed takes all that is known, in order of ids, whenever it has changed; to be remembered for the next start
-     * @param noted what the next start will know for sure
+     * @param changed receives all records, ordered by ID, after each change, and must persist them
+     * @param noted supplies the records that are durable
      */
     public KnownPeers(
             List<KnownPeer> remembered,
@@ -90,7 +90,7 @@ public final class KnownPeers {
         this.noted = noted;
     }
 
-    /** What handshakes tell of formats. */
+    /** Returns the storage formats that the members have declared in their handshakes. */
     public MemberFormats formats() {
         return formats;
     }
@@ -125,8 +125,9 @@ public final class KnownPeers {
     }
 
     /**
-     * To be noted when a handshake begins. While this process pauses, the hellos of two starts of a peer may come to wait here, and
-     * be read in any order: by this the older one is told from that of an old copy.
+     * Returns the update counter, which the caller saves when a handshake begins. After a pause of this process,
+     * handshakes from two boots of a peer may be read in either order. The counter distinguishes the earlier boot from
+     * an outdated copy of the data directory.
      */
     public int revision() {
         return revision;
@@ -137,15 +138,15 @@ public final class KnownPeers {
         return ++revision;
     }
 
-    /** Like {@link #admit(KnownPeer, boolean, int)}, for a peer that has said who it is just now. */
+    /** Like {@link #admit(KnownPeer, boolean, int)}, for a handshake that has just begun. */
     public String admit(KnownPeer peer, boolean isRejoining) {
         return admit(peer, isRejoining, revision);
     }
 
     /**
-     * Why the peer must be refused, or null, in which case this is remembered.
+     * Returns why the peer must be refused, or records the peer and returns null.
      *
-     * @param isRejoining whether it says that it has forgotten everything
+     * @param isRejoining whether the peer declares that it has lost its data
      * @param revisionBefore {@link #revision()} when the handshake began
      */
     public String admit(KnownPeer peer, boolean isRejoining, int revisionBefore) {
@@ -181,7 +182,7 @@ public final class KnownPeers {
         boolean sameFolder = hasDirectory(peer);
         boolean isLate = revisions.getOrDefault(peer.id(), 0) > revisionBefore;
         if (isLate && (!sameFolder || isOlder(peer, before))) {
-            // Whoever is alive says hello again.
+            // Refusing is harmless, because a live peer sends a new handshake.
             return Objection.of("node " + peer.id() + " may have restarted since it sent this handshake");
         }
         if (!sameFolder && !isRejoining) {
@@ -268,15 +269,15 @@ public final class KnownPeers {
         }
     }
 
-    /** Is told of every peer that is shut out. */
+    /** Sets the listener that receives the ID of each banned peer. */
     public void onShutOut(IntConsumer listener) {
         shutOut.add(listener);
     }
 
     /**
-     * A peer has lost what it had acknowledged. Unless it knows that, it is not spoken with until it rejoins.
+     * Bans a peer that has lost acknowledged entries until it rejoins, unless it is rejoining already.
      *
-     * @return whether it is not spoken with
+     * @return whether the peer is banned
      */
     public boolean shutOut(int peer) {
         KnownPeer last = known.get(peer);

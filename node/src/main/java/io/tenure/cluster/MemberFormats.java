@@ -10,7 +10,7 @@ public final class MemberFormats {
     private final int own;
     private final Wakeable changed;
 
-    /** Never changed, but replaced. */
+    /** The map is replaced, never modified. */
     private volatile Map<Integer, Integer> ofPeers;
 
     /** Starts with the persisted formats of the peers. {@code changed} is woken when they must be saved again. */
@@ -20,17 +20,17 @@ public final class MemberFormats {
         this.changed = changed;
     }
 
-    /** By this node's settings. */
+    /** Returns the highest format that this node's settings allow. */
     public int own() {
         return own;
     }
 
-    /** By node, as of its latest handshake; without those that were never heard. */
+    /** Returns each peer's format from its latest handshake. Peers that have never connected are missing. */
     public Map<Integer, Integer> ofPeers() {
         return ofPeers;
     }
 
-    /** A peer was let in; one that tells no format knows the first. */
+    /** Records the format of an admitted peer. A peer that declares none supports format 1. */
     public void onHandshake(int peer, int told) {
         Map<Integer, Integer> next = new TreeMap<>(ofPeers);
         next.put(peer, Math.max(1, told));

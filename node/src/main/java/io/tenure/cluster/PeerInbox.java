@@ -35,7 +35,7 @@ public final class PeerInbox {
         peers.forEach(this::add);
     }
 
-    /** Puts it in and wakes the consumer; false if the ring of who sent it is full. */
+    /** Queues the message and wakes the consumer. Returns false if the sender's queue is full. */
     public boolean offer(int from, PeerMessage message) {
         Ring ring = ringOf(from);
         if (!(ring == null ? add(from) : ring).messages.offer(message)) {
@@ -82,7 +82,7 @@ public final class PeerInbox {
         return ringOf(peer);
     }
 
-    /** There are few: to look at each is quicker than a table. Null if the peer has none. */
+    /** Returns the peer's queue, or null. With so few peers, a linear search is faster than a map. */
     private Ring ringOf(int peer) {
         for (Ring ring : rings) {
             if (ring.peer == peer) {

@@ -25,22 +25,22 @@ public final class PeerRepairs {
         this.answers = new Inbox<>(WAITING_MAX, raftAgent);
     }
 
-    /** Asks the log stage. */
+    /** Queues a request for the log stage. */
     public void ask(Question question) {
         questions.offer(question);
     }
 
-    /** Hands the log stage what was asked; returns how much. */
+    /** Passes the queued requests to the log stage, and returns their number. */
     public int drainQuestions(Consumer<Question> reader) {
         return questions.drain(reader, WAITING_MAX);
     }
 
-    /** Answers from any thread. */
+    /** Queues a reply. Any thread may call it. */
     public void answer(Answer answer) {
         answers.offer(answer);
     }
 
-    /** Hands the raft agent what was read. */
+    /** Passes the queued replies to the Raft agent. */
     public void drainAnswers(Consumer<Answer> sender) {
         answers.drain(sender, WAITING_MAX);
     }

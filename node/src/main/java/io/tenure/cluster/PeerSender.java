@@ -12,16 +12,16 @@ public interface PeerSender {
      */
     boolean send(int peer, PeerMessage message);
 
-    /** The peer has lost what it had acknowledged: it is not spoken with any more, until it comes to rejoin. */
+    /** Bans a peer that has lost acknowledged entries, until it rejoins. */
     void shutOut(int peer);
 
-    /** Lets go what was handed over since the last call: one flush a turn and peer. */
+    /** Flushes the messages sent since the last call, once for each peer. */
     void flush();
 
     /** Connects to the members that are new in this view, and disconnects from those that are gone. A sender without connections ignores it. */
     default void follow(MemberView members) {}
 
-    /** Why a peer does not let this node in, for who operates it; empty if all do that can be reached. Any thread. */
+    /** Returns why a peer refuses this node, for the operator, or the empty string. Any thread may call it. */
     default String refusal() {
         return "";
     }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * peer handshake, so they always describe the running process.
  */
 public record RedisAddresses(HostPort plain, HostPort cluster) {
-    /** Of a member without such listeners, or of an older release. */
+    /** The value for a member without such listeners, or of an older release. */
     public static final RedisAddresses NONE = new RedisAddresses(null, null);
 
     private static final Pattern ADDRESS = Pattern.compile("[\\w.:%\\[\\]-]{3,300}");
@@ -18,7 +18,7 @@ public record RedisAddresses(HostPort plain, HostPort cluster) {
         return new RedisAddresses(parse(reply.getRedisAddress()), parse(reply.getRedisClusterAddress()));
     }
 
-    /** Null unless it is a valid address. */
+    /** Returns null if the text is not a valid address. */
     static HostPort parse(String told) {
         try {
             return ADDRESS.matcher(told).matches() ? HostPort.parse(told) : null;

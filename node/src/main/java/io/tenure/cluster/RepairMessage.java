@@ -35,7 +35,7 @@ public sealed interface RepairMessage extends PeerMessage {
      */
     record Reply(long term, long commitIndex, Entries log, SnapshotChunk chunk, Copy copy, Configuration members)
             implements RepairMessage {
-        /** Says nothing of the members. */
+        /** Creates a reply without a configuration. */
         public Reply(long term, long commitIndex, Entries log, SnapshotChunk chunk, Copy copy) {
             this(term, commitIndex, log, chunk, copy, null);
         }
@@ -51,16 +51,19 @@ public sealed interface RepairMessage extends PeerMessage {
      * @param previousTerm the term of the entry before the first, or that of {@link EntryId#NONE} if it is unknown
      */
     record Entries(long firstIndex, long previousTerm, List<Entry> entries) {
-        /** Nothing of the log. */
+        /** An empty range. */
         public static final Entries NONE = new Entries(0, EntryId.NONE.term(), List.of());
 
-        /** Null if it is not among these. */
+        /** Returns the entry at this index, or null if it is outside the range. */
         public Entry at(long index) {
             long place = index - firstIndex;
             return place >= 0 && place < entries.size() ? entries.get((int) place) : null;
         }
 
-        /** Term of the entry before this one, which is among these; {@link EntryId#NONE}'s if it is not known. */
+        /**
+         * Returns the term before {@code index}, which must be in the range, or that of {@link EntryId#NONE} if
+         * unknown.
+         */
         public long termBefore(long index) {
             return index == firstIndex ? previousTerm : at(index - 1).term();
         }

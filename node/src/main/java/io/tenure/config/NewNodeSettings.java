@@ -48,7 +48,7 @@ public final class NewNodeSettings {
         return namedId;
     }
 
-    /** For everything but the ID, while that is unknown. */
+    /** Returns settings with a placeholder ID, for use until the real ID is known. */
     public Settings provisional() {
         return as(namedId.orElse(Configuration.NODE_ID_MAX));
     }

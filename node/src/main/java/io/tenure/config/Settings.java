@@ -117,7 +117,10 @@ public record Settings(
         LAN,
         /** Regions up to 300 ms apart. */
         GEO,
-        /** The course's rules: leases of 2 to 10 s, longer than election timeouts may be, and strictLease. */
+        /**
+         * The profile of the course assignment: leases of 2 to 10 s, which may exceed election timeouts, and
+         * strictLease.
+         */
         ASSIGNMENT
     }
 
@@ -234,7 +237,7 @@ public record Settings(
                         .count();
     }
 
-    /** Whether any of their ports is named. */
+    /** Returns whether a Redis or HTTP port is configured. */
     public boolean hasRedisOrHttp() {
         return listeners() > 1;
     }
@@ -245,7 +248,7 @@ public record Settings(
     }
 
     /**
-     * Complains of an address that can't be bound.
+     * Returns the error for an address that can't be bound.
      *
      * @param address {@link #peerBind} or {@link #clientBind}
      * @param reason why, in a few words
@@ -257,7 +260,7 @@ public record Settings(
         return source.refuse(key, address.toString(), reason, "an address of this machine and a free port");
     }
 
-    /** Complains of the certificate files; {@code problem} names the file, the cause and the remedy. */
+    /** Returns the error for unusable certificate files; {@code problem} names the file, the cause and the remedy. */
     public SettingsException unusableCertificates(String problem) {
         return new SettingsException(source.locate("security") + ": security: " + problem);
     }
@@ -274,7 +277,7 @@ public record Settings(
         return toParameters(founding(memberIds()));
     }
 
-    /** What the core needs to know of all this. */
+    /** Returns the parameters of the Raft core. */
     public Parameters toParameters(Configuration founding) {
         return new Parameters(
                 nodeId,
@@ -297,7 +300,7 @@ public record Settings(
                 Parameters.SENT_MAX);
     }
 
-    /** The effective settings in short, for people; several lines, the last one without an end. */
+    /** Returns a readable summary of the effective settings, in several lines without a final newline. */
     public String summary() {
         StringBuilder text = new StringBuilder();
         text.append("node " + nodeId + " of cluster " + clusterId + ", members:\n");

@@ -14,12 +14,12 @@ public class SettingsException extends RuntimeException {
         super(message);
     }
 
-    /** Complains of a line: {@code file:line: what; allowed: allowed}. */
+    /** Returns an error of the form {@code file:line: what; allowed: allowed}. */
     static SettingsException at(String fileName, int line, String what, String allowed) {
         return new SettingsException(fileName + ":" + line + ": " + what + "; allowed: " + allowed);
     }
 
-    /** A value as it may stand in a message: of one line, not too long. */
+    /** Formats a value for an error message, on one line and truncated. */
     public static String quote(String value) {
         StringBuilder quoted = new StringBuilder();
         int chars = Math.min(value.length(), QUOTE_CHARS_MAX);

@@ -20,10 +20,10 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Reads and decodes the text of a settings file. */
 final class SettingsFile {
-    /** A file larger than this is something else. */
+    /** A larger file is unlikely to be a settings file. */
     private static final int FILE_BYTES_MAX = 256 << 10;
 
-    /** Where those characters begin that stand for bytes: in an area for private use. */
+    /** The first of the private-use characters that represent undecodable bytes. */
     private static final char BAD_BYTES = '\uF700';
 
     private static final char BYTE_ORDER_MARK = '\uFEFF';
@@ -68,8 +68,8 @@ final class SettingsFile {
     }
 
     /**
-     * Turns bytes into text: UTF-8, or UTF-16 as some editors save it, which shows at its first two bytes (YAML 1.2, 5.2). A byte
-     * that is neither becomes {@link #badByte a character of its own}: it may stand in a comment, where it harms nobody.
+     * Decodes UTF-8, or UTF-16 if the first two bytes indicate it (YAML 1.2, 5.2). An invalid byte becomes
+     * {@link #badByte a placeholder character}, because it is harmless inside a comment.
      */
     static String decode(byte[] bytes) {
         CharsetDecoder decoder = encoding(bytes).newDecoder();
@@ -85,7 +85,7 @@ final class SettingsFile {
         return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
     }
 
-    /** The byte that a character stands for if it could not be decoded; -1 if that is no such character. */
+    /** Returns the undecodable byte that this placeholder represents, or -1 for any other character. */
     static int badByte(char c) {
         return c >= BAD_BYTES && c <= BAD_BYTES + 0xff ? c - BAD_BYTES : -1;
     }

@@ -15,7 +15,7 @@ public record SettingsHttp(int port, String bindAddress, boolean optional) {
                 ports.read(section, "port"), SettingsPorts.bindAddress(section), section.bool("optional", false));
     }
 
-    /** Where to listen, if anywhere. */
+    /** Returns the listen address, or empty if the listener is off. */
     public Optional<HostPort> bind() {
         return port == SettingsPorts.OFF ? Optional.empty() : Optional.of(new HostPort(bindAddress, port));
     }

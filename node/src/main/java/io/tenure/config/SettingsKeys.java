@@ -75,7 +75,7 @@ public final class SettingsKeys {
             Map.entry("links.", LINKS),
             Map.entry("history.", HISTORY)));
 
-    /** Names that differ in more letters than this are not alike. */
+    /** The largest edit distance at which a name is suggested. */
     private static final int DISTANCE_MAX = 4;
 
     private SettingsKeys() {}
@@ -87,7 +87,7 @@ public final class SettingsKeys {
                 .toList();
     }
 
-    /** Every setting by the name that messages give it: with its group, and {@code members[].} for those of a member. */
+    /** Returns the full name of every setting, with its group or {@code members[].} as a prefix. */
     public static List<String> all() {
         Stream<String> grouped = GROUPS.entrySet().stream()
                 .flatMap(group -> group.getValue().stream().map(key -> group.getKey() + key));
@@ -97,7 +97,7 @@ public final class SettingsKeys {
                 .toList();
     }
 
-    /** What an operator who wrote {@code key} under {@code prefix} should do about it. */
+    /** Returns advice for the unknown setting {@code key} under {@code prefix}. */
     static String advice(String prefix, String key, List<String> known) {
         int dot = key.indexOf('.');
         String parent = dot < 0 ? null : nearest(key.substring(0, dot), TOP);
@@ -105,7 +105,7 @@ public final class SettingsKeys {
             return nestingAdvice(parent, key.substring(dot + 1));
         }
         for (var group : GROUPS.entrySet()) {
-            // Who writes "port" elsewhere more likely means that of peers or clients.
+            // A misplaced "port" more likely means the peer or client port.
             if (group.getValue().contains(key) && !key.equals("port")) {
                 return group.getKey().isEmpty()
                         ? "did you mean " + key + " at the top level?"

@@ -40,7 +40,7 @@ public record SettingsLimits(
         long diskReserveBytes,
         long dataBytesMax) {
 
-    /** Keys in limbo beyond which all keys count as being there. Not a setting. */
+    /** With more uncommitted keys than this, a new leader's lease covers no key. It is not configurable. */
     public static final int LIMBO_KEYS_MAX = 10_000;
 
     static final int VALUE_BYTES_MAX = Limits.VALUE_BYTES_MAX_DEFAULT;
@@ -48,7 +48,7 @@ public record SettingsLimits(
     static final int CLIENT_RING_BYTES = 16 << 20;
     static final int SESSIONS_MAX = 10_000;
     static final int REQUEST_WINDOW = 4096;
-    /** Replies have room for four times as many. */
+    /** The highest allowed limit on requests in flight. The response queue holds four times as many. */
     public static final int OUTSTANDING_REQUESTS_HIGHEST = 65_536;
 
     static final int OUTSTANDING_REQUESTS_MAX = OUTSTANDING_REQUESTS_HIGHEST;
@@ -147,7 +147,10 @@ public record SettingsLimits(
         }
     }
 
-    /** The smaller must not be larger; blames whichever of the two the file sets, the larger one first. */
+    /**
+     * Checks that one setting does not exceed another. The error names the one that the file sets, preferring the upper
+     * one.
+     */
     private static void checkPair(
             SettingsSection section, String smaller, long smallerValue, String larger, long largerValue, long max) {
         if (smallerValue <= largerValue) {
@@ -163,7 +166,7 @@ public record SettingsLimits(
         throw section.refuse(smaller, small, "more than " + larger + " " + large, "up to " + large);
     }
 
-    /** A write of the largest value must fit, or it could never be done. */
+    /** The limit must fit the log line of the largest value, or such a write could never succeed. */
     private void checkLine(SettingsSection section, String key, long value, long max) {
         if (value >= lineBytesMax()) {
             return;

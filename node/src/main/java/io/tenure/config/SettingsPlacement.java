@@ -21,7 +21,10 @@ public record SettingsPlacement(String preferredRegion, int settleMillis, boolea
     private static final int SETTLE_MILLIS = 10_000;
     private static final int SETTLE_MILLIS_MAX = 3_600_000;
 
-    /** Reads the group; {@code members} is empty if the settings need not list them all. Nobody is known to be well for less than an election timeout. */
+    /**
+     * Reads the group; {@code members} is empty if the settings need not list them all. Judging a member's health takes
+     * at least an election timeout.
+     */
     static SettingsPlacement read(
             SettingsSection section, List<Member> members, int electionTimeoutMaxMillis, Settings.Profile profile) {
         String region = section.matching("preferredRegion", false, REGION, REGION_ALLOWED);
@@ -48,7 +51,7 @@ public record SettingsPlacement(String preferredRegion, int settleMillis, boolea
                 section.bool("byHealth", profile == Settings.Profile.GEO));
     }
 
-    /** How much this member is wanted as leader: the more, the larger. */
+    /** Returns a member's rank. A higher rank is preferred as the leader. */
     public int rank(String region, int priority) {
         boolean preferred = preferredRegion != null && preferredRegion.equals(region);
         return priority + (preferred ? PRIORITY_MAX + 1 : 0);

@@ -5,7 +5,7 @@ import java.util.Map;
 
 /** Reads the port settings of a node, and refuses a port that is used twice. */
 final class SettingsPorts {
-    /** In the place of a port that is not named. */
+    /** The value of a port that is not configured. */
     static final int OFF = 0;
 
     private static final int PORT_MAX = 65_535;
@@ -27,7 +27,7 @@ final class SettingsPorts {
         return port;
     }
 
-    /** Not the node's own {@code bindAddress}: who opens its port to peers has not thereby opened this one. */
+    /** Ignores the node's own {@code bindAddress}, so that exposing the peer port does not expose this port too. */
     static String bindAddress(SettingsSection section) {
         String host = section.host("bindAddress");
         return host == null ? LOOPBACK : host;

@@ -41,11 +41,11 @@ final class SettingsSection {
     private final Mapping mapping;
 
     /**
-     * Looks into a group.
+     * Opens a group of settings.
      *
-     * @param prefix what stands before the keys in messages: empty, or ending in a dot
-     * @param known every key that may be there
-     * @throws SettingsException if another one is
+     * @param prefix the prefix of its keys in messages: empty, or ending in a dot
+     * @param known the allowed keys
+     * @throws SettingsException if the group has any other key
      */
     SettingsSection(SettingsSource source, String prefix, Mapping mapping, List<String> known) {
         this.source = source;
@@ -67,7 +67,7 @@ final class SettingsSection {
         return source;
     }
 
-    /** What messages call this key. */
+    /** Returns the key's full name, for messages. */
     String path(String key) {
         return prefix + key;
     }
@@ -76,7 +76,7 @@ final class SettingsSection {
         return mapping.fields().containsKey(key);
     }
 
-    /** Whether the value is this word, in letters of any size. */
+    /** Returns whether the value equals this word, ignoring case. */
     boolean isWord(String key, String word) {
         return has(key) && shown(mapping.fields().get(key)).equalsIgnoreCase(word);
     }
@@ -91,7 +91,7 @@ final class SettingsSection {
         return section(key, known, "");
     }
 
-    /** The same; {@code alternatives} precedes the keys in the list of what is allowed. */
+    /** Reads a nested group. In an error, {@code alternatives} precedes the list of allowed keys. */
     SettingsSection section(String key, List<String> known, String alternatives) {
         Field field = mapping.fields().get(key);
         String inner = prefix + key + ".";
@@ -147,7 +147,7 @@ final class SettingsSection {
         return texts;
     }
 
-    /** A whole number that must be there. */
+    /** Reads a required integer. */
     int whole(String key, int min, int max) {
         need(key, min + ".." + max);
         return whole(key, 0, min, max);
@@ -253,7 +253,7 @@ final class SettingsSection {
         return Enum.valueOf(fallback.getDeclaringClass(), text.toUpperCase(Locale.ROOT));
     }
 
-    /** Text of a pattern; null if the key is not there and {@code needed} is not set. */
+    /** Reads text that must match the pattern. Returns null if the key is absent and not {@code needed}. */
     String matching(String key, boolean needed, Pattern pattern, String allowed) {
         if (!has(key) && !needed) {
             return null;
@@ -266,7 +266,7 @@ final class SettingsSection {
         return text;
     }
 
-    /** An address that others can connect to, which must be there. */
+    /** Reads a required address that other machines can connect to. */
     HostPort address(String key) {
         need(key, ADDRESS);
         String text = text(key, ADDRESS);
@@ -303,7 +303,7 @@ final class SettingsSection {
         return host;
     }
 
-    /** Complains of the value of a key. */
+    /** Returns the error for an invalid value. */
     SettingsException refuse(String key, String value, String why, String allowed) {
         return source.refuse(prefix + key, value, why, allowed);
     }
@@ -319,7 +319,7 @@ final class SettingsSection {
             return false;
         }
         try {
-            // With a colon in it, it can only be an address, so no name service is asked.
+            // A host with a colon is parsed as an IPv6 literal, so this makes no DNS lookup.
             return InetAddress.getByName(address.group(1)) != null;
         } catch (UnknownHostException e) {
             return false;
@@ -348,7 +348,7 @@ final class SettingsSection {
         return scalar.text();
     }
 
-    /** A number may have any space before its unit: programs put in one that keeps them on one line. */
+    /** Replaces non-breaking spaces, which some programs put between a number and its unit. */
     private static String spaced(String text) {
         return text.replace('\u00A0', ' ').replace('\u202F', ' ').strip();
     }
@@ -367,7 +367,7 @@ final class SettingsSection {
         return Long.parseLong(text);
     }
 
-    /** Bytes with the largest unit that leaves a whole number. */
+    /** Formats a size in the largest unit that gives a whole number. */
     static String inBytes(long bytes) {
         for (int shift = 30; shift > 0; shift -= 10) {
             if (bytes >= 1L << shift && bytes % (1L << shift) == 0) {

@@ -16,7 +16,7 @@ public final class SettingsSource {
         return fileName;
     }
 
-    /** Notes that {@code key}, such as {@code members[1].peer}, stands on this line. */
+    /** Records the line on which a key, such as {@code members[1].peer}, appears. */
     void note(String key, int line) {
         lines.put(key, line);
     }
@@ -26,7 +26,7 @@ public final class SettingsSource {
         return fileName + ":" + lines.getOrDefault(key, 1);
     }
 
-    /** Complains of the value of a key; {@code why} may be null where it goes without saying. */
+    /** Returns the error for an invalid value. {@code why} may be null if the reason is obvious. */
     public SettingsException refuse(String key, String value, String why, String allowed) {
         String what = key + ": " + SettingsException.quote(value) + " is not allowed" + (why == null ? "" : ": " + why);
         return SettingsException.at(fileName, lines.getOrDefault(key, 1), what, allowed);

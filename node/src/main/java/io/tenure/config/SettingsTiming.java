@@ -11,7 +11,7 @@ public final class SettingsTiming {
     private static final int HEARTBEAT_MILLIS_MIN = 5;
     private static final int HEARTBEAT_MILLIS_MAX = 5000;
     private static final int LEASE_MILLIS_MIN = 20;
-    /** No member asks for a longer lease: a node that has forgotten its promises waits for as long. */
+    /** The longest allowed lease. A node that has lost its record of lease promises waits this long. */
     public static final int LEASE_MILLIS_MAX = 10_000;
 
     private static final int ELECTION_MILLIS_MIN = 10;
@@ -22,12 +22,15 @@ public final class SettingsTiming {
 
     private static final int ASSIGNMENT_HEARTBEAT_MILLIS_MAX = 1000;
 
-    /** The default of format 1 builds: a file that was right for it stays so. */
+    /** The default drift bound of format 1 builds, whose settings files must stay valid. */
     private static final double EARLIER_DRIFT_MAX = 0.01;
 
     private final SettingsSection top;
     private final Profile profile;
-    /** By which lease and heartbeat are held against each other: less than in force, if the file doesn't name it. */
+    /**
+     * The drift bound for validating the lease against the heartbeat. Unless the file sets it, it is the older, lower
+     * default.
+     */
     private final double clockDriftMax;
 
     SettingsTiming(SettingsSection top, Profile profile, double clockDriftMax) {
@@ -49,7 +52,7 @@ public final class SettingsTiming {
         return new Timing(heartbeat, lease, min, max);
     }
 
-    /** Whether timing goes on from there by itself; not with the assignment's rules, by which a lease never changes. */
+    /** Returns whether timing adapts to measured round trips. The assignment profile requires a fixed lease. */
     boolean adaptive() {
         boolean adaptive = top.bool("adaptiveTiming", false);
         if (adaptive && profile == Profile.ASSIGNMENT) {
@@ -115,7 +118,7 @@ public final class SettingsTiming {
                 ELECTION_MILLIS_MIN + ".." + (max - 1) + ", or a larger max");
     }
 
-    /** A follower must not lose patience between two heartbeats. */
+    /** The election timeout must not expire between two heartbeats. */
     private void checkHeartbeat(SettingsSection range, int heartbeat, int min) {
         if (heartbeat < min) {
             return;

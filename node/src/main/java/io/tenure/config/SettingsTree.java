@@ -26,7 +26,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  */
 final class SettingsTree {
     sealed interface Node permits Scalar, Mapping, Sequence {
-        /** Where it starts, from 1. */
+        /** Returns the line on which the node starts, counted from 1. */
         int line();
     }
 
@@ -45,7 +45,7 @@ final class SettingsTree {
 
     private static final String ALLOWED_TEXT = "lines of \"key: value\", nested by spaces";
 
-    /** What looks like a space and is none, where YAML needs one: before or after a key. */
+    /** Matches a non-ASCII space before or after a key, where YAML needs an ordinary one. */
     private static final Pattern ODD_SPACE = Pattern.compile("(?:^|:)[\\s-]*([\\p{Zs}&&[^ ]])");
 
     private final String fileName;
@@ -163,7 +163,7 @@ final class SettingsTree {
         }
     }
 
-    /** Text copied from a page or a letter may hold spaces that are none; what they spoil is noticed on a later line. */
+    /** Reports non-ASCII spaces, which pasted text may contain. The YAML parser would blame a later line. */
     private void refuseOddSpaces(String[] lines, int until) {
         for (int line = 1; line <= Math.min(until, lines.length); line++) {
             Matcher found = ODD_SPACE.matcher(lines[line - 1]);
@@ -197,7 +197,7 @@ final class SettingsTree {
             return at(line, "a tab in the indentation", "spaces");
         }
         refuseOddSpaces(lines, line);
-        // Something that was left open is noticed later than where the operator has to look.
+        // The parser notices an unclosed quote or bracket only after the line that the operator must fix.
         String context = String.valueOf(e.getContext());
         if (context.startsWith("while scanning") || context.startsWith("while parsing a flow")) {
             line = e.getContextMark().map(Mark::getLine).orElse(line - 1) + 1;

@@ -60,7 +60,7 @@ final class Tickets {
         }
     }
 
-    /** In the place of a ticket, for a request that has none. */
+    /** The value for a request that has no ticket. */
     static final long NONE = -1;
 
     private final Clock clock;

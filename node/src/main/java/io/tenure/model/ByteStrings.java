@@ -24,7 +24,7 @@ public final class ByteStrings extends ByteOutput {
         return bytes.length == bytes.array.length ? bytes.array : string.toByteArray();
     }
 
-    /** The bytes of {@code string}, where they are. */
+    /** Returns a view of the bytes of {@code string}, without copying them if possible. */
     public static ByteStrings in(ByteString string) {
         ByteStrings taken = new ByteStrings();
         try {
@@ -42,12 +42,12 @@ public final class ByteStrings extends ByteOutput {
         return array;
     }
 
-    /** Where they begin in {@link #array}. */
+    /** Returns the offset of the first byte in {@link #array}. */
     public int offset() {
         return offset;
     }
 
-    /** Where they end in {@link #array}, exclusive. */
+    /** Returns the offset after the last byte in {@link #array}. */
     public int end() {
         return offset + length;
     }

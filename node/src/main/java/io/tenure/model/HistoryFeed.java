@@ -16,7 +16,7 @@ public final class HistoryFeed {
     /** What {@link #takeQuestion} returns if nothing is asked. */
     public static final long NO_QUESTION = 0;
 
-    /** Of the files at a time; writes wait meanwhile. */
+    /** The size of one read of the log files. Log writes wait during the read. */
     public static final int READ_BYTES = 128 << 10;
 
     /** Consecutive committed entries, possibly none. */
@@ -48,14 +48,14 @@ public final class HistoryFeed {
         return keptBytesMax;
     }
 
-    /** Once it is wanted, all comes that lies beyond an applied index which is read afterwards. */
+    /** Turns the feed on or off. Once on, it delivers all entries beyond any applied index that is read afterwards. */
     public synchronized void setWanted(boolean wanted) {
         isWanted = wanted;
         applied.clear();
         waitingBytes = 0;
     }
 
-    /** After the applied index has passed them. A snapshot shows as a gap before {@code firstIndex}. */
+    /** Queues entries after the applied index has passed them. A snapshot shows as a gap before {@code firstIndex}. */
     public void onApplied(long firstIndex, List<Entry> entries) {
         if (isWanted && add(new Entries(firstIndex, entries))) {
             watches.wake();
@@ -76,19 +76,18 @@ public final class HistoryFeed {
         return true;
     }
 
-    /** The oldest that wait, or null. */
+    /** Removes and returns the oldest queued entries, or null. */
     public synchronized Entries takeApplied() {
         Entries oldest = applied.poll();
         waitingBytes -= oldest == null ? 0 : oldest.bytes();
         return oldest;
     }
 
-    /** Has the watches take a turn. */
     public void wakeWatches() {
         watches.wake();
     }
 
-    /** Asks for the files from there on; one question at a time. */
+    /** Requests entries from the log files, starting at this index. Only one request may be pending. */
     public void ask(long firstIndex) {
         question.set(firstIndex);
         logStage.wake();
@@ -104,7 +103,7 @@ public final class HistoryFeed {
         watches.wake();
     }
 
-    /** Null if there is none yet. */
+    /** Returns the entries read for {@link #ask}, or null if they are not ready. */
     public Entries takeAnswer() {
         return answer.getAndSet(null);
     }

@@ -12,14 +12,14 @@ public final class PendingClusterTime {
     private volatile TimeReading wanted;
     private final AtomicLong latestMillis;
 
-    /** Begins with what the node has started from. */
+    /** Starts with the time that was recovered from disk. */
     public PendingClusterTime(TimeReading noted, Wakeable logStage) {
         this.wanted = noted;
         this.latestMillis = new AtomicLong(noted.millis());
         this.logStage = logStage;
     }
 
-    /** By the raft agent, before it hands over the writes of the same turn. */
+    /** The Raft agent calls this before it queues the log writes of the same turn. */
     public void offer(TimeReading time) {
         latestMillis.lazySet(time.millis());
         if (time.millis() < wanted.millis()
@@ -30,7 +30,7 @@ public final class PendingClusterTime {
         }
     }
 
-    /** What is to be on disk before the writes that were taken out so far. */
+    /** Returns the time that must be persisted before the log writes dequeued so far. */
     public TimeReading wanted() {
         return wanted;
     }

@@ -8,15 +8,17 @@ public interface StoreReader {
     long appliedIndex();
 
     /**
-     * The key and its value in one array as {@code io.tenure.storage.entry.KeyValue} says, which nobody may write to;
-     * null if it is absent.
+     * Returns the key and value in the {@code KeyValue} layout, or null if the key is absent. Do not modify the array.
      */
     byte[] find(byte[] key);
 
     /** A hint that the keys of these hashes are about to be read; overwrites the array. */
     default void prefetchForReads(long[] keyHashes, int count) {}
 
-    /** Goes up before the first change of a transaction and after its last; to be noted before {@link #find}, for {@link #isWhole}. */
+    /**
+     * Returns a counter that rises before and after each transaction. Read it before {@link #find}, and pass it to
+     * {@link #isWhole}.
+     */
     default long transactionMark() {
         return 0;
     }
@@ -26,14 +28,14 @@ public interface StoreReader {
         return mark % 2 == 0 && transactionMark() == mark;
     }
 
-    /** Nothing after this index is in what {@link #find} has returned before; entries up to it may be missing. */
+    /** Returns an upper bound on the log index that earlier results of {@link #find} reflect. */
     default long reflectedIndex() {
         return appliedIndex();
     }
 
     /**
-     * Reads a key of a state that holds all entries up to {@code leastIndex} and no half-loaded snapshot; null if there is none now. Here
-     * for a store that does not change meanwhile.
+     * Reads a key, or returns null if {@code leastIndex} is not applied or a snapshot is loading. The default assumes
+     * that the store does not change during the call.
      */
     default Found read(byte[] key, long leastIndex) {
         long applied = appliedIndex();
@@ -46,24 +48,23 @@ public interface StoreReader {
         private final long appliedIndex;
         private final long reflectedIndex;
 
-        /** Read from a state in which all up to {@code appliedIndex} is, and nothing after {@code reflectedIndex}. */
         public Found(byte[] keyValue, long appliedIndex, long reflectedIndex) {
             this.keyValue = keyValue;
             this.appliedIndex = appliedIndex;
             this.reflectedIndex = reflectedIndex;
         }
 
-        /** As {@link StoreReader#find} has it; null if the key is absent. */
+        /** Returns the record in the layout of {@link StoreReader#find}, or null if the key is absent. */
         public byte[] keyValue() {
             return keyValue;
         }
 
-        /** All entries up to here are in it. */
+        /** The result reflects all entries up to this index. */
         public long appliedIndex() {
             return appliedIndex;
         }
 
-        /** No later entry is in it. */
+        /** The result reflects no entry after this index. */
         public long reflectedIndex() {
             return reflectedIndex;
         }

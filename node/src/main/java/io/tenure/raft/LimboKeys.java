@@ -4,7 +4,10 @@ import io.tenure.raft.lease.Lease;
 import java.util.Arrays;
 import java.util.function.LongSupplier;
 
-/** Collects the key hashes of log entries as a limbo, which has all keys if they exceed {@code keysMax} or {@code parsedBytesMax}. */
+/**
+ * Collects the key hashes of uncommitted entries, which a lease must not cover (its limbo). Beyond {@code keysMax} or
+ * {@code parsedBytesMax}, the result includes all keys.
+ */
 record LimboKeys(RaftLog log, int keysMax, long parsedBytesMax) {
     /** Returns the keys of all entries after the commit index. */
     Lease.Limbo after(long commitIndex) {
@@ -12,7 +15,7 @@ record LimboKeys(RaftLog log, int keysMax, long parsedBytesMax) {
         return of(log.lastIndex() - commitIndex, () -> ++index[0]);
     }
 
-    /** Returns the keys of so many entries, whose indexes {@code nextIndex} supplies. */
+    /** Returns the keys of the given number of entries, whose indexes {@code nextIndex} supplies. */
     Lease.Limbo of(long entries, LongSupplier nextIndex) {
         if (entries > keysMax) {
             return Lease.Limbo.ALL;

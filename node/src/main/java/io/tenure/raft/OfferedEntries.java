@@ -4,7 +4,7 @@ import io.tenure.raft.lease.OfferedKeys;
 
 /** Fills {@link OfferedKeys} from the log. An instance is valid for one term, in which the recorded entries do not change. */
 final class OfferedEntries {
-    /** A call ends once it has parsed so many bytes of transactions for their keys. More would delay heartbeats. */
+    /** A call ends once it has parsed this many bytes of transactions for their keys. More would delay heartbeats. */
     private static final long STEP_BYTES = 32 << 10;
 
     /** A longer transaction is not parsed at all. */

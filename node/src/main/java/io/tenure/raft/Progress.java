@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
 final class Progress {
     private static final int INFLIGHT_MESSAGES_MAX = 256;
 
-    /** So many more bytes of an unfinished frame count as progress. */
+    /** This many more bytes of an unfinished frame count as progress. */
     private static final int PROGRESS_BYTES_MIN = 64 << 10;
 
     private record Inflight(long lastIndex, long bytes) {}

@@ -9,7 +9,7 @@ import java.util.TreeMap;
  * leader's log, and reports its own progress to the nodes that need it for a majority.
  */
 final class SyncReports {
-    /** With at most so many voters, the leader and one follower are a majority, so only learners need reports. */
+    /** With at most this many voters, the leader and one follower are a majority, so only learners need reports. */
     private static final int VOTERS_WITHOUT_REPORTS_MAX = 3;
 
     private final NodeState node;

@@ -9,7 +9,9 @@ import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 
-/** What a request needs. It is listed on demand, so a caller who may do everything costs nothing. */
+/**
+ * The rights that a request requires. They are listed on demand, so checking a caller with all rights costs nothing.
+ */
 @FunctionalInterface
 public interface Needs {
     /** Reports each need, some perhaps more than once. A request that reports none is refused. */
@@ -71,7 +73,10 @@ public interface Needs {
         };
     }
 
-    /** The past needs today's rights. A time reveals only a revision, as every response does. */
+    /**
+     * Reading history requires the current rights to the keys. Resolving a time reveals only a revision, as every
+     * response does.
+     */
     private static Needs of(HistoryRequest history) {
         return switch (history.getQueryCase()) {
             case SCAN -> visitor -> visitor.readsRange(history.getScan().getSpan());

@@ -19,7 +19,7 @@ public final class AbsentAddressException extends SettingsException {
         initCause(refused);
     }
 
-    /** The complaint of an address that could not be bound, as one of this kind if it is absent. */
+    /** Converts a bind error to this exception if the address does not exist on this machine. */
     public static SettingsException refine(SettingsException refused, HostPort address) {
         return isAbsent(address.resolve()) ? new AbsentAddressException(refused) : refused;
     }

@@ -8,17 +8,17 @@ import io.tenure.storage.format.StorageException;
  * that keeps losing data must be replaced. Confined to one thread.
  */
 final class CorruptionHistory {
-    /** So many times in a row one place may be damaged. */
+    /** How many times in a row the same position may be found corrupt. */
     private static final int TIMES_MAX = 3;
 
     private String place = "";
     private int times;
 
     /**
-     * Takes damage down that is to be repaired now.
+     * Records corruption that is about to be repaired.
      *
-     * @param wasGood whether all files were read and found good since the last time
-     * @throws StorageException if repairs lead nowhere
+     * @param wasGood whether all files have been verified since the previous corruption
+     * @throws StorageException if the same position keeps becoming corrupt
      */
     void add(CorruptionException damage, boolean wasGood) {
         times = damage.location().equals(place) && !wasGood ? times + 1 : 1;

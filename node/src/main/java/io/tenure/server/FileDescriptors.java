@@ -24,7 +24,7 @@ final class FileDescriptors {
 
     private FileDescriptors() {}
 
-    /** How many clients may connect to each listener; says so if that is less than the settings want, and it is to. */
+    /** Returns the connection limit of each listener. With {@code tells}, it warns if that is below the setting. */
     static int connectionsMax(Settings settings, boolean tells) {
         int wanted = settings.limits().connectionsMax();
         int listeners = settings.listeners();
@@ -51,7 +51,7 @@ final class FileDescriptors {
         return Math.toIntExact(most);
     }
 
-    /** The same, with what the system says. One client may always connect, to see what is wrong. */
+    /** Computes the limit from the descriptor counts. It is at least 1, so that an operator can always connect. */
     static long connectionsMax(int wanted, int members, long limit, long open) {
         int peers = PeerServer.openMax(members) + 2 * members;
         long left = limit - open - FILES_MAX - peers - ClientServerLimits.REFUSALS_MAX;

@@ -15,10 +15,13 @@ public record HeapBudget(long heapBytes, long directBytes, int regionBytes) {
     /** Twice what an empty replica uses for code, queues and buffers. */
     private static final long OVERHEAD_BYTES = 16 << 20;
 
-    /** For the session table. A snapshot that is being written and one that is being received may each hold as much. */
+    /**
+     * The heap divided by this is for the session table. A snapshot that is being written and one that is being
+     * received may each hold as much.
+     */
     private static final int SESSIONS_SHARE = 32;
 
-    /** The other users seldom reach their limits, so the data always gets at least this share. */
+    /** The data always gets at least a quarter, because the other consumers of memory seldom reach their limits. */
     private static final int DATA_SHARE_MIN = 4;
 
     /** The rest of the direct memory is for peers, the request queue and the disk. */
@@ -40,7 +43,7 @@ public record HeapBudget(long heapBytes, long directBytes, int regionBytes) {
                 isG1 ? Integer.parseInt(jvm.getVMOption("G1HeapRegionSize").getValue()) : 0);
     }
 
-    /** The limits of each of so many replicas. */
+    /** Returns the memory limits for each replica. */
     public MemoryBounds forReplica(int replicas, long logWindowBytesMax) {
         long bytes = heapBytes / replicas;
         long heldBytesMax = bytes / 4 * 3;

@@ -8,7 +8,7 @@ public interface NodeProcess extends AutoCloseable {
     @FunctionalInterface
     interface Starter {
         /**
-         * Starts it; nothing is left behind if that fails.
+         * Starts a node, and releases all resources if that fails.
          *
          * @throws SettingsException if a setting turns out to be impossible here, such as a port that is taken
          * @throws io.tenure.storage.format.StorageException if the data can't be used
@@ -26,7 +26,7 @@ public interface NodeProcess extends AutoCloseable {
     /** Begins a transfer of leadership to any follower if this node leads, and returns at once. It may fail silently. Any thread. */
     void transferLeadership();
 
-    /** Stops it in good order. Any thread. */
+    /** Shuts the node down gracefully. Any thread may call it. */
     @Override
     void close();
 }

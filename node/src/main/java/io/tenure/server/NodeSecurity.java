@@ -21,10 +21,10 @@ import java.util.stream.Stream;
 public final class NodeSecurity implements AutoCloseable {
     private static final int CLIENT_THREADS_MAX = 4;
 
-    /** Compiled code belongs to the process. */
+    /** The flag is static, because all nodes of a process share the JIT-compiled code. */
     private static final AtomicBoolean IS_WARM = new AtomicBoolean();
 
-    /** These start no thread before their first task. */
+    /** These executors start no thread before their first task. */
     private final ScheduledExecutorService reloads =
             Executors.newSingleThreadScheduledExecutor(task -> ProcessResources.daemon(task, "tenure-tls-reload"));
 

@@ -41,7 +41,7 @@ final class ReplicaHost implements AutoCloseable {
     /** How long a leader that stops gives its successor to take over. */
     private static final long TRANSFER_MILLIS_MAX = 1_000;
 
-    /** How long it waits for that, and for the first message from the successor. */
+    /** How long a stopping leader waits for the transfer and for the successor's first message. */
     private static final long RESIGN_MILLIS_MAX = 3_000;
 
     private static final int USUAL_KEY_BYTES = 16;
@@ -225,7 +225,7 @@ final class ReplicaHost implements AutoCloseable {
         return Optional.ofNullable(open);
     }
 
-    /** Any thread. */
+    /** Any thread may call it. */
     boolean isRepairing() {
         return isRepairing;
     }

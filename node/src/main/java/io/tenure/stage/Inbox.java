@@ -71,12 +71,12 @@ public final class Inbox<T> {
         return drained;
     }
 
-    /** How many items were ever put in. */
+    /** Returns the total number of items ever added. */
     public long addedCount() {
         return ring.addedCount();
     }
 
-    /** How many items were ever taken out. */
+    /** Returns the total number of items ever removed. */
     public long takenCount() {
         return ring.removedCount();
     }

@@ -5,7 +5,7 @@ package io.tenure.stage;
  * may read slightly old counts.
  */
 public final class LatencyHistogram {
-    /** The last one has no bound. */
+    /** The number of buckets. The last bucket has no upper bound. */
     public static final int BUCKETS = 18;
 
     private static final long FIRST_BOUND_NANOS = 125_000;
@@ -25,12 +25,12 @@ public final class LatencyHistogram {
         return bucket == BUCKETS - 1 ? Double.POSITIVE_INFINITY : (FIRST_BOUND_NANOS << bucket) / NANOS_PER_SECOND;
     }
 
-    /** Of each bucket, without those before it. */
+    /** Returns the count of each bucket. The counts are not cumulative. */
     public long[] counts() {
         return counts.clone();
     }
 
-    /** Of all that were added. */
+    /** Returns the sum of all recorded durations. */
     public double sumSeconds() {
         return sumNanos / NANOS_PER_SECOND;
     }

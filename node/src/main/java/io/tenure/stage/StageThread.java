@@ -61,7 +61,7 @@ public final class StageThread implements Wakeable {
                 if (stage.doWork() == 0) {
                     awaitWakeup();
                 }
-                // Before the check of closing; otherwise the wake-up from close() could be mistaken for a handled one.
+                // Clear the flag before checking for shutdown, or the wake-up from close() could be lost.
                 wakeupFlag.clear();
             }
             stage.onClose();
@@ -71,7 +71,7 @@ public final class StageThread implements Wakeable {
         }
     }
 
-    /** Lets go of files: the process may go on without this stage. */
+    /** Closes a failed stage to release its files, because the process may keep running. */
     private void closeAfter(Throwable cause) {
         try {
             stage.onClose();

@@ -23,7 +23,7 @@ public final class TaskPipeline {
         this.aheadBytesMax = aheadBytesMax;
     }
 
-    /** Adds a step that holds so much memory until it is done. */
+    /** Adds a step that retains {@code bytes} of memory until it has run. */
     public void add(long bytes, Runnable step) {
         last = last.thenRunAsync(step, executor);
         steps.add(new Step(last, bytes));
@@ -34,7 +34,7 @@ public final class TaskPipeline {
         }
     }
 
-    /** Waits for all steps; the caller sees what they have done. */
+    /** Waits for all steps. Their effects are then visible to the caller. */
     public void finish() {
         while (!steps.isEmpty()) {
             awaitOldest();

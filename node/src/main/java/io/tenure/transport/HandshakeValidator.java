@@ -21,9 +21,9 @@ public final class HandshakeValidator {
     }
 
     /**
-     * The answer to one who came to the peers' port.
+     * Returns the reply to a handshake on the peer port.
      *
-     * @param revisionBefore {@code KnownPeers.revision()} when it came
+     * @param revisionBefore {@code KnownPeers.revision()} when the connection was accepted
      */
     public HelloReply validatePeer(Hello hello, Membership membership, int revisionBefore) {
         String otherCluster = wrongWithCluster(hello, membership);
@@ -49,7 +49,7 @@ public final class HandshakeValidator {
         return quarantine.isRecorded() ? new Objection(PeerRefusal.SELF_QUARANTINED, reason) : Objection.of(reason);
     }
 
-    /** The answer to one who came to the clients' port. */
+    /** Returns the reply to a handshake on the client port. */
     public HelloReply validateClient(Hello hello, int keyBytesMax, int valueBytesMax, String objection) {
         String wrong = wrongWithClient(hello, objection);
         return (wrong == null ? accept() : refuse(wrong))
@@ -59,9 +59,9 @@ public final class HandshakeValidator {
     }
 
     /**
-     * What is wrong with a peer's accepting answer, or null.
+     * Returns what is wrong with a reply that accepts this node's handshake, or null.
      *
-     * @param revisionBefore {@code KnownPeers.revision()} before the peer was called
+     * @param revisionBefore {@code KnownPeers.revision()} before connecting to the peer
      */
     public String wrongWithReply(HelloReply reply, int target, Membership membership, int revisionBefore) {
         if (!reply.getClusterId().equals(self.clusterId())) {

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * Any thread may wake, start and stop it.
  */
 public final class NettyStageRunner implements Wakeable {
-    /** Of a stage that has work left after each; after so many short turns the loop polls its sockets. */
+    /** After this many consecutive turns of a busy stage, the event loop polls its sockets. */
     static final int TURNS_IN_A_ROW_MAX = 4;
 
     private final EventLoop loop;
@@ -34,7 +34,7 @@ public final class NettyStageRunner implements Wakeable {
     /**
      * Makes a runner without a stage.
      *
-     * @param clock what {@link Stage#wakeAtNanos} is told on
+     * @param clock the clock that {@link Stage#wakeAtNanos} refers to
      * @param fatal gets whatever a turn throws; the stage gets no turn after that. Called on the event loop
      */
     public NettyStageRunner(EventLoop loop, Clock clock, Consumer<Throwable> fatal) {
@@ -58,7 +58,7 @@ public final class NettyStageRunner implements Wakeable {
         });
     }
 
-    /** Ends the turns, then closes the stage on the event loop; done when that is. */
+    /** Stops the turns, and closes the stage on the event loop. The future completes once it is closed. */
     public CompletableFuture<Void> stop() {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         loop.execute(() -> {
@@ -88,7 +88,7 @@ public final class NettyStageRunner implements Wakeable {
         if (!running) {
             return;
         }
-        // Before the work, so that anything queued from now on wakes the stage again.
+        // Clear the flag before the work, so that anything queued from now on wakes the stage again.
         wakeupFlag.clear();
         try {
             if (stage.doWork() > 0) {
@@ -114,7 +114,7 @@ public final class NettyStageRunner implements Wakeable {
 
     private void wakeAt(long nanos) {
         if (nanos == Stage.NEVER) {
-            // An alarm that is set goes off once for nothing: cheaper than to cancel it each time.
+            // Let a scheduled timer fire needlessly once, which is cheaper than cancelling it each time.
             return;
         }
         long delayNanos = nanos - clock.nanoTime();
@@ -135,7 +135,7 @@ public final class NettyStageRunner implements Wakeable {
         try {
             long wakeAtNanos = stage.wakeAtNanos();
             if (wakeAtNanos == Stage.NEVER || wakeAtNanos - clock.nanoTime() > 0) {
-                // Put off since the alarm was set.
+                // The wake-up time was postponed after the timer was set.
                 wakeAt(wakeAtNanos);
                 return;
             }

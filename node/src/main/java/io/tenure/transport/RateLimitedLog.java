@@ -28,7 +28,7 @@ public final class RateLimitedLog {
         }
     }
 
-    /** Logs what is no reason to worry, unless there were too many lines lately. */
+    /** Logs at INFO level, unless the rate limit is reached. */
     public void info(String format, Object... arguments) {
         if (isRoom()) {
             logger.info(format, arguments);

@@ -98,7 +98,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
             memory.onAuthenticated();
         }
         if (isOverAllowance) {
-            // The caller is in the middle of reading.
+            // Resume in a new task, because the caller is in the middle of reading.
             channel.eventLoop().execute(this::resume);
         }
     }
@@ -146,8 +146,8 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
             heldBytes += bytes.capacity();
             if (!isAuthenticated
                     && held.stream().mapToLong(ByteBuf::readableBytes).sum() > allowedBytes) {
-                // At once, because the event loop may otherwise read many more buffers before it reports the end of the
-                // read.
+                // Enforce the limit at once, because the event loop may otherwise read many more buffers before it
+                // reports the end of the read.
                 onOverAllowance();
                 channel.config().setAutoRead(false);
             }
@@ -268,7 +268,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     private void resume() {
         isOverAllowance = false;
         if (channel.isActive()) {
-            // The port turns it off again if it has no capacity for the bytes that it gets now.
+            // The port turns auto-read off again if it has no capacity for the bytes that it gets now.
             channel.config().setAutoRead(!hasInputEnded);
             deliver();
         }

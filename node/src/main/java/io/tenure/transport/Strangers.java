@@ -26,7 +26,7 @@ final class Strangers {
     private final PortRules rules;
     private final RateLimitedLog log;
 
-    /** The origin of each, the oldest first. */
+    /** Maps each connection to its remote address or network, oldest first. */
     private final Map<Channel, Object> all = new LinkedHashMap<>();
 
     private final Map<Object, Set<Channel>> byOrigin = new HashMap<>();

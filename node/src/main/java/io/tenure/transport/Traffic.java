@@ -27,12 +27,10 @@ public final class Traffic extends ChannelDuplexHandler {
         ctx.write(message, promise);
     }
 
-    /** Since the start. */
     public long receivedBytes() {
         return receivedBytes;
     }
 
-    /** Since the start. */
     public long sentBytes() {
         return sentBytes;
     }

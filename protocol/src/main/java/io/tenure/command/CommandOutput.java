@@ -13,7 +13,7 @@ import java.util.Optional;
 public final class CommandOutput extends PrintWriter {
     private final Watched stream;
 
-    /** Prints there. */
+    /** Creates a writer that prints to the stream. */
     public CommandOutput(OutputStream stream) {
         this(new Watched(stream));
     }
@@ -23,12 +23,12 @@ public final class CommandOutput extends PrintWriter {
         this.stream = stream;
     }
 
-    /** The same place for binary data. A failed write throws, and closing this stream does nothing. */
+    /** Returns this output as a binary stream. A failed write throws, and closing the stream does nothing. */
     public OutputStream bytes() {
         return stream;
     }
 
-    /** A second way to the same place, as {@code System.out} is one. */
+    /** Returns this output as a {@code PrintStream}, like {@code System.out}. */
     public PrintStream stream() {
         return new PrintStream(stream, true, StandardCharsets.UTF_8);
     }
@@ -61,7 +61,7 @@ public final class CommandOutput extends PrintWriter {
         }
     }
 
-    /** Keeps the first failure, which those who print never see. */
+    /** Records the first write failure, which a print writer would swallow. */
     private static final class Watched extends OutputStream {
         private final OutputStream target;
         private volatile IOException failure;

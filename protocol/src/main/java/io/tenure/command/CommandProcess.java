@@ -5,11 +5,11 @@ import java.io.FileOutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 
-/** A command as a process: what was typed goes in, and nobody is told "done" about an answer that they never got. */
+/** Runs a command with UTF-8 arguments and output, and fails it if its output could not be written. */
 public final class CommandProcess {
     private CommandProcess() {}
 
-    /** What the process is to do. */
+    /** The body of a command. */
     @FunctionalInterface
     public interface Command {
         /** Returns the exit code. */

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** Files by names in UTF-8, in whatever locale the process runs. */
+/** Converts UTF-8 file names to paths, whatever the locale of the process is. */
 public final class FileNames {
     /** A path to the working directory that works even if the JVM cannot decode that directory's name. */
     private static final String HERE = "/proc/self/cwd";
@@ -24,7 +24,7 @@ public final class FileNames {
         if (name.isEmpty() || (!isHereLost && !LocaleCharset.mayMiswrite(name))) {
             return Path.of(name);
         }
-        // A URI is the one way by which the JDK takes bytes as they are.
+        // A URI is the only way to pass the JDK a file name as raw bytes.
         String folder = isAbsolute ? "" : isHereLost ? HERE + "/" : Path.of("").toAbsolutePath() + "/";
         return Path.of(URI.create("file://" + escaped(folder + name)));
     }

@@ -3,11 +3,13 @@ package io.tenure.command;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
-/** The charset in which this JVM takes arguments, environment and file names from the system, and gives it names. */
+/**
+ * The charset in which this JVM exchanges arguments, environment variables and file names with the operating system.
+ */
 final class LocaleCharset {
     static final Charset CHARSET = charset(System.getProperty("sun.jnu.encoding"));
 
-    /** Windows keeps text as UTF-16, and has a JVM see it in a charset of its own: nothing there is UTF-8 to begin with. */
+    /** Also true on Windows, whose native text is UTF-16, so there are no UTF-8 bytes to recover. */
     private static final boolean IS_UTF_8 = StandardCharsets.UTF_8.equals(CHARSET)
             || System.getProperty("os.name", "").startsWith("Windows");
 
@@ -17,12 +19,12 @@ final class LocaleCharset {
         return name != null && Charset.isSupported(name) ? Charset.forName(name) : StandardCharsets.US_ASCII;
     }
 
-    /** Whether text that came from the system may be other text than was typed. */
+    /** Returns whether the JVM may have decoded this text from the operating system incorrectly. */
     static boolean mayMisread(String text) {
         return IS_UTF_8 ? text.indexOf(TypedText.LOST) >= 0 : !isAscii(text);
     }
 
-    /** Whether the system would be given other bytes than the text's in UTF-8. */
+    /** Returns whether the JVM may pass this text to the operating system in an encoding other than UTF-8. */
     static boolean mayMiswrite(String text) {
         return !IS_UTF_8 && !isAscii(text);
     }

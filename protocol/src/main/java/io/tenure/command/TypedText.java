@@ -20,7 +20,7 @@ import java.util.List;
  * ASCII. Any other character then becomes the same replacement character, so that two words which differ no longer do.
  */
 public final class TypedText {
-    /** What a JVM puts where bytes are no characters. */
+    /** The replacement character, which the JVM substitutes for bytes that it cannot decode. */
     static final char LOST = '\uFFFD';
 
     /** Where Linux keeps the bytes that a process was started with. */
@@ -32,7 +32,8 @@ public final class TypedText {
      * The arguments of this process, read as UTF-8.
      *
      * @param args as the JVM hands them to {@code main}
-     * @throws IllegalArgumentException if they are not UTF-8, or nothing tells what was typed; the message says what to do
+     * @throws IllegalArgumentException if they are not UTF-8, or their original bytes are unavailable; the message says
+     *     what to do
      */
     public static String[] arguments(String... args) {
         String[] typed = args.clone();
@@ -49,9 +50,9 @@ public final class TypedText {
         return typed;
     }
 
-    /** One argument read again, from the bytes that stand in its place. */
+    /** Decodes one argument again from its original bytes. */
     static String argument(String arg, int number, byte[] bytes, Charset locale) {
-        // A launcher that was given its words in a file has others there.
+        // The bytes belong to another argument if the launcher read its arguments from a file.
         if (!new String(bytes, locale).equals(arg)) {
             throw new IllegalArgumentException("argument " + number + " can't be read in the charset of the locale, "
                     + locale + "; set LC_ALL=C.UTF-8");
@@ -60,10 +61,10 @@ public final class TypedText {
     }
 
     /**
-     * The text that these bytes are.
+     * Decodes UTF-8 strictly.
      *
-     * @param what names them in the message
-     * @throws IllegalArgumentException if they are not UTF-8; the message says from where on
+     * @param what names the bytes in the error message
+     * @throws IllegalArgumentException if they are not UTF-8; the message gives the position
      */
     public static String decode(String what, byte[] bytes) {
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
@@ -76,7 +77,7 @@ public final class TypedText {
         return out.flip().toString();
     }
 
-    /** The words of the command line, each as its bytes; none where the system does not tell. */
+    /** Returns the raw bytes of each command-line argument, or an empty list if the system does not provide them. */
     private static List<byte[]> commandLine() {
         List<byte[]> words = new ArrayList<>();
         try {

@@ -1,5 +1,5 @@
 /**
- * What all commands share at their edges: arguments as they were typed, file names, and output that is noticed if it gets
- * lost. Text is UTF-8 there, whatever the locale says.
+ * Input and output for all commands: arguments, file names, and detection of failed output. Text is UTF-8 in any
+ * locale.
  */
 package io.tenure.command;

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The accepting side's handshake: waits for the other side to say who it is, has that judged, answers, then tells the
- * handlers behind it by a {@link HandshakeEvent} and leaves the pipeline or, after a refusal, closes the connection.
+ * The server side of the handshake. It validates the other side's hello, replies, and fires a {@link HandshakeEvent}.
+ * It then removes itself from the pipeline or, after a refusal, closes the connection.
  */
 public final class AcceptHandshake extends ChannelInboundHandlerAdapter {
     private final FrameDecoder decoder;
@@ -25,13 +25,13 @@ public final class AcceptHandshake extends ChannelInboundHandlerAdapter {
     private boolean done;
 
     /**
-     * Makes the handshake of one connection.
+     * Creates the handler for one connection.
      *
-     * @param decoder made with {@link #newDecoder}
-     * @param judge gives the answer; its reason is made {@link OneLine} and cut to {@link Limits#REASON_CHARS_MAX}
-     * @param nextParser what the other side sends once it is accepted
-     * @param nextBytesMax largest message of those
-     * @param millisMax time that the other side has
+     * @param decoder from {@link #newDecoder}
+     * @param judge returns the reply, whose reason is sanitized and truncated to {@link Limits#REASON_CHARS_MAX}
+     * @param nextParser parses the messages after the handshake
+     * @param nextBytesMax the size limit of those messages
+     * @param millisMax the handshake timeout
      */
     public AcceptHandshake(
             FrameDecoder decoder,
@@ -67,7 +67,7 @@ public final class AcceptHandshake extends ChannelInboundHandlerAdapter {
         done = true;
         timeout.cancel(false);
         if (!reply.getAccepted()) {
-            // It may quote what the other side said.
+            // Sanitize the reason, because it may quote untrusted input.
             String reason = OneLine.of(reply.getReason(), Limits.REASON_CHARS_MAX);
             ctx.writeAndFlush(reply.toBuilder().setReason(reason).build()).addListener(ChannelFutureListener.CLOSE);
             ctx.fireUserEventTriggered(new HandshakeEvent.Refused(reason, reply));

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 
 /** One connection to the client port of a node: of the SDK, or of a node that forwards. Event loop only. */
 public final class ClientLink implements Link {
-    /** Who wants to know. Not called after {@link #close()}. */
+    /** Receives the events of a link. It is not called after {@link #close()}. */
     public interface Listener {
         /** The host has accepted the connection, and the handshake follows. */
         default void reached(int connection) {}
@@ -41,7 +41,7 @@ public final class ClientLink implements Link {
         /** Bytes have arrived, which may be only a part of a reply. */
         default void receiving(int connection) {}
 
-        /** Nothing more is there to be read for now. */
+        /** Called when all available input has been read. */
         void readComplete();
     }
 
@@ -52,7 +52,7 @@ public final class ClientLink implements Link {
             .build();
     private static final int REPLY_BYTES_MAX = Limits.clientFrameBytesMax(Limits.VALUE_BYTES_MAX_HIGHEST);
 
-    /** How long an address of several may take before the next one is tried as well. */
+    /** How long a connection attempt runs before the host's next address is tried in parallel. */
     private static final long HEAD_START_MILLIS = 250;
 
     private final int connection;
@@ -60,10 +60,10 @@ public final class ClientLink implements Link {
     private final Channels channels;
     private final int connectMillisMax;
     private final Queue<SocketAddress> untried = new ArrayDeque<>();
-    /** Being opened, or open and without an answer yet. */
+    /** The channels that are connecting, or waiting for the handshake reply. */
     private final List<Channel> candidates = new ArrayList<>(1);
 
-    /** The one whose handshake was answered first; null before. */
+    /** The first channel that completed its handshake, or null. */
     private Channel channel;
     /** Null before there is a connection. */
     private FrameGroup requests;
@@ -110,7 +110,7 @@ public final class ClientLink implements Link {
         }
     }
 
-    /** This channel is of no use, or no more. */
+    /** Handles a channel that has failed to connect or has closed. */
     private void lost(Channel lost, String why) {
         if (lost == channel) {
             failed(why);
@@ -124,7 +124,7 @@ public final class ClientLink implements Link {
         }
     }
 
-    /** There will be no connection, or none any more. */
+    /** Closes the link, and reports the failure to the listener. */
     public void failed(String why) {
         if (!closed) {
             close();

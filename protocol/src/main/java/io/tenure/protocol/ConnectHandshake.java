@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The connecting side's handshake: says who it is, waits for the answer, then tells the handlers behind it by a
- * {@link HandshakeEvent} and leaves the pipeline; the {@link FrameDecoder} before it goes over to what follows.
+ * The client side of the handshake. It sends the hello, waits for the reply, and fires a {@link HandshakeEvent}. It
+ * then removes itself from the pipeline, and switches the {@link FrameDecoder} to the messages that follow.
  */
 public final class ConnectHandshake extends ChannelInboundHandlerAdapter {
     private final FrameDecoder decoder;
@@ -25,12 +25,12 @@ public final class ConnectHandshake extends ChannelInboundHandlerAdapter {
     private boolean done;
 
     /**
-     * Makes the handshake of one connection.
+     * Creates the handler for one connection.
      *
-     * @param decoder made with {@link #newDecoder}
-     * @param nextParser what the other side sends once it has accepted
-     * @param nextBytesMax largest message of those
-     * @param objection what is wrong with an accepting answer, or null if nothing is
+     * @param decoder from {@link #newDecoder}
+     * @param nextParser parses the messages after the handshake
+     * @param nextBytesMax the size limit of those messages
+     * @param objection returns what is wrong with an accepting reply, or null
      */
     public ConnectHandshake(
             FrameDecoder decoder,
@@ -97,7 +97,7 @@ public final class ConnectHandshake extends ChannelInboundHandlerAdapter {
         if (!done) {
             done = true;
             timeout.cancel(false);
-            // It may quote what the other side said.
+            // Sanitize the reason, because it may quote untrusted input.
             ctx.fireUserEventTriggered(new HandshakeEvent.Refused(OneLine.of(reason, Limits.REASON_CHARS_MAX), reply));
             ctx.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
         }

@@ -4,7 +4,7 @@ import java.util.regex.Pattern;
 
 /** What counts as a decimal number in a step {@code ADD_DECIMAL}: bounded, so that no sum takes long. */
 public final class Decimals {
-    /** No longer text is one: a sign, two times 128 digits, a point and an exponent. */
+    /** The maximum length of a decimal: a sign, 128 digits on each side of the point, and an exponent. */
     public static final int CHARS_MAX = 262;
 
     private static final Pattern ONE =
@@ -12,7 +12,7 @@ public final class Decimals {
 
     private Decimals() {}
 
-    /** Whether it is one, as {@code -1.5} and {@code 2e10} are. */
+    /** Returns whether the text is a valid decimal, such as {@code -1.5} or {@code 2e10}. */
     public static boolean isOne(String text) {
         return text.length() <= CHARS_MAX && ONE.matcher(text).matches();
     }

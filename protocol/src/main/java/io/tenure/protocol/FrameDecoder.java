@@ -9,9 +9,8 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 
 /**
- * Turns bytes into messages, one at a time, so that what follows a handshake is read with the parser that the handshake
- * chose, and so that whoever gets one can hold back the next. After a bad frame it swallows the rest: the connection is about to
- * be closed. Event loop only.
+ * Decodes frames one at a time, so that a handler can change the parser or pause decoding between two messages. After
+ * an invalid frame it discards all input, because the connection is about to be closed. Event loop only.
  */
 public final class FrameDecoder extends ByteToMessageDecoder {
     private Parser<? extends MessageLite> parser;
@@ -71,7 +70,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         paused = true;
     }
 
-    /** Goes on, at once with what was held back; not to be called by whoever is just getting a message. */
+    /** Resumes decoding, and delivers the buffered frames at once. Do not call it while handling a message. */
     public void resume() {
         if (paused) {
             paused = false;
@@ -88,7 +87,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         context = ctx;
     }
 
-    /** While paused, nothing comes out: no reason to read more. */
+    /** Keeps Netty from requesting more input while decoding is paused. */
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
         if (paused) {

@@ -6,7 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 
-/** Turns messages into frames. Without state, so one serves all channels. */
+/** Encodes messages as frames. It is stateless, so all channels share one instance. */
 @Sharable
 public final class FrameEncoder extends ChannelOutboundHandlerAdapter {
     @Override

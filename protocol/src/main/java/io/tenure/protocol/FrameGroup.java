@@ -5,23 +5,23 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 
 /**
- * The frames that one channel is to send next, put together in one buffer: many small messages cost one write and one piece
- * of the system call, not one each. What is added leaves at {@link #flush}, or before if it is much. Event loop only.
+ * Batches a channel's outgoing frames in one buffer, so that many small messages cost one write. The buffer is written
+ * at {@link #flush}, or earlier if it is full. Event loop only.
  */
 public final class FrameGroup {
-    /** From here on the buffer is handed to the channel, though not flushed. */
+    /** At this size, the buffer is written to the channel without a flush. */
     private static final int BYTES_MAX = 64 << 10;
 
     private static final int BYTES_MIN = 256;
 
-    /** From here on a message gets a buffer of its own, of just its size. */
+    /** A message of at least this size gets its own buffer. */
     private static final int LARGE_BYTES = 16 << 10;
 
     private final Channel channel;
     private ByteBuf gathered;
     private boolean dirty;
     private boolean closed;
-    /** So large the next buffer is made: as large as the last one had to be. */
+    /** The initial size of the next buffer, which is what the previous buffer needed. */
     private int expectedBytes = BYTES_MIN;
 
     /** Makes an empty group for a channel that is open. */
@@ -29,7 +29,9 @@ public final class FrameGroup {
         this.channel = channel;
     }
 
-    /** Adds a message as a frame, if the channel is not closed. A failure is the channel's alone, and goes through its pipeline. */
+    /**
+     * Adds a message unless the channel is closed. A failure is reported through the channel's pipeline, not thrown.
+     */
     public void add(MessageLite message) {
         if (closed) {
             return;
@@ -63,7 +65,7 @@ public final class FrameGroup {
         }
     }
 
-    /** Adds the answer to a transaction that held, and whose only step has set its key without a deadline. */
+    /** Adds the response to a successful transaction whose only step was a SET without a TTL. */
     public void addJudgedSet(long requestId, int nodeId, long term, int leaderId, long index, long timeMillis) {
         if (closed) {
             return;
@@ -76,7 +78,7 @@ public final class FrameGroup {
         }
     }
 
-    /** Maybe half a frame is there: nothing more may leave. */
+    /** Stops all sending, because the buffer may end in a partial frame. */
     private void fail(Throwable failure) {
         close();
         channel.pipeline().fireExceptionCaught(failure);

@@ -118,7 +118,7 @@ public final class Frames {
         return set;
     }
 
-    /** Bytes of the message that comes next; -1 if its frame is not there in whole. */
+    /** Returns the size of the next message, or -1 if its frame is incomplete. */
     private static int wholeSize(ByteBuf buffer, int bytesMax) {
         if (buffer.readableBytes() < HEADER_BYTES) {
             return -1;
@@ -134,7 +134,7 @@ public final class Frames {
         return buffer.readableBytes() < HEADER_BYTES + size ? -1 : (int) size;
     }
 
-    /** What a length that is far too large was meant as, if that is clear: probes and browsers find every port. */
+    /** Guesses which other protocol an invalid length comes from, because probes and browsers reach every port. */
     private static String otherProtocol(ByteBuf buffer) {
         String begin = buffer.toString(buffer.readerIndex(), HEADER_BYTES, StandardCharsets.ISO_8859_1);
         return switch (begin) {
@@ -143,7 +143,7 @@ public final class Frames {
         };
     }
 
-    /** What is read of a large message refers to the array that is made for it here, and to nothing else. */
+    /** Copies a large message into its own array, which the parsed fields then share. */
     private static CodedInputStream input(ByteBuf buffer, int size) {
         if (size <= SCRATCH_BYTES) {
             byte[] scratch = SCRATCH.get();

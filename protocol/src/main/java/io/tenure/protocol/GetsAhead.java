@@ -10,10 +10,10 @@ import io.netty.buffer.ByteBuf;
  * more pairs of 200 ms, in which a cluster under {@code bench.jar load} had it on and off.
  */
 public final class GetsAhead {
-    /** More than a processor waits for together. */
+    /** The most keys to prefetch at once. It exceeds the number of cache misses that a CPU can overlap. */
     public static final int COUNT_MAX = 32;
 
-    /** Its lengths have one byte each. */
+    /** Up to this size, each length in a message is a one-byte varint. */
     private static final int MESSAGE_BYTES_MAX = 127;
 
     private static final int ID = 1 << 3;
@@ -24,12 +24,12 @@ public final class GetsAhead {
 
     private final byte[] message = new byte[MESSAGE_BYTES_MAX];
 
-    /** Is shown each key, then the end of them. */
+    /** Receives the keys of one batch, and then its end. */
     public interface Listener {
-        /** A key, which lies in {@code bytes} during the call; at most {@link #COUNT_MAX} of them before each end. */
+        /** Receives a key, which is valid only during the call. A batch has at most {@link #COUNT_MAX} keys. */
         void onKey(byte[] bytes, int start, int length);
 
-        /** Those were all, and there was one at least. */
+        /** Ends a batch, which had at least one key. */
         void onEnd();
     }
 
@@ -39,7 +39,7 @@ public final class GetsAhead {
         this.listener = listener;
     }
 
-    /** Tells the listener of those that {@code frames} begin with; returns how many. */
+    /** Reports the keys of the GETs at the start of {@code frames}, and returns their number. */
     int announce(ByteBuf frames) {
         int count = 0;
         int at = frames.readerIndex();

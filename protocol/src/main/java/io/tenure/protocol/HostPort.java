@@ -10,7 +10,7 @@ import java.net.UnknownHostException;
  * @param port 0 only where a free port is to be chosen
  */
 public record HostPort(String host, int port) {
-    /** Checks both. */
+    /** Validates the host and the port. */
     public HostPort {
         if (host.isBlank()) {
             throw new IllegalArgumentException("a host must not be empty");
@@ -60,7 +60,7 @@ public record HostPort(String host, int port) {
     }
 
     /**
-     * Like {@link #resolve()}, for one attempt of many to connect: the addresses of a name take turns.
+     * Like {@link #resolve()}, but successive connection attempts rotate through the host's addresses.
      *
      * @param attempt counts from 0
      */
@@ -73,7 +73,7 @@ public record HostPort(String host, int port) {
         }
     }
 
-    /** As {@link #parse} reads it. */
+    /** Returns the form that {@link #parse} accepts. */
     @Override
     public String toString() {
         return host.indexOf(':') >= 0 ? "[" + host + "]:" + port : host + ":" + port;

@@ -1,17 +1,19 @@
 package io.tenure.protocol;
 
-/** Named limits of the wire, in bytes or in number. */
+/** The size and count limits of the wire protocol. */
 public final class Limits {
-    /** A key, in bytes of UTF-8. A key may be empty. */
+    /** The maximum size of a key. A key may be empty. */
     public static final int KEY_BYTES_MAX = 4096;
 
-    /** A value, in bytes of UTF-8, unless the settings say otherwise. */
+    /** The default maximum size of a value. */
     public static final int VALUE_BYTES_MAX_DEFAULT = 1 << 20;
 
     /** The most that the settings may allow for a value, so that its log line fits a peer's frame (escapes: six-fold). */
     public static final int VALUE_BYTES_MAX_HIGHEST = 8 << 20;
 
-    /** The keys of a page or a batch. Every version accepts so many keys, steps and conditions in one request. */
+    /**
+     * The most keys in a page or a batch. Every version accepts this many keys, steps and conditions in one request.
+     */
     public static final int KEYS_A_REQUEST_MAX = 1000;
 
     /** The SETs that may share one frame. */
@@ -20,10 +22,13 @@ public final class Limits {
     /** The keys and values of the SETs that share one frame. A node checks them all before it serves anything else. */
     public static final int BATCH_WRITES_BYTES_MAX = 32 << 10;
 
-    /** The keys of one read, and the keys that one transaction changes. */
+    /** The most keys that one read returns, or that one transaction changes. */
     public static final int ATOMIC_KEYS_MAX = 10_000;
 
-    /** The steps of a transaction, and its conditions. Caches write each key with one step, and set its TTL with another. */
+    /**
+     * The limit on a transaction's steps, and on its conditions. Caches write each key with one step, and set its TTL
+     * with another.
+     */
     public static final int STEPS_MAX = 2 * ATOMIC_KEYS_MAX;
 
     /** A session that undoes earlier writes begins with this request number, so the log shows what is an undo. */
@@ -32,23 +37,23 @@ public final class Limits {
     /** The sessions that one request for the origins of changes may name. */
     public static final int ORIGIN_SESSIONS_MAX = 1000;
 
-    /** A bound of a span of keys: what comes right after the longest key is a byte longer. */
+    /** The maximum size of a range bound. The successor of the longest key is one byte longer than that key. */
     public static final int BOUND_BYTES_MAX = KEY_BYTES_MAX + 1;
 
-    /** Keys and values of a page of a scan, unless it has one key only. */
+    /** The maximum size of the keys and values in a scan page, unless it has only one key. */
     public static final int PAGE_BYTES_MAX = 1 << 20;
 
     /** How long a node may be asked to wait for changes. */
     public static final int WATCH_WAIT_MILLIS_MAX = 1000;
 
-    /** All values of one answer together. */
+    /** The maximum total size of the values in one response. */
     public static final int ANSWER_BYTES_MAX = VALUE_BYTES_MAX_HIGHEST;
 
-    /** What a client is told beyond that. */
+    /** The error message for a response that exceeds {@link #ANSWER_BYTES_MAX}. */
     public static final String ANSWER_TOO_LARGE =
             "the response would exceed " + ANSWER_BYTES_MAX + " bytes; read fewer keys at once";
 
-    /** First frame on a connection, either way: who has not said who it is gets no more room than this. */
+    /** The maximum size of the first frame in each direction, whose sender is not identified yet. */
     public static final int HANDSHAKE_FRAME_BYTES_MAX = 4096;
 
     /** A reason in a refusal, in characters, so that it fits the handshake frame. */
@@ -57,19 +62,22 @@ public final class Limits {
     /** What a frame of a client or to a client holds besides key and value. */
     public static final int CLIENT_FRAME_REST_BYTES_MAX = 64 << 10;
 
-    /** Frames between peers. The same for every node, so that different settings can't make one refuse another's batch. */
+    /**
+     * The maximum size of a peer frame. It is the same for every node, so that different settings can't make one refuse
+     * another's batch.
+     */
     public static final int PEER_FRAME_BYTES_MAX = 64 << 20;
 
-    /** Entries in one AppendEntry. */
+    /** The most entries in one AppendEntry. */
     public static final int BATCH_ENTRIES_MAX = 1 << 16;
 
     /** Old leases in one vote reply: one for each node that may have led. */
     public static final int OLD_LEASES_MAX = 64;
 
-    /** Round trips that a message may tell: one for each node that the sender knows. */
+    /** The most round-trip times in one message: one for each node that the sender knows. */
     public static final int ROUND_TRIPS_MAX = 64;
 
-    /** Longer round trips are taken for a minute. */
+    /** Reported round-trip times are capped at one minute. */
     public static final long ROUND_TRIP_MICROS_MAX = 60_000_000;
 
     /** Longest lease or promise that a message may name: an hour. */
@@ -93,7 +101,7 @@ public final class Limits {
         return KEY_BYTES_MAX + valueBytesMax + CLIENT_FRAME_REST_BYTES_MAX;
     }
 
-    /** That a key or value is too long, in a sentence; null if it is not. */
+    /** Returns an error message if the key or value is too long, and otherwise null. */
     public static String tooLong(String what, int bytes, int bytesMax) {
         return bytes > bytesMax ? "a " + what + " of " + bytes + " bytes; at most " + bytesMax + " are allowed" : null;
     }

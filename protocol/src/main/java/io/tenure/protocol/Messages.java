@@ -2,11 +2,11 @@ package io.tenure.protocol;
 
 import com.google.protobuf.MessageLite;
 
-/** What protobuf would load its descriptors for, which takes a cold thread some tenths of a second. Any thread. */
+/** Replaces protobuf methods that load descriptors, which takes tenths of a second on first use. Thread-safe. */
 public final class Messages {
     private Messages() {}
 
-    /** The same for equal messages, as long as none has a map or fields that this release does not know. */
+    /** Returns a hash that is equal for equal messages, unless they contain maps or unknown fields. */
     public static int hash(MessageLite message) {
         return message.toByteString().hashCode();
     }

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 public final class NamedNumbers {
     private NamedNumbers() {}
 
-    /** By name; of a name that stands twice the last counts, as in a map of protobuf. */
+    /** Returns the numbers by name. For a repeated name the last value wins, as in a protobuf map. */
     public static SortedMap<String, Long> of(NodeStatus status) {
         SortedMap<String, Long> numbers = new TreeMap<>();
         status.getNumbersList().forEach(number -> numbers.put(number.getName(), number.getValue()));

@@ -1,13 +1,13 @@
 package io.tenure.protocol;
 
 /**
- * What a stranger said, as it may stand in a log or on a terminal: one line, nothing that moves the cursor or turns the
- * direction of writing. Whatever else there was is a question mark.
+ * Sanitizes untrusted text for a log or a terminal. Line breaks, control characters and text direction marks become
+ * question marks.
  */
 public final class OneLine {
     private OneLine() {}
 
-    /** The text without what must not stand in a line, cut to {@code charsMax}. */
+    /** Returns the sanitized text, truncated to {@code charsMax}. */
     public static String of(String text, int charsMax) {
         StringBuilder line = new StringBuilder(Math.min(text.length(), charsMax));
         for (int at = 0; at < text.length(); ) {

@@ -19,10 +19,10 @@ import java.util.Arrays;
  * the leader's network thread. These are medians of 98 pairs of 200 ms, in which a cluster under {@code bench.jar load} had it on and off.
  */
 public final class SetFrame {
-    /** In the place of the revision, of a write without a condition. */
+    /** The expected revision of an unconditional write. */
     public static final long ANY_REVISION = -1;
 
-    /** In the place of the confirming node, if the request names none. */
+    /** The confirming node of a request that names none. */
     public static final int NO_NODE = -1;
 
     /** Longer frames are parsed as messages, which bounds the array that each thread keeps. */
@@ -52,7 +52,7 @@ public final class SetFrame {
     private static final int STEP_VALUE = 3 << 3 | 2;
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    /** Of eight bytes, those bits that ASCII leaves at zero. */
+    /** The high bit of each of eight bytes, which is 0 in ASCII. */
     private static final long NOT_ASCII = 0x8080_8080_8080_8080L;
 
     private static final int BYTES_INITIAL = 256;
@@ -144,7 +144,7 @@ public final class SetFrame {
         int leftBehindCondition = cursor.left() - conditionLength;
         int comparedLength = cursor.next(CONDITION_KEY) ? cursor.length() : 0;
         int comparedAt = cursor.skip(comparedLength);
-        // In zigzag, so one that is odd is below 0.
+        // The revision is zigzag-encoded, so an odd value is negative.
         long zigZag = cursor.next(CONDITION_REVISION) ? cursor.varint() : 1;
         revision = zigZag >>> 1;
         boolean isOneSet = (zigZag & 1) == 0
@@ -227,7 +227,9 @@ public final class SetFrame {
         return number;
     }
 
-    /** What the key must have, 0 if it must be absent; {@link #ANY_REVISION} of a {@code SetRequest}. */
+    /**
+     * Returns the revision that the key must have: 0 if it must be absent, or {@link #ANY_REVISION} for a plain SET.
+     */
     public long revision() {
         return revision;
     }
@@ -281,19 +283,19 @@ public final class SetFrame {
             return at < end && bytes[at] == tag;
         }
 
-        /** Whether a field with this tag comes now; then it is past the tag. */
+        /** Consumes the tag if it comes next, and returns whether it did. */
         boolean next(int tag) {
             boolean comes = isAt(tag);
             at += comes ? 1 : 0;
             return comes;
         }
 
-        /** Of a field that may be absent: 0 then. */
+        /** Reads an optional varint field, or returns 0 if it is absent. */
         long varint(int tag) {
             return next(tag) ? varint() : 0;
         }
 
-        /** Of a field that may be absent: 0 then. */
+        /** Reads an optional fixed64 field, or returns 0 if it is absent. */
         long fixed64(int tag) {
             if (!next(tag)) {
                 return 0;
@@ -306,14 +308,14 @@ public final class SetFrame {
             return value;
         }
 
-        /** Of a field with a length, which must be there in whole. */
+        /** Reads the length of a length-delimited field, which must fit into the frame. */
         int length() {
             long length = varint();
             failed |= length < 0 || length > left();
             return failed ? 0 : (int) length;
         }
 
-        /** Goes past so many bytes; where they begin. */
+        /** Skips {@code count} bytes, and returns the position of the first. */
         int skip(int count) {
             int from = at;
             failed |= count > left();

@@ -5,18 +5,18 @@ import io.netty.channel.unix.Errors;
 import java.net.ConnectException;
 
 /**
- * What the system said of a socket, for a person: native transports word it in terms of system calls. Its words are in the language of
- * this process, so nothing is decided by them.
+ * Turns socket errors into readable text, without the system call names that native transports add. The text is
+ * localized, so no decision depends on it.
  */
 public final class SocketErrors {
-    /** Native transports tell the system's number of an error so, and its words after it. */
+    /** In a native transport's message, this precedes the errno and its description. */
     private static final String NUMBER = "error(";
 
     private SocketErrors() {}
 
     /**
-     * Whether the system of the other side says that nobody listens there. Java has a class for that, which tells nothing else but that
-     * the system gave up after minutes; Netty gives up sooner, and has a class for it. Native transports use the first one for more.
+     * Returns whether the connection was refused. The exception type alone cannot tell, because Netty's connect timeout
+     * and other errors of native transports are also a {@code ConnectException}.
      */
     public static boolean isRefusal(Throwable error) {
         if (!(error instanceof ConnectException) || error instanceof ConnectTimeoutException) {
@@ -26,7 +26,7 @@ public final class SocketErrors {
         return !message.contains(NUMBER) || message.contains(NUMBER + Errors.ERROR_ECONNREFUSED_NEGATIVE + ")");
     }
 
-    /** The error for a person. */
+    /** Returns a readable description of the error. */
     public static String inWords(Throwable error) {
         String message = error.getMessage();
         if (isRefusal(error)) {

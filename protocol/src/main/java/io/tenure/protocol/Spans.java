@@ -7,12 +7,12 @@ import io.tenure.protocol.proto.KeySpan;
 public final class Spans {
     private Spans() {}
 
-    /** The least key behind this one. */
+    /** Returns the smallest key that sorts after this one. */
     public static ByteString behind(ByteString key) {
         return key.concat(ByteString.copyFrom(new byte[1]));
     }
 
-    /** The keys that begin so. */
+    /** Returns the range of the keys with this prefix. */
     public static KeySpan ofPrefix(ByteString prefix) {
         KeySpan.Builder span = KeySpan.newBuilder().setStart(prefix);
         int length = prefix.size();

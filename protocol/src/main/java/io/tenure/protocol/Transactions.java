@@ -8,11 +8,11 @@ import io.tenure.protocol.proto.TransactionRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What client and node can tell of a transaction without any data. */
+/** Validates and inspects transactions without reading the store. Clients and nodes share it. */
 public final class Transactions {
     private Transactions() {}
 
-    /** Without a name: the one that a {@link SetFrame} with a revision stands for. */
+    /** Builds the transaction that a conditional {@link SetFrame} represents, without a request ID. */
     public static TransactionRequest.Builder compareAndSet(ByteString key, long revision, ByteString value) {
         return TransactionRequest.newBuilder()
                 .addConditions(KeyCondition.newBuilder().setKey(key).setRevision(revision))
@@ -24,7 +24,7 @@ public final class Transactions {
         return step.getKind() == StepKind.COPY || step.getKind() == StepKind.MOVE;
     }
 
-    /** All keys that it reads or writes, some perhaps more than once. */
+    /** Returns all keys that the transaction reads or writes, possibly with duplicates. */
     public static List<ByteString> keys(TransactionRequest request) {
         List<ByteString> keys = new ArrayList<>(request.getStepsCount() + request.getConditionsCount());
         for (KeyStep step : request.getStepsList()) {
@@ -52,7 +52,7 @@ public final class Transactions {
         return count;
     }
 
-    /** What is wrong with its conditions and steps, in a sentence with the limit in it; null if nothing is. */
+    /** Returns an error message if the conditions or steps are invalid, and otherwise null. */
     public static String wrongWith(TransactionRequest request, int keyBytesMax, int valueBytesMax) {
         int conditions = request.getConditionsCount();
         for (int i = 0; i < request.getStepsCount(); i++) {
@@ -92,7 +92,7 @@ public final class Transactions {
         if (kind == StepKind.SET_RANGE && (step.getAmount() < 0 || step.getAmount() > valueBytesMax)) {
             return "the offset is " + step.getAmount() + "; it must be 0 to " + valueBytesMax;
         }
-        // What was written when longer keys were allowed can be read and deleted.
+        // A key that was written under a higher length limit can still be read and deleted.
         boolean makesNoKey = kind == StepKind.GET || kind == StepKind.DELETE || kind == StepKind.EXPIRE;
         String wrong = Limits.tooLong("key", step.getKey().size(), makesNoKey ? Limits.KEY_BYTES_MAX : keyBytesMax);
         wrong = wrong == null ? Limits.tooLong("value", step.getValue().size(), valueBytesMax) : wrong;

@@ -32,20 +32,20 @@ public record Transport(
         Supplier<IoHandlerFactory> ioHandlers,
         Class<? extends SocketChannel> channel,
         Class<? extends ServerSocketChannel> serverChannel) {
-    /** Java's own selectors; anywhere. */
+    /** The Java NIO transport, which works on every platform. */
     public static final Transport NIO =
             new Transport("nio", NioIoHandler::newFactory, NioSocketChannel.class, NioServerSocketChannel.class);
 
     /**
-     * For so long a loop runs tasks before it looks at its sockets and timers again. Netty's own default is a second: a task that
-     * always leaves another one behind would silence a leader for longer than its lease.
+     * How long a loop runs tasks before it polls its sockets and timers again. Netty's own default is a second: a task
+     * that always leaves another one behind would silence a leader for longer than its lease.
      */
     private static final long TASKS_MILLIS_MAX = 1;
 
     /** Timers run between polls. The kernel reports ready sockets in turn, so none is left out. */
     private static final int SOCKETS_A_POLL_MAX = 64;
 
-    /** The best that works here. */
+    /** Returns epoll if it is available, and otherwise NIO. */
     public static Transport best() {
         return Epoll.isAvailable()
                 ? new Transport(

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
 
-/** The answer to a write that is done, as a frame: a {@code ClientReply} written without the runtime of protobuf. */
+/** Encodes the {@code ClientReply} for a successful write as a frame, without the protobuf runtime. */
 final class WrittenFrame {
     private static final int ID = 1 << 3;
     private static final int OUTCOME = 2 << 3;
@@ -36,7 +36,7 @@ final class WrittenFrame {
         end(buffer, header);
     }
 
-    /** The same of a transaction that held, and whose only step has set its key without a deadline. */
+    /** Writes the frame for a successful transaction whose only step was a SET without a TTL. */
     static void appendJudgedSet(
             ByteBuf buffer, long requestId, int nodeId, long term, int leaderId, long index, long timeMillis) {
         int header = begin(buffer, requestId, nodeId, term, leaderId, index);
@@ -53,7 +53,7 @@ final class WrittenFrame {
         end(buffer, header);
     }
 
-    /** Returns where the header is. */
+    /** Starts a frame, and returns the position of its header. */
     private static int begin(ByteBuf buffer, long requestId, int nodeId, long term, int leaderId, long index) {
         buffer.ensureWritable(Frames.HEADER_BYTES + MESSAGE_BYTES_MAX);
         int header = buffer.writerIndex();
@@ -71,7 +71,7 @@ final class WrittenFrame {
         buffer.setInt(header, buffer.writerIndex() - header - Frames.HEADER_BYTES);
     }
 
-    /** Of a message within, shorter than 128 bytes; returns where its length is. */
+    /** Starts a nested message of less than 128 bytes, and returns the position of its length. */
     private static int beginPart(ByteBuf buffer, int tag) {
         return buffer.writeByte(tag).writeByte(0).writerIndex() - 1;
     }
@@ -84,7 +84,7 @@ final class WrittenFrame {
         return (value << 1) ^ (value >> 63);
     }
 
-    /** A field that is 0 is left out, as always. */
+    /** Writes a varint field, but omits the default value 0, as protobuf does. */
     private static void field(ByteBuf buffer, int tag, long value) {
         if (value != 0) {
             varint(buffer, tag);

@@ -24,7 +24,7 @@ final class SnapshotCheck {
         bytes = headerBytes;
     }
 
-    /** Takes the next bytes, and returns those that have now left the {@link #tail}. */
+    /** Adds the next bytes, and returns the older bytes that they have pushed out of {@link #tail}. */
     ByteString add(ByteString part) {
         bytes += part.size();
         head = head.concat(part.substring(0, Math.min(part.size(), EDGE_BYTES - head.size())));

@@ -140,7 +140,7 @@ final class ClusterAnswers {
         json.writeEndObject();
     }
 
-    /** What keys and values take of a node's memory, and may take; older nodes don't tell the latter. */
+    /** Formats the memory that a node's keys and values use, and its limit, which older nodes do not report. */
     private static String memory(Map<String, Long> numbers) {
         Long used = numbers.get("dataBytes");
         Long max = numbers.get("dataBytesMax");

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 public final class Diagnosis {
     private Diagnosis() {}
 
-    /** Empty unless the nodes belong to several clusters. */
+    /** Returns a diagnosis if the nodes belong to several clusters. */
     public static Optional<String> ofSeveralClusters(ClusterStatus status) {
         return status.addressesByCluster().size() < 2
                 ? Optional.empty()
@@ -24,7 +24,7 @@ public final class Diagnosis {
                                 + ". Stop the nodes of the wrong cluster, remove their addresses, or pin the right one with --cluster-id");
     }
 
-    /** Empty if a node leads, or if the status shows no members. */
+    /** Explains why there is no leader. The result is empty if a node leads, or if the status shows no members. */
     public static Optional<String> ofMissingLeader(ClusterStatus status) {
         if (status.leader().isPresent() || status.voters().isEmpty()) {
             return Optional.empty();

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/** What each node would be like as leader, for people or for programs. */
+/** Prints the estimated latency with each node as the leader, as a table or as JSON. */
 final class PlacementTable {
     private static final List<String> COLUMNS =
             List.of("NODE", "REGION", "READ MS", "P99", "WRITE MS", "P99", "RANK", "");

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Where the time of the slowest writes went, for people or for programs. */
+/** Prints the timings of the slowest writes, as a table or as JSON. */
 final class SlowTable {
     private static final List<String> COLUMNS =
             List.of("AGO", "LEADER", "INDEX", "TOTAL MS", "QUEUE", "COMMIT", "APPLY", "OWN DISK", "WAITED FOR");
@@ -33,7 +33,7 @@ final class SlowTable {
         }
     }
 
-    /** Lines that tell whose writes the table lacks: without those of a former leader it may look healthy. */
+    /** Returns warnings about the nodes that the table lacks. Without a former leader's writes, it may look healthy. */
     static List<String> missing(ClusterStatus status, Throwable failure) {
         if (failure != null) {
             return List.of("kv: the writes of some nodes may be missing from this list: " + failure.getMessage());

@@ -14,7 +14,7 @@ import java.util.OptionalInt;
 public final class Answers {
     private Answers() {}
 
-    /** What an object holds. */
+    /** Writes the fields of a JSON object. */
     @FunctionalInterface
     public interface Fields {
         void write(JsonGenerator json) throws IOException;

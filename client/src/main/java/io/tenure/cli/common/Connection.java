@@ -21,7 +21,7 @@ public final class Connection implements AutoCloseable {
 
     private boolean usesVariable;
     private TenureClient client;
-    /** The options of that client, without the cluster that it has taken over from its predecessor. */
+    /** The options requested for the current client, without the cluster ID inherited from the previous client. */
     private ClientOptions requested;
 
     Connection(String variable) {
@@ -85,7 +85,7 @@ public final class Connection implements AutoCloseable {
             return ClientOptions.of(option == null ? LOCAL_ADDRESSES : option);
         }
         if (variable.isBlank()) {
-            // A script that failed to fill it in must not write to whichever cluster runs on this machine.
+            // A script that failed to set the variable must not write to whichever cluster runs on this machine.
             throw new IllegalArgumentException(VARIABLE + " is empty; set it to host:port,host:port or unset it");
         }
         try {

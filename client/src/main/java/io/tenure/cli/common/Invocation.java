@@ -126,7 +126,7 @@ public abstract class Invocation {
     /** Prints each warning about another cluster once. */
     public void printWarningsOf(TenureClient client) {
         for (String warning : client.clusterWarnings()) {
-            // The second half names the own cluster, of which the client may have learned more since.
+            // Ignore the text after the comma. It describes the client's own cluster, and may change between calls.
             if (printedWarnings.add(warning.split(",", 2)[0])) {
                 err.println("kv: warning: " + warning);
             }

@@ -81,7 +81,7 @@ public final class UndoHint implements AutoCloseable {
         long revision = -1;
         try {
             revision = client.currentRevision(key);
-            // Only whether a node serves this request matters.
+            // The result is ignored, because this only tests whether any node supports the request.
             var unused = client.history(key).after(revision - 1).until(revision).withValueBytesMax(0).stream()
                     .findAny();
             return revision;
@@ -95,7 +95,7 @@ public final class UndoHint implements AutoCloseable {
         }
     }
 
-    /** Prints the command, unless the nodes or the user's rights rule it out. */
+    /** Prints the undo command, unless the nodes cannot serve it or the user lacks the rights. */
     public void print() {
         if (!isUndoable()) {
             return;

@@ -16,7 +16,7 @@ final class ChangeGroup {
     /** The longest pause between two batches of a command. It allows for a change of leader. */
     private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 
-    /** The same, where the node knows no times. */
+    /** The same limit in revisions, for changes whose time the node does not know. */
     private static final long PAUSE_REVISIONS_MAX = 1000;
 
     final KeyChange newest;

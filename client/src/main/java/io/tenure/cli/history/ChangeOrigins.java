@@ -11,7 +11,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What two states do not show a revert: who changed a key, together with which others, and what happened since. */
+/**
+ * Finds what a revert cannot learn by comparing two states: who changed a key, in which transaction, and what happened
+ * to the key since.
+ */
 final class ChangeOrigins {
     /** What has happened to a key apart from the changes that are to be undone. */
     enum Other {

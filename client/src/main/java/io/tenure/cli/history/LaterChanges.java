@@ -29,7 +29,7 @@ final class LaterChanges {
         putBack = new int[keyCount];
     }
 
-    /** Takes the key's next older change. */
+    /** Adds a change of the key. Changes must be added newest first. */
     void add(int key, KeyChange change) {
         Other newer = outcomes[key];
         if (change.kind() == KeyChange.Kind.EXPIRED) {

@@ -35,7 +35,7 @@ final class Repeats {
         this.rows = rows;
     }
 
-    /** Takes the next older change. */
+    /** Adds a change. Changes must be added newest first. */
     void add(KeyChange change) {
         ChangeGroup single = new ChangeGroup(change);
         Run run = runs.get(single.lowestKey);

@@ -194,7 +194,7 @@ public final class RevertCommand extends Subcommand {
                             + "); set TMPDIR to a writable directory with enough free space");
             return ExitCode.REFUSED;
         }
-        // The outcome of one request would contradict that of the whole command.
+        // Strip the outcome of the single request, which would contradict the outcome of the whole command.
         kv.printError(failure.getMessage().replaceFirst("^(not done|outcome unknown): ", ""));
         if (scope.hasSessions() && failure.getMessage().contains("session")) {
             kv.err().println("kv: without --session and --yes, it previews undoing the changes of all clients");

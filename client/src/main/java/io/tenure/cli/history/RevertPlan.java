@@ -117,7 +117,7 @@ final class RevertPlan implements AutoCloseable {
         }
     }
 
-    /** A mere timeout is no gap, because a retry can read the changes. */
+    /** Describes a gap in the history. A timeout is rethrown instead, because a retry can read the changes. */
     private static String describeGapOrThrow(TenureException failure) {
         if (failure instanceof HistoryUnavailableException) {
             return "the history has a gap";
@@ -234,7 +234,7 @@ final class RevertPlan implements AutoCloseable {
         if (isDue && (isPutBack || (other == Other.EXPIRY && current == null))) {
             return write.expecting(current);
         }
-        // An account that has spent a transfer has its old balance again, but that has not undone the transfer.
+        // An account that received a transfer and spent it has its old balance again, but the transfer is not undone.
         if (!isReverted || other == Other.WRITE) {
             changed.groups.block(key);
         }

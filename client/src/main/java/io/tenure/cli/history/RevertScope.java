@@ -63,7 +63,7 @@ final class RevertScope {
         return includesTtls && !mayBeHeld && before.ttlMillis() != 0;
     }
 
-    /** These options for a printed command, each after a space. */
+    /** Returns these options as command-line text, each preceded by a space. */
     String words() {
         return PrintedCommand.sessions(sessions)
                 + (isDeletedOnly ? " --only-deleted" : "")

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 
 /** Sends the writes of a revert in pipelined transactions, or only reports them. One thread uses it. */
 final class RevertWriter {
-    /** With two conditions each, every version accepts so many steps. */
+    /** Every version accepts this many steps with two conditions each. */
     private static final int BATCH_KEYS_MAX = Limits.KEYS_A_REQUEST_MAX / 2;
 
     private static final int BATCH_BYTES_MAX = 128 << 10;
@@ -156,7 +156,7 @@ final class RevertWriter {
         }
     }
 
-    /** Divides a group only if it is the whole batch. */
+    /** Retries a batch in two halves. A group of keys is split only if it is the whole batch. */
     private void sendHalves(Batch batch) {
         List<List<RevertWrite>> groups = batch.groups().size() > 1 ? batch.groups() : halves(batch.writes());
         halves(groups).forEach(half -> finish(send(half, batch.isAtomic()), true));

@@ -17,7 +17,7 @@ final class RevertWrites implements AutoCloseable {
     private final SavedKeys grouped;
     private final LongStream.Builder offsets = LongStream.builder();
 
-    /** Each has a group in its upper half, and an index into {@link #offsets} in the lower one. */
+    /** Each element has a group number in its upper 32 bits, and an index into {@link #offsets} in the lower ones. */
     private final LongStream.Builder members = LongStream.builder();
 
     private int memberCount;

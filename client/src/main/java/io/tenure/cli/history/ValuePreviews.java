@@ -27,7 +27,7 @@ final class ValuePreviews {
         this.spelling = spelling;
     }
 
-    /** Takes the next older write. */
+    /** Returns the preview of a write's value. Writes must be passed newest first. */
     String of(KeyChange write) {
         if (lastShown.size() == KEYS_MAX) {
             lastShown.clear();
@@ -36,7 +36,7 @@ final class ValuePreviews {
         return preview(write.valueBytes(), write.valueLength(), () -> completeValue(write), newer);
     }
 
-    /** Takes the complete value that a key had before all writes that were shown. */
+    /** Returns the preview of the value that a key had before all listed writes. */
     String of(byte[] key, byte[] value) {
         return preview(value, value.length, () -> value, lastShown.get(key));
     }

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** What must hold of the key of a command. */
+/** The options that make a write conditional on the state of its key. */
 public final class ConditionOptions {
     @Option(names = "--if-absent", description = "Write only if the key is absent.")
     private boolean ifAbsent;

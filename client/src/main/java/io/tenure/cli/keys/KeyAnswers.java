@@ -18,7 +18,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/** Prints what came of transactions, and keys with their revisions. As text each result is a line; JSON is one object on one line. */
+/** Prints transaction results, and keys with their revisions, as lines of text or as one line of JSON. */
 public record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelling spelling) {
     private static final int QUOTED_CHARS_MAX = 200;
 

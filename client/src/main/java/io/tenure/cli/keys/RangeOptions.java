@@ -28,7 +28,7 @@ public final class RangeOptions {
     @Option(names = "--key", paramLabel = "KEY", description = "Select only this key.")
     private String key;
 
-    /** Null if none was given. */
+    /** Returns the prefix argument, or null if none was given. */
     public String prefix() {
         return prefix;
     }

@@ -26,12 +26,12 @@ public final class Spelling {
         }
     }
 
-    /** Empty if they can't be printed so. */
+    /** Formats the bytes as hex or text. The result is empty if text is wanted and they are not UTF-8. */
     Optional<String> printed(byte[] bytes) {
         return isHex ? Optional.of(HexFormat.of().formatHex(bytes)) : text(bytes);
     }
 
-    /** As a field of a line: whatever they are, they hold no tab, no line end and nothing that a terminal obeys. */
+    /** Formats the bytes as one field of a line, with tabs, line breaks and control characters escaped. */
     public String field(byte[] bytes) {
         if (isHex) {
             return HexFormat.of().formatHex(bytes);

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.TypeConversionException;
 
-/** A transaction with the words that it was typed in, to tell of it in the same. Position decides, so any word can be a key or a value. */
+/**
+ * A transaction parsed from the command line, with the user's words kept for the output. Words are parsed by position,
+ * so any word can be a key or a value.
+ */
 final class TypedTransaction {
     static final String CONDITIONS = "if-absent KEY, if-present KEY, if-value KEY VALUE, if-revision KEY N";
     static final String STEPS = "get KEY, set KEY VALUE, delete KEY, add KEY N, append KEY VALUE, expire KEY TIME";
@@ -32,7 +35,7 @@ final class TypedTransaction {
     /**
      * Adds conditions, then steps.
      *
-     * @throws IOException if the words are none; the message says what is expected
+     * @throws IOException if the words are not a valid transaction; the message says what is expected
      */
     TypedTransaction read(List<String> typed) throws IOException {
         for (Iterator<String> words = typed.iterator(); words.hasNext(); ) {

@@ -14,17 +14,17 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** A value that stands in a file, or comes in on standard input: every byte of it, a last line end included. */
+/** Reads a value from a file or from standard input, including any trailing newline. */
 public final class ValueFile {
-    /** Names standard input. */
+    /** The file name that means standard input. */
     public static final String STANDARD_INPUT = "-";
 
     private ValueFile() {}
 
     /**
-     * Reads all of it.
+     * Reads the whole file.
      *
-     * @throws IOException if it is no value; the message names the file and says why
+     * @throws IOException if its content is not a valid value; the message names the file and says why
      */
     static byte[] read(String name, InputStream standardInput, boolean takesAnyBytes) throws IOException {
         if (name.equals(STANDARD_INPUT)) {

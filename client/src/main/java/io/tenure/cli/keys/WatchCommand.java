@@ -64,7 +64,7 @@ public final class WatchCommand extends KeyCommand {
         long startNanos = System.nanoTime();
         TenureClient client = kv.client();
         long printed = 0;
-        // A position or a cluster that is wrong from the start is not waited for.
+        // A failure before the first response is not retried, because the position or the cluster is probably wrong.
         boolean wasAnswered = false;
         boolean isOver = false;
         while (!isOver && kv.out().isWritable()) {
@@ -124,7 +124,7 @@ public final class WatchCommand extends KeyCommand {
             printMark("RESYNC", WatchPosition.START, false);
         }
         for (int i = 0; i < changes.entries().size(); i++) {
-            // A listing is whole only with its mark.
+            // A watch cannot resume inside a listing, so the entries of a listing get the start position.
             print(changes.entries().get(i), changes.isResync() ? WatchPosition.START : changes.positionAfter(i));
         }
         if (changes.isResync() && changes.isComplete()) {

@@ -30,7 +30,7 @@ public final class JsonSource implements Source {
                     + " 'consul kv export' and \"etcdctl get --prefix '' -w json\". Without -w json, the output of"
                     + " etcdctl does not show where a value ends";
 
-    /** The largest value in base64 fits. */
+    /** The string length limit, which fits the largest value in Base64. */
     private static final int STRING_CHARS_MAX = Limits.VALUE_BYTES_MAX_HIGHEST / 2 * 3;
 
     private static final JsonFactory PARSERS = JsonFactory.builder()

@@ -27,7 +27,7 @@ import javax.net.ssl.SSLSocketFactory;
 
 /** The strings of a running Redis server: the connection, the login, and the explanation of whatever fails. */
 public final class RedisSource implements Source, Closeable {
-    /** Errors that pass without a change by the user. */
+    /** Redis errors that are temporary, and need no action from the user. */
     private static final Set<String> TEMPORARY_ERRORS =
             Set.of("LOADING", "BUSY", "MASTERDOWN", "TRYAGAIN", "CLUSTERDOWN");
 

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** The file that keeps what was typed into a shell, values too: nobody but its owner may read it. */
+/** The shell's history file. It contains values, so only its owner may read it. */
 public final class History {
     private static final String NAME = ".kv_history";
 
@@ -41,7 +41,7 @@ public final class History {
         try {
             Files.createFile(file);
         } catch (FileAlreadyExistsException e) {
-            // From an earlier shell.
+            // An earlier shell has created the file.
         }
     }
 }

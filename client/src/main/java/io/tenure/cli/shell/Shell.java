@@ -27,12 +27,12 @@ import org.jline.reader.impl.completer.StringsCompleter;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 
-/** Commands one after another over one client, from a terminal or from a script. */
+/** Runs commands from a terminal or a script in sequence, with one shared client. */
 public final class Shell {
     /** These need standard input, from which the shell reads its commands. */
     private static final List<String> UNAVAILABLE = List.of("lock", "shell");
 
-    /** What a JVM makes of bytes that are no character. */
+    /** The replacement character, which the JVM substitutes for bytes that it cannot decode. */
     private static final char LOST = '\uFFFD';
 
     /** The largest value that nodes can be set to accept, in hex digits, and the rest of its command. */
@@ -45,7 +45,7 @@ public final class Shell {
     private final String cluster;
     private final CommandOutput out;
     private final PrintWriter err;
-    /** Of the first line that failed. */
+    /** The exit code of the first line that failed. */
     private int exitCode = ExitCode.DONE;
 
     Shell(Invocation kv, String cluster, CommandOutput out, PrintWriter err) {
@@ -91,12 +91,12 @@ public final class Shell {
                 .stdinEncoding(StandardCharsets.UTF_8)
                 .stdoutEncoding(StandardCharsets.UTF_8)
                 .stderrEncoding(StandardCharsets.UTF_8)
-                // To ask the terminal whether it can do that would swallow what was typed ahead.
+                // Probing the terminal for grapheme support would consume input that was typed ahead.
                 .graphemeCluster(false)
                 .build();
     }
 
-    /** Lines from a person; keeps them in that file unless it is null. */
+    /** Runs an interactive shell. It saves the lines in {@code history} unless that is null. */
     void runTerminal(Terminal terminal, Path history) {
         LineReader reader = LineReaderBuilder.builder()
                 .terminal(terminal)
@@ -124,7 +124,7 @@ public final class Shell {
         }
     }
 
-    /** Lines from a file or another program. */
+    /** Runs the lines of a file or a pipe. */
     void runScript(InputStream in) throws IOException {
         InputStream buffered = new BufferedInputStream(in);
         refuseUtf16(buffered);
@@ -157,7 +157,7 @@ public final class Shell {
         }
     }
 
-    /** A line without its end; null after the last. */
+    /** Returns the next line without its newline, or null at the end of the input. */
     private static byte[] readLine(InputStream in, int number) throws IOException {
         int next = in.read();
         if (next < 0) {
@@ -175,7 +175,7 @@ public final class Shell {
         return line.toByteArray();
     }
 
-    /** Whether there is to be another line. */
+    /** Runs one line, and returns whether the shell should continue. */
     private boolean runLine(String line) {
 
         List<String> words;

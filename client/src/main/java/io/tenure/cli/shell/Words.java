@@ -87,7 +87,7 @@ public final class Words {
             throw new IllegalArgumentException("the line ends with a backslash; write \\\\ for a literal backslash");
         }
         char next = line.charAt(++at);
-        // Between double quotes a backslash is one unless it protects something.
+        // Inside double quotes, a backslash is literal unless it escapes a special character.
         boolean isText = open == '"' && (keepsQuotes || "\"\\$`".indexOf(next) < 0);
         word.append(isText ? "\\" : "").append(next);
     }

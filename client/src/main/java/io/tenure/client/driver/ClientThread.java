@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** The event loop of a client, and of those that were made of it. It ends with the last of them. Any thread. */
+/** An event loop that several clients can share. It stops when the last of them closes. Thread-safe. */
 public final class ClientThread {
     public static final String NAME = "tenure-client";
 
@@ -45,7 +45,7 @@ public final class ClientThread {
         return group.next();
     }
 
-    /** For one client more; throws an {@link IllegalStateException} if it has ended. */
+    /** Registers another client, or throws an {@link IllegalStateException} if the thread has stopped. */
     public synchronized void join(Object client) {
         refuseIfEnded();
         clients.add(client);
@@ -58,9 +58,10 @@ public final class ClientThread {
     }
 
     /**
-     * A client has given it its last task. Unless it calls itself, waits until that is done, or after the last client until it has ended.
+     * Unregisters a client, and waits for its last task, or for the thread to stop if no client remains. It does not
+     * wait when called on the event loop.
      *
-     * @return whether it is known to be so
+     * @return whether the task or the thread is known to have finished
      */
     public boolean leave(Object client, Future<?> lastTask) {
         Future<?> over =

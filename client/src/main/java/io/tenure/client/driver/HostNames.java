@@ -7,16 +7,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Looks host names up. The JVM remembers an answer for 30 s, and a container that was started again under another address would stay
- * away as long; to change that for the whole process is the application's business. But it remembers by spelling, where name services
- * don't tell {@code node0} from {@code NODE0}: so each time another spelling is used, of as many as the letters allow.
+ * Resolves host names, bypassing the JVM's DNS cache. That cache would hide a restarted container's new address for 30
+ * s, and a library must not disable it for the whole process. The cache is case-sensitive and DNS is not, so successive
+ * lookups vary the case, as in {@code node0} and {@code NODE0}.
  */
 public final class HostNames {
     private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(30);
-    /** More spellings bring nothing: a name is looked up every half second at most. */
+    /** How many letters vary in case. At one lookup per half second, these variants outlast the JVM's cache. */
     private static final int LETTERS_MAX = 6;
 
-    /** How a name was spelled last, and since when. */
+    /** The case variant last used for a name, and when its use began. */
     private record Spelling(int variant, long sinceNanos) {}
 
     private final Map<String, Spelling> spellings = new ConcurrentHashMap<>();
@@ -54,7 +54,7 @@ public final class HostNames {
         return (character >= 'a' && character <= 'z') || (character >= 'A' && character <= 'Z');
     }
 
-    /** The name in one of its spellings, after the bits of {@code variant}; the first is its own. */
+    /** Returns the name with the case of its letters chosen by the bits of {@code variant}. Variant 0 is unchanged. */
     public static String spelled(String host, int variant) {
         StringBuilder spelled = new StringBuilder(host);
         int letters = 0;

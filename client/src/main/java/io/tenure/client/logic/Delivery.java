@@ -291,8 +291,8 @@ final class Delivery {
     }
 
     /**
-     * Asks a connected node for its status, unless it owes one. This is not an {@link Attempt}, because a node that can
-     * commit nothing still responds, which must not keep requests from trying other nodes.
+     * Asks a connected node for its status, unless such a request is pending. This is not an {@link Attempt}, because a
+     * node that can commit nothing still responds, which must not keep requests from trying other nodes.
      */
     void askForStatus(long now, Node node) {
         if (node.questionId == 0) {

@@ -58,7 +58,7 @@ final class HistoryRouting {
         }
     }
 
-    /** Times and lists of changes share revision 0. */
+    /** Returns the revision by which the request is routed. It is 0 for time lookups and lists of changes. */
     private static long revisionOf(Operation operation) {
         return operation.rangeRequest.getHistory().getScan().getRevision();
     }

@@ -81,7 +81,7 @@ final class NamedLeader {
         return reply;
     }
 
-    /** Followers keep naming a leader that has failed, so their word counts only for a new term. */
+    /** Followers keep naming a leader that has failed, so a hint counts only if its term is new. */
     private void onHint(Node hinted, long itsTerm) {
         if (hinted != null && itsTerm > term) {
             follow(hinted, itsTerm);

@@ -20,7 +20,7 @@ final class WriteQueues {
     }
 
     private final Map<WriteClass, Queues> byClass = WriteClass.each(Queues::new);
-    /** The same in an array, because each write loops over them. */
+    /** The same queues as an array, for fast iteration on every write. */
     private final Queues[] classes = byClass.values().toArray(Queues[]::new);
 
     void add(Operation write) {

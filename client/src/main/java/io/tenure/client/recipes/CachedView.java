@@ -38,7 +38,7 @@ public final class CachedView implements AutoCloseable {
     private final ListenerQueue listener;
 
     private final Worker worker;
-    /** Of a listing that is not over. The worker's. */
+    /** The entries of an incomplete listing. Only the worker thread uses them. */
     private final List<KeyEntry> pending = new ArrayList<>();
 
     private final SortedMap<String, String> values = new TreeMap<>();

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One thread's wait for a key, which outlasts outages until its patience is over. */
+/** One thread's wait for a key, which continues through outages until its timeout. */
 final class KeyWait {
     private static final Logger log = LoggerFactory.getLogger(KeyWait.class);
 

@@ -16,7 +16,9 @@ final class Renewals {
     private static final Logger log = LoggerFactory.getLogger(Renewals.class);
     private static final int ROUNDS_PER_TIME_TO_LIVE = 3;
 
-    /** Of the time to live; the rest allows for clocks that run a tenth off, this one and the leader's. */
+    /**
+     * The share of the TTL for which a key counts as held. The rest allows for 10% clock drift here and at the leader.
+     */
     private static final double TRUSTED_SHARE = 0.8;
 
     final Set<HeldKey> keys = ConcurrentHashMap.newKeySet();
@@ -29,7 +31,7 @@ final class Renewals {
         periodNanos = keepAlive.timeToLive.toNanos() / ROUNDS_PER_TIME_TO_LIVE;
     }
 
-    /** Counts from the request, as the leader's count can't have begun before. */
+    /** Counts from when the request was sent, because the leader cannot have started the TTL earlier. */
     long trustedUntil(long sentNanos) {
         return sentNanos + (long) (keepAlive.timeToLive.toNanos() * TRUSTED_SHARE);
     }

@@ -13,7 +13,7 @@ final class Worker implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Worker.class);
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
 
-    /** Blocks for a while; false if it was the last. */
+    /** One step, which may block. It returns false to end the thread. */
     interface Task {
         boolean step() throws InterruptedException;
     }

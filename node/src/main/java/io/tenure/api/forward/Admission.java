@@ -17,7 +17,7 @@ final class Admission {
     private long inFlightBytes;
     private long waitingBytes;
 
-    /** Creates one that holds about {@code waitingBytesMax} in addition to what is in flight. */
+    /** Allows about {@code waitingBytesMax} of waiting requests in addition to those in flight. */
     Admission(long waitingBytesMax) {
         bytesMax = IN_FLIGHT_BYTES_MAX + waitingBytesMax;
     }

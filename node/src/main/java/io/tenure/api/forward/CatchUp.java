@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Waits until this node has applied everything that is committed. A node that lags or has just started does not know the newest users,
- * and clients give up when they hear that their token is wrong. Strangers can cause these waits, so all of them share one linearizable
- * read at a time. Confined to the network thread.
+ * Waits until this node has applied everything that is committed. A node that lags or has just started does not know
+ * the newest users, and clients give up when they hear that their token is wrong. Unauthenticated clients can cause
+ * these waits, so all of them share one linearizable read at a time. Confined to the network thread.
  */
 public final class CatchUp {
     /** The reason to give a client when a wait has failed. */
@@ -34,7 +34,9 @@ public final class CatchUp {
     private final ClientGateway gateway;
     private boolean isReading;
 
-    /** For those who arrive during a read, which may have begun before their user was added. Null if there are none. */
+    /**
+     * The next read, or null. Callers cannot share a running read, which may have begun before their user was added.
+     */
     private CompletableFuture<Boolean> next;
 
     public CatchUp(Network network, ClientGateway gateway) {

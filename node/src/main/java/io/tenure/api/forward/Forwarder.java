@@ -49,7 +49,7 @@ public final class Forwarder implements Stage {
     /** Leaves time for a second node within what a Redis client waits. */
     private static final int ATTEMPT_MILLIS = 750;
 
-    /** What a request, and each key of it, uses of memory apart from its bytes. */
+    /** The memory overhead of a request, and of each of its keys. */
     private static final int REQUEST_BYTES = 512;
 
     private static final int KEY_BYTES = 64;
@@ -245,7 +245,7 @@ public final class Forwarder implements Stage {
             return status(member, StatusRequest.getDefaultInstance(), timeoutMillis);
         }
 
-        /** The same, with any request. */
+        /** Sends one member the given status request. */
         public CompletableFuture<Result> status(int member, StatusRequest request, int timeoutMillis) {
             HostPort address = cluster.clientAddresses().get(member);
             if (address == null) {

@@ -102,7 +102,10 @@ final class ConnectionLimit {
         }
     }
 
-    /** Measures from when it was scheduled: the sockets have been polled since, so a pause of this thread is not held against them. */
+    /**
+     * Closes idle spare connections. Idle time counts only up to when this task was scheduled, so that a pause of this
+     * thread is not blamed on clients.
+     */
     private void sweep(long scheduledNanos) {
         isSweepScheduled = false;
         if (isExhausted()) {

@@ -63,7 +63,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private enum State {
         READING_HEAD,
         READING_BODY,
-        /** It waits for a turn, for memory, for the node, or for the client to read. */
+        /** The connection waits for a time slice, for memory, for the node, or for the client to read. */
         WAITING,
         /** No further request is served, and input is discarded. */
         ENDING
@@ -80,7 +80,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     /** Null between requests. */
     private RequestReader reader;
 
-    /** Of the current request, once it has been admitted. */
+    /** The caller of the current request, once the request has been admitted. */
     private Caller caller;
 
     private boolean isLargeUpload;
@@ -184,7 +184,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
                 isKnown && reader.isComplete() && mayKeepAlive(request));
     }
 
-    /** A stranger's connection is closed after a few seconds, which could fail its next health check. So it gets one response. */
+    /**
+     * An unauthenticated connection is closed after a few seconds, which could fail its next health check. So it gets
+     * only one response.
+     */
     private boolean mayKeepAlive(Request request) {
         return request.keepsAlive()
                 && !authenticator.isStranger()

@@ -29,7 +29,7 @@ public final class HttpPort {
     /** Small, because a connection that has to wait keeps what it has read. */
     private static final int READ_BYTES_MAX = 8 << 10;
 
-    /** Without an answer that has left; longer than Prometheus waits between two scrapes by default. */
+    /** The idle timeout, counted from the last response. It exceeds the default scrape interval of Prometheus. */
     private static final int IDLE_SECONDS_MAX = 90;
 
     private final Network network;
@@ -39,10 +39,10 @@ public final class HttpPort {
     private Listener listener;
 
     /**
-     * Makes one that does not listen yet.
+     * Creates the port, which does not listen until {@link #open}.
      *
-     * @param network its own, from {@link #openNetwork}
-     * @param limits beyond their connections, only monitoring requests are served
+     * @param network the port's own event loop, from {@link #openNetwork}
+     * @param limits beyond the connection limit, only monitoring requests are served
      */
     public HttpPort(Network network, NodeView observed, ClientServerLimits limits) {
         this.network = network;
@@ -61,7 +61,7 @@ public final class HttpPort {
     }
 
     /**
-     * Listens.
+     * Starts listening.
      *
      * @throws BindException whose message names host and port
      */

@@ -41,7 +41,7 @@ public final class MemberPoller {
     private final ClusterView cluster;
     private final Sender sender;
 
-    /** The one that has been silent longest comes first. */
+    /** Ordered by the last response, oldest first. */
     private final List<Run> runs = new ArrayList<>();
 
     private CompletableFuture<Overview> last;

@@ -22,7 +22,7 @@ public final class Overview {
     final long timeMillis;
     final Configuration members;
 
-    /** Of the members that have responded. */
+    /** The statuses of the members that have responded, by node ID. */
     final Map<Integer, NodeStatus> statuses;
 
     /** Empty unless a leader has responded. */

@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  * reads is a plain read, and a single SET of text is a plain SET in every version. All else is one transaction.
  */
 final class Batch {
-    /** Commands without steps count, too. */
+    /** Limits the commands of a batch, including those that have no transaction steps. */
     private static final int PLANS_MAX = 4 * Limits.KEYS_A_REQUEST_MAX;
 
     private static final int KEYS_A_STEP = 256;
@@ -50,14 +50,14 @@ final class Batch {
     private boolean writes;
     private boolean needsTime;
 
-    /** Null unless it publishes. */
+    /** The messages to publish, or null if there are none. */
     private List<Message> messages;
 
     Batch(Session session) {
         this.session = session;
     }
 
-    /** False if it is for the next batch. The first is always taken. */
+    /** Adds a command, or returns false if it must go into the next batch. An empty batch accepts any command. */
     boolean add(Plan plan) {
         TransactionSize with = size.plus(TransactionSize.of(plan));
         boolean mayShare = conditions.isEmpty() && plan.conditions().isEmpty();
@@ -156,7 +156,7 @@ final class Batch {
                         read, result -> !(result instanceof Result.FoundMany found) || convert(found, KEYS_A_STEP));
     }
 
-    /** Adds up to so many keys to {@link #readResults}, and returns whether that has them all. */
+    /** Adds up to {@code keysMax} keys to {@link #readResults}, and returns whether that has them all. */
     private boolean convert(Result.FoundMany found, int keysMax) {
         List<KeyVersion> versions = found.versions();
         for (int left = keysMax; left > 0 && readResults.size() < versions.size(); left--) {
@@ -183,8 +183,9 @@ final class Batch {
     }
 
     /**
-     * After a lost answer the leader can still tell the sum of a lone addition, but not the value before it, which the wording of an error
-     * needs. So that is sent without asking for it, and as one that fails the transaction if there is no sum: the failure tells the value.
+     * Whether the batch is a single increment. After a lost response, the leader still knows the sum, but not the
+     * previous value, which an error message needs. So the increment does not request that value. Instead, an invalid
+     * increment fails the transaction, and the failure reports the value.
      */
     private boolean isLoneAddition() {
         return steps.size() == 1
@@ -202,7 +203,10 @@ final class Batch {
                 : transaction.addAllSteps(steps).build();
     }
 
-    /** Whether it is certainly not done for a reason that may be one command's, or their sum: then it is sent in {@link #halves}. */
+    /**
+     * Whether the batch had no effect, possibly because of one command or its total size. It is then retried in
+     * {@link #halves}.
+     */
     boolean mustBeSplit(Result result) {
         return plansWithData > 1
                 && result instanceof Result.Failed failed
@@ -224,8 +228,8 @@ final class Batch {
         if (writes) {
             session.onWrite(result);
         }
-        // Reads hear of a failure what the writes hear: some clients send a whole pipeline again if its first error
-        // allows that.
+        // Reads get the same error as writes, because some clients resend a whole pipeline if its first error is
+        // retryable.
         Reply instead = insteadOfResults(result);
         Results all = instead == null ? results(result) : null;
         int from = 0;
@@ -259,7 +263,7 @@ final class Batch {
         if (result instanceof Result.Evaluated evaluated) {
             TransactionReply reply = evaluated.reply();
             if (!reply.getHeld()) {
-                // A lone addition.
+                // The batch is a single increment, which has failed.
                 StepReply.Builder noSum =
                         StepReply.newBuilder().setSkipped(true).setPrevious(reply.getFailedKey());
                 return new Results(List.of(noSum.build()), false, 0);
@@ -267,7 +271,7 @@ final class Batch {
             return new Results(
                     reply.getForgotten() ? null : reply.getStepsList(), reply.getChanged(), reply.getTimeMillis());
         }
-        // A plain SET, whose OK asks for no result.
+        // The batch is a plain SET, whose reply needs no step result.
         return new Results(null, true, 0);
     }
 

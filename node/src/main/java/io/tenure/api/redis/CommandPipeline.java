@@ -226,7 +226,7 @@ final class CommandPipeline {
         boolean isAdded = gathering.add(plan);
         next = isAdded ? null : plan;
         if (!isAdded || plan.endsBatch() || commandBytes >= BATCH_BYTES_MAX) {
-            // It is sent in the next step, because adding and sending each visit all keys of a large command.
+            // The batch is sent in the next step, because adding and sending each visit all keys of a large command.
             batches.add(gathering);
             gathering = null;
         }

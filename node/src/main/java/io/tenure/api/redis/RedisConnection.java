@@ -38,7 +38,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
     /** Reading pauses until the next turn after this much. Short commands do not pay for the system calls of a pause. */
     private static final int BYTES_BETWEEN_TURNS = 4 << 10;
 
-    /** How long neither side may take what the other sends. */
+    /** How long the client and the node may both be blocked on writing to each other. */
     private static final int STALL_SECONDS_MAX = 10;
 
     private final Session session;
@@ -114,7 +114,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
         }
     }
 
-    /** The port drains. */
+    /** Closes the connection once its running commands have their replies, because the port is shutting down. */
     void finish() {
         askForTurn();
     }
@@ -153,7 +153,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
     }
 
     private void askForTurn() {
-        // A turn sees at its end what has happened during it.
+        // A running turn checks for new events at its end, so it needs no further turn.
         if (isInTurn || session.isClosed()) {
             return;
         }

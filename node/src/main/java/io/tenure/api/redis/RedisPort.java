@@ -39,7 +39,7 @@ public final class RedisPort {
     }
 
     /**
-     * Listens.
+     * Starts listening.
      *
      * @throws BindException whose message names the host and port
      */

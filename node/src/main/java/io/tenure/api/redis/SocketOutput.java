@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
  * slice. So it is given only a little at a time, and the rest waits here.
  */
 final class SocketOutput {
-    /** Of the bytes that Netty holds. */
+    /** Limits the unsent bytes in Netty's buffer. */
     static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(32 << 10, 64 << 10);
 
     /** A buffer that has this many bytes takes no more. */

@@ -61,12 +61,12 @@ public final class ExpiryIndex {
         firstMillis = NONE;
     }
 
-    /** Returns the memory that this index counts toward the data limit. Writer's thread. */
+    /** Returns the memory that this index counts toward the data limit. Call it on the writer's thread. */
     long dataBytes() {
         return tree.dataBytes();
     }
 
-    /** Returns the memory that this index actually uses. Writer's thread. */
+    /** Returns the memory that this index actually uses. Call it on the writer's thread. */
     long heldBytes() {
         return tree.heldBytes();
     }

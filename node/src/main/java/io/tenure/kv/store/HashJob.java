@@ -74,7 +74,10 @@ public final class HashJob {
         isCancelled = true;
     }
 
-    /** Starts hashing the store, which is at exactly {@code reachedIndex}, unless that is past the job's index. Applier's thread. */
+    /**
+     * Starts hashing the store, which is at exactly {@code reachedIndex}, unless that is past the job's index. Call it
+     * on the applier's thread.
+     */
     void begin(StateMachine source, long reachedIndex) {
         if (reachedIndex != index) {
             state = State.MISSED;

@@ -150,7 +150,10 @@ final class KeyTable {
         return size;
     }
 
-    /** Returns the memory of keys and values, including the garbage allowance. It depends only on the data. Writer's thread. */
+    /**
+     * Returns the memory of keys and values, including the garbage allowance. It depends only on the data. Call it on
+     * the writer's thread.
+     */
     long dataBytes() {
         return dataBytes;
     }
@@ -160,15 +163,15 @@ final class KeyTable {
         return RECORD_OVERHEAD_BYTES + Slabs.bytesWithGarbage(keyLength, valueLength);
     }
 
-    /** Returns the memory actually in use, including slabs that only images retain. Writer's thread. */
+    /** Returns the memory actually in use, including slabs that only images retain. Call it on the writer's thread. */
     long heldBytes() {
         releaseClosedImages();
         return slabs.heldBytes() + slotCount * Long.BYTES;
     }
 
     /**
-     * Returns the overhead beyond {@link #dataBytes}. Garbage counts only while an image retains it, because otherwise it is soon
-     * compacted. Writer's thread.
+     * Returns the overhead beyond {@link #dataBytes}. Garbage counts only while an image retains it, because otherwise
+     * it is soon compacted. Call it on the writer's thread.
      */
     long overheadBytes() {
         releaseClosedImages();
@@ -516,7 +519,7 @@ final class KeyTable {
         return at;
     }
 
-    /** Returns a point-in-time view, which the caller must close. Writer's thread. */
+    /** Returns a point-in-time view, which the caller must close. Call it on the writer's thread. */
     Image image() {
         imagesTaken++;
         recordsRead.incrementAndGet();
@@ -581,7 +584,10 @@ final class KeyTable {
             return untaken == null;
         }
 
-        /** Saves the slots of a bucket before its first change since this image was taken. Writer's thread. */
+        /**
+         * Saves the slots of a bucket before its first change since this image was taken. Call it on the writer's
+         * thread.
+         */
         private void keep(Bucket bucket, long hash, long[] slots) {
             Untaken shared = untaken;
             if (shared != null) {

@@ -106,12 +106,15 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return heldBytes;
     }
 
-    /** Whether the store exceeds the node's hard memory limit. Writer's thread. */
+    /** Whether the store exceeds the node's hard memory limit. Call it on the writer's thread. */
     public boolean isOverfull() {
         return countHeldBytes() > bounds.heldBytesMax();
     }
 
-    /** Compacts until the store is within its hard limit, and returns false if that is impossible. Writer's thread. */
+    /**
+     * Compacts until the store is within its hard limit, and returns false if that is impossible. Call it on the
+     * writer's thread.
+     */
     public boolean compactUntilItFits() {
         while (isOverfull()) {
             if (!values.compactSome()) {
@@ -143,7 +146,10 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return hasDeferredCompaction;
     }
 
-    /** Does one step of compaction if there is too much garbage, and returns whether more may be needed. Applier's thread. */
+    /**
+     * Does one step of compaction if there is too much garbage, and returns whether more may be needed. Call it on the
+     * applier's thread.
+     */
     boolean compactSome() {
         boolean hasMore = values.compactSome();
         if (hasDeferredCompaction && !hasMore && !isCatchingUp) {
@@ -157,7 +163,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return heldBytes > bounds.dataBytesMax();
     }
 
-    /** Publishes the current memory use to other threads. Writer's thread. */
+    /** Publishes the current memory use to other threads. Call it on the writer's thread. */
     void countMemory() {
         long treeBytes = keys.dataBytes() + deadlines.dataBytes();
         values.share(treeBytes);
@@ -251,7 +257,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return deadlines;
     }
 
-    /** Returns the sorted keys, which the caller must not change. Applier's thread. */
+    /** Returns the sorted keys, which the caller must not change. Call it on the applier's thread. */
     KeyTree keys() {
         return keys;
     }

@@ -7,7 +7,7 @@ public final class KeyInterval {
     private final byte[] start;
     private final byte[] end;
 
-    /** With {@code end} null there is none. */
+    /** A null {@code end} means no upper bound. */
     public KeyInterval(byte[] start, byte[] end) {
         this.start = start;
         this.end = end;
@@ -17,7 +17,7 @@ public final class KeyInterval {
         return start;
     }
 
-    /** Null if there is none. */
+    /** Returns the exclusive upper bound, or null if there is none. */
     public byte[] end() {
         return end;
     }
@@ -26,7 +26,7 @@ public final class KeyInterval {
         return Arrays.compareUnsigned(start, key) <= 0 && (end == null || Arrays.compareUnsigned(key, end) < 0);
     }
 
-    /** All its keys begin with so many bytes of {@link #start}. */
+    /** Returns the length of the prefix of {@link #start} that all keys in the range share. */
     public int prefixLength() {
         if (end == null) {
             return 0;
@@ -37,7 +37,7 @@ public final class KeyInterval {
         return endsRightBehind ? same + 1 : same;
     }
 
-    /** Of both bounds. */
+    /** Returns the total size of both bounds. */
     public int bytes() {
         return start.length + (end == null ? 0 : end.length);
     }

@@ -6,10 +6,10 @@ import java.util.function.UnaryOperator;
 
 /** A read that the applier runs between two batches, so that it sees one consistent state. */
 public sealed interface Query extends PendingRequest {
-    /** What a key takes of memory beside its bytes. */
+    /** The memory overhead of one key. */
     int BESIDE_KEY_BYTES = 24;
 
-    /** What it takes of memory while it waits. */
+    /** Returns the memory that the query uses while it is queued. */
     long bytes();
 
     /** Whether it reads only keys under these prefixes. It is false for a read of no keys. */

@@ -6,20 +6,20 @@ package io.tenure.model.request;
  * @param amount the number or length that {@code kind} describes; otherwise 0
  */
 public record Receipt(Kind kind, long amount) {
-    /** All that is known of a plain SET, too. */
+    /** This is also the receipt of every plain SET. */
     public static final Receipt CHANGED = new Receipt(Kind.CHANGED, 0);
 
     /** What the transaction did. */
     public enum Kind {
         /** It changed something. */
         CHANGED,
-        /** It set one key to that number. */
+        /** It set one key to the number {@code amount}. */
         NUMBER,
-        /** It set one key to a value of so many bytes that is no number. */
+        /** It set one key to a non-numeric value of length {@code amount}. */
         LENGTH,
-        /** It held, and changed nothing. */
+        /** Its conditions succeeded, and it changed nothing. */
         UNCHANGED,
-        /** It did not hold. */
+        /** It failed, for example on a condition, and changed nothing. */
         FAILED
     }
 }

@@ -27,22 +27,22 @@ public record TxnResult(
             String decimal,
             VersionedValue previous) {}
 
-    /** One step that has set its key, without a deadline, and has nothing else to tell. */
+    /** The step results of a single SET without a TTL or a previous value. */
     private static final List<Step> ONE_SET =
             List.of(new Step(false, true, VersionedValue.OWN_REVISION, 0, 0, "", null));
 
-    /** Of a compare-and-set that holds. */
+    /** Returns the result of a successful compare-and-set. */
     public static TxnResult oneSet(long timeMillis) {
         return new TxnResult(true, true, true, false, 0, null, ONE_SET, timeMillis);
     }
 
-    /** Whether {@link #oneSet} has made it. */
+    /** Returns whether this result was created by {@link #oneSet}. */
     @SuppressWarnings("ReferenceEquality") // Nothing else has this list.
     public boolean isOneSet() {
         return steps == ONE_SET;
     }
 
-    /** What all values in it hold of memory. */
+    /** Returns the memory that the values in this result retain. */
     public long valueBytes() {
         long bytes = failedKey == null ? 0 : failedKey.heldBytes();
         for (Step step : steps) {

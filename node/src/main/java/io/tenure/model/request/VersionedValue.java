@@ -10,18 +10,17 @@ import java.nio.ByteBuffer;
  * @param deadlineMillis the expiry time in cluster time; 0 if there is none
  */
 public record VersionedValue(ByteBuffer value, long revision, long deadlineMillis) {
-    /** Of a key that is not there. */
     public static final VersionedValue ABSENT = new VersionedValue(null, 0, 0);
 
-    /** Stands for the revision of the transaction at hand, which has no place in the log yet. */
+    /** A placeholder for the revision of the current transaction, which has no log index yet. */
     public static final long OWN_REVISION = Long.MAX_VALUE;
 
-    /** Of the value; 0 if there is none. */
+    /** Returns the value's length, or 0 if the key is absent. */
     public int bytes() {
         return value == null ? 0 : value.remaining();
     }
 
-    /** Of the array that the value lies in, beside its key. */
+    /** Returns the size of the value's backing array, which also holds the key. */
     int heldBytes() {
         return value == null ? 0 : value.capacity();
     }

@@ -18,12 +18,15 @@ import java.util.function.IntFunction;
  */
 public record SessionRecord(
         long id, long forgottenUpTo, long highest, long lastIndex, List<Long> indexes, List<Receipt> receipts) {
-    /** Of a session of plain SETs. */
+    /** Creates the record of a session that has sent only plain SETs. */
     public SessionRecord(long id, long forgottenUpTo, long highest, long lastIndex, List<Long> indexes) {
         this(id, forgottenUpTo, highest, lastIndex, indexes, List.of());
     }
 
-    /** A list without an object for each element, as a table may have millions; {@code elementAt} must always tell the same. */
+    /**
+     * Returns a list view that stores no elements, as there may be millions. The results of {@code elementAt} must not
+     * change.
+     */
     public static <T> List<T> listOf(int count, IntFunction<T> elementAt) {
         return new AbstractList<>() {
             @Override

@@ -5,7 +5,6 @@ package io.tenure.model.snapshot;
  * key order.
  */
 public interface SnapshotVisitor {
-    /** What the snapshot is of. */
     void begin(SnapshotHeader header);
 
     /** How many values a large snapshot claims to have, before the first; not verified yet. */
@@ -13,6 +12,6 @@ public interface SnapshotVisitor {
 
     void session(SessionRecord session);
 
-    /** One key and its value, in an array of their own as {@code io.tenure.storage.entry.KeyValue} says. */
+    /** Receives one key and value, in a new array with the {@code KeyValue} layout. */
     void value(byte[] keyValue);
 }

@@ -8,6 +8,6 @@ package io.tenure.model.status;
  */
 public record CommitTimes(
         long ticket, long index, long appendedAtNanos, long ownFsyncNanos, long committedAtNanos, int closedBy) {
-    /** In the place of the time that the leader's disk took. */
+    /** The fsync time of a write that committed before the leader's own fsync finished. */
     public static final long NOT_SYNCED = -1;
 }

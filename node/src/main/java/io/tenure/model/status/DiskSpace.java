@@ -11,12 +11,15 @@ import io.tenure.raft.DiskRoom;
  * @param wayOutBytes the further space reserved for deletions, and for the snapshot that frees the log
  */
 public record DiskSpace(String folder, long lookedNanos, long usableBytes, long reserveBytes, long wayOutBytes) {
-    /** Before the first look. */
+    /** The value before the first measurement. */
     public static final DiskSpace UNKNOWN = new DiskSpace("", 0, Long.MAX_VALUE, 0, 0);
 
     private static final long KIB = 1 << 10;
 
-    /** Equal disks differ by less: by the log since their last snapshots, and by {@code dump.txt}. */
+    /**
+     * A disk is tight below this multiple of {@code wayOutBytes} beyond the reserve. The margin covers the usual
+     * differences between equal disks: the log since the last snapshot, and {@code dump.txt}.
+     */
     private static final int TIGHT_TIMES = 3;
 
     public boolean isFull() {
@@ -50,13 +53,12 @@ public record DiskSpace(String folder, long lookedNanos, long usableBytes, long 
                         wayOutBytes);
     }
 
-    /** Of no meaning if it is full. */
+    /** Classifies the free space. The result is meaningless if the disk is full. */
     public DiskRoom room() {
         boolean isTight = !isFull() && usableBytes - reserveBytes < TIGHT_TIMES * wayOutBytes;
         return isScarce() ? DiskRoom.SCARCE : isTight ? DiskRoom.TIGHT : DiskRoom.PLENTY;
     }
 
-    /** For a person. */
     @Override
     public String toString() {
         if (isScarce()) {

@@ -26,7 +26,7 @@ public record NodeStatus(
         DiskSpace disk,
         MemoryUse memory,
         Timing timing) {
-    /** As the core sees it; {@code lease} is null if there is none. */
+    /** Builds the status from the Raft core. {@code lease} is null if there is none. */
     public static NodeStatus of(Raft raft, Lease lease, DiskSpace disk) {
         return new NodeStatus(
                 raft.role(),

@@ -6,7 +6,7 @@ import io.tenure.storage.history.OpenedFile;
 import io.tenure.storage.snapshot.SnapshotReader;
 import java.io.IOException;
 
-/** One replay of a base and the entries after it into a {@link Slice}, in short steps. */
+/** One replay of a snapshot and the entries after it into a {@link Slice}, in short steps. */
 final class Pass extends SnapshotReader.Ignoring {
     final Slice slice;
     final FileCursor cursor;

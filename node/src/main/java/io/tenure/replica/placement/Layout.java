@@ -25,7 +25,7 @@ public record Layout(
                 member -> member.holdsReadLease() && member.readLeasePrefixes().isAll());
     }
 
-    /** A linearizable read of a key that is not being written. */
+    /** Returns the latency of a linearizable read of a key that is not being written. */
     public long readNanos(int near) {
         long nanos = trip(near, leader);
         for (int holder : holders) {

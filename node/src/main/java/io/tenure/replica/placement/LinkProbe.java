@@ -25,7 +25,7 @@ final class LinkProbe {
     /** A link that is cut again within this time is flapping, until it has worked for as long. */
     private static final long STEADY_NANOS = 30_000_000_000L;
 
-    /** The distance is the minimum of so many round trips. */
+    /** The distance is the minimum of this many round trips. */
     private static final int SAMPLES_MAX = 18;
     /** Load delays pongs without changing the distance, so a busy link gets longer only slowly. */
     private static final long BUSY_SAMPLE_NANOS = 30_000_000_000L;
@@ -132,7 +132,8 @@ final class LinkProbe {
     }
 
     private void onLate(long now, long pingedNanos, boolean counts) {
-        // Even a pong with an excuse delays the recovery. Otherwise load would make a lossy link look good.
+        // Even a pong whose delay is explained postpones the recovery. Otherwise load would make a lossy link look
+        // good.
         punctual = 0;
         if (counts) {
             latePongs = ((latePongs << 1) | 1) & LAST_TWENTY;

@@ -24,7 +24,7 @@ final class OfferedWrites {
     /** Likewise if it would have to parse more than this. The next scan continues the parsing. */
     private static final int PARSED_BYTES_MAX = 256 << 10;
 
-    /** Comparing a key with a range takes about as long as copying so many bytes. */
+    /** Comparing a key with a range takes about as long as copying this many bytes. */
     private static final int COMPARISON_BYTES = 16;
 
     private static final class Written {

@@ -80,7 +80,7 @@ final class Main implements Callable<Integer> {
     private static final Logger LOG = LoggerFactory.getLogger(Main.class);
     private static final String LEAK_DETECTION = "io.netty.leakDetection.level";
 
-    /** Operators look for these next to restore and verify. */
+    /** Commands of kv that operators are likely to try here, next to restore and verify. */
     private static final Set<String> KV_COMMANDS = Set.of("backup", "export", "import", "members", "status", "user");
 
     private final NodeProcess.Starter starter;
@@ -109,10 +109,10 @@ final class Main implements Callable<Integer> {
      */
     public static void main(String[] args) {
         if (System.getProperty(LEAK_DETECTION) == null) {
-            // It takes a stack trace for one in 128 buffers; bench.jar fuzz-ports looks for leaks.
+            // Netty's leak detection takes a stack trace for one in 128 buffers; bench.jar fuzz-ports looks for leaks.
             System.setProperty(LEAK_DETECTION, "disabled");
         }
-        // The JVM would remember names for 30 s, and a peer that is back under another address would be away as long.
+        // The JVM caches DNS results for 30 s by default, which would hide a restarted peer's new address.
         Security.setProperty("networkaddress.cache.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
         if (Boolean.getBoolean(DemoCommand.CHILD_PROPERTY)) {

@@ -59,7 +59,7 @@ public final class RejoinCommand implements Callable<Integer> {
         this.random = random;
     }
 
-    /** As a node's command line has it. */
+    /** Used by the command line. */
     RejoinCommand() {
         this(new FileDisk(), new SecureRandom());
     }

@@ -72,7 +72,7 @@ final class VerifyCommand implements Callable<Integer> {
         this.disk = disk;
     }
 
-    /** As a node's command line has it. */
+    /** Used by the command line. */
     VerifyCommand() {
         this(new FileDisk());
     }

@@ -19,7 +19,7 @@ import java.net.BindException;
  * With {@code --auto}, the first node founds a cluster only if all others say so. It also keeps an {@link UnjoinedHttp} open.
  */
 final class UnjoinedPort implements AutoCloseable {
-    /** For HTTP requests, which can only be refused. */
+    /** The memory budget for HTTP requests, which can only be refused. */
     private static final long CLIENT_BYTES_MAX = 16 << 20;
 
     private final Network network;

@@ -15,14 +15,14 @@ final class MetricText {
             .mapToObj(bucket -> number(LatencyHistogram.boundSeconds(bucket)))
             .toList();
 
-    /** The lines of one name must stand together. */
+    /** The lines by metric name, because the format requires each metric's lines to be adjacent. */
     private final Map<String, StringBuilder> families = new LinkedHashMap<>();
 
     void gauge(String name, String help, Number value, String... labels) {
         line(family(name, "gauge", help), name, pairs(labels), number(value.doubleValue()));
     }
 
-    /** Its name gets {@code _total} at its end. */
+    /** Adds a counter, and appends {@code _total} to its name. */
     void counter(String name, String help, Number value, String... labels) {
         String total = name + "_total";
         line(family(total, "counter", help), total, pairs(labels), number(value.doubleValue()));

@@ -37,7 +37,10 @@ final class VoterSurvey {
         return log == null || log.isRead ? otherwise : log.nextIndex;
     }
 
-    /** Returns whether the peer has more to show. One that is repairing or rejoining may have lost entries itself. */
+    /**
+     * Returns whether more of the peer's log must be read. A peer that is repairing or rejoining may have lost entries
+     * itself.
+     */
     boolean onReply(int peer, RepairMessage.Reply reply) {
         if (reply.copy().repairing() || reply.copy().damaged() || isRead(peer)) {
             return false;

@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
 public final class ClientServer {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClientServer.class);
 
-    /** Forgets fields that nobody asked for: kept, they would take forty times the bytes of their frame. */
+    /** Discards unknown fields, which could otherwise use forty times their wire size in memory. */
     static final Parser<ClientRequest> REQUESTS = DiscardUnknownFieldsParser.wrap(ClientRequest.parser());
 
     /** Bytes taken from one client before the next one's turn. One read usually becomes one batch for the log and the followers. */
@@ -76,7 +76,7 @@ public final class ClientServer {
     private Listener listener;
     private int connections;
 
-    /** Makes a server that does not listen yet. */
+    /** Creates the server, which does not listen until {@link #open}. */
     public ClientServer(Network network, NodeIdentity self, ClientGateway gateway, ClientServerLimits limits) {
         this.network = network;
         this.validator = new HandshakeValidator(self);
@@ -94,7 +94,7 @@ public final class ClientServer {
         listener = Listener.open(network, bind, portRules("clients", limits), this::accept);
     }
 
-    /** Puts in place what handles a new connection. */
+    /** Sets up the pipeline of a new connection. */
     void accept(Channel channel) {
         FrameDecoder decoder = AcceptHandshake.newDecoder();
         Inbound inbound = new Inbound(decoder);
@@ -123,7 +123,7 @@ public final class ClientServer {
                 ClientServer::readSizes);
     }
 
-    /** So much at a time: however much a client sends, peers, timers and other clients come between its reads. */
+    /** Limits the size of each socket read, so that one client cannot starve peers, timers and other clients. */
     private static RecvByteBufAllocator readSizes() {
         return new AdaptiveRecvByteBufAllocator(64, 2048, READ_BYTES_MAX).maxMessagesPerRead(1);
     }
@@ -133,7 +133,7 @@ public final class ClientServer {
         redisDatabases = List.copyOf(databases);
     }
 
-    /** Where it listens. */
+    /** Returns the bound address. */
     public InetSocketAddress address() {
         return listener.address();
     }
@@ -216,7 +216,7 @@ public final class ClientServer {
             return refusal == null ? validate(hello) : denied(refusal.reason());
         }
 
-        /** In a task of its own, so that the responses that are already waiting leave first. */
+        /** Closes the connection in a new task, so that pending responses are sent first. */
         private void closeRevoked() {
             context.executor().execute(() -> {
                 flush();
@@ -394,7 +394,7 @@ public final class ClientServer {
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext ctx) {
             if (ctx.channel().isWritable()) {
-                // Later: to read on from within a write could go on for ever.
+                // Use a new task, because resuming reads inside a write could loop forever.
                 ctx.executor().execute(this::askForTurn);
             } else {
                 readOrNot();
@@ -406,7 +406,7 @@ public final class ClientServer {
             return !pausedByGateway && !waitsForTurn && context.channel().isWritable();
         }
 
-        /** Only a {@link #turn} makes the decoder go on again. */
+        /** Pauses or resumes reading. Only a {@link #turn} resumes the decoder. */
         private void readOrNot() {
             boolean mayRead = mayRead();
             if (context.channel().config().isAutoRead() != mayRead) {

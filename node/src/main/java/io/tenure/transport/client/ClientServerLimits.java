@@ -13,7 +13,7 @@ import io.tenure.protocol.Limits;
  */
 public record ClientServerLimits(
         int connectionsMax, int keyBytesMax, int valueBytesMax, long unreadBytesMax, long handshakeMillisMax) {
-    /** Connections that may be open beyond those for clients, to be told that they are too many. */
+    /** How many connections beyond the limit may be open, only to be told that the port is full. */
     public static final int REFUSALS_MAX = 8;
 
     /** Reports the highest key limit, because the node may hold keys from before its own limit was lowered. */

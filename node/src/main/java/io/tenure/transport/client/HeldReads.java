@@ -17,12 +17,12 @@ final class HeldReads extends ChannelInboundHandlerAdapter {
         this.onRead = onRead;
     }
 
-    /** The memory that it holds. */
+    /** Returns the memory of the buffered reads. */
     long bytes() {
         return bytes;
     }
 
-    /** Passes what it holds to the next handler. */
+    /** Passes the buffered reads to the next handler. */
     void deliver() {
         if (held.isEmpty()) {
             return;

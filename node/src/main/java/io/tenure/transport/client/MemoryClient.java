@@ -26,7 +26,7 @@ public final class MemoryClient {
         connection = new EmbeddedChannel(new ChannelInitializer<Channel>() {
             @Override
             protected void initChannel(Channel channel) {
-                // With a clock that stands, no request has to wait for its turn.
+                // The clock never advances, so the clients' time slice never runs out.
                 Network network = new Network(channel.eventLoop(), Transport.NIO, () -> 0, Runnable::run);
                 new ClientServer(network, node, gateway, ClientServerLimits.of(10_000, valueBytesMax)).accept(channel);
             }

@@ -108,7 +108,7 @@ final class BatchCodec {
         return batch.getTerms(batch.getTermsCount() == 1 ? 0 : i);
     }
 
-    /** Of all that is carried without being looked at. */
+    /** Verifies the checksum of the text and the tags, which are stored without being parsed. */
     private static void checkChecksum(Batch batch, ByteStrings text, ByteStrings tags) throws MalformedFrameException {
         CRC32C crc = new CRC32C();
         crc.update(text.array(), text.offset(), text.end() - text.offset());
@@ -148,7 +148,7 @@ final class BatchCodec {
         }
     }
 
-    /** Looks at both ends of a line only: what lies between was written by the leader's encoder and is carried. */
+    /** Checks only the start and the end of a line. The leader's encoder wrote the rest, which is not parsed here. */
     private static void checkLine(int i, byte[] text, int start, int end, long term, boolean noOp)
             throws MalformedFrameException {
         if (text[end - 1] != '\n') {

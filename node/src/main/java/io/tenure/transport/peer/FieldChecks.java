@@ -8,10 +8,10 @@ import io.tenure.storage.entry.ConfigurationText;
 
 /** Range checks for the fields of peer messages. An error names the message, the field and the allowed values. */
 final class FieldChecks {
-    /** Indexes stay below it, so that nobody's sums overflow. */
+    /** The upper bound of indexes, which keeps arithmetic on them from overflowing. */
     private static final long INDEX_MAX = Long.MAX_VALUE / 2;
 
-    /** No cluster gets there by elections; a larger one would be durable, and leave no room for the next. */
+    /** Elections never reach this term. A higher term would be persisted, and leave no room for another election. */
     private static final long TERM_MAX = Integer.MAX_VALUE - 1;
 
     private FieldChecks() {}

@@ -54,7 +54,7 @@ final class FrameFormat {
         }
     }
 
-    /** No process takes a later piece of a snapshot without the first. */
+    /** Only the first chunk shows the format. That suffices, because no node accepts later chunks without it. */
     private static int ofPiece(long offset, ByteString data) {
         if (offset > 0) {
             return Format.FIRST;

@@ -41,12 +41,12 @@ import java.util.List;
 public final class PeerCodec {
     private final int self;
 
-    /** Used again and again: an answer goes out for every batch that comes. */
+    /** The builder is reused, because every received batch causes a reply. */
     private final PeerFrame.Builder frame = PeerFrame.newBuilder();
 
     private final AppendEntryReply.Builder appended = AppendEntryReply.newBuilder();
 
-    /** What was encoded last: most often the next follower is sent the same entries. */
+    /** The entries that were encoded last. The next follower is usually sent the same ones. */
     private List<Entry> lastEntries;
 
     private Batch lastBatch;

@@ -74,28 +74,28 @@ final class PeerLink {
     /** Null without {@link #established}, and for a peer of an older version. Written on the event loop, read anywhere. */
     private volatile ControlLink control;
 
-    /** Handed over by the raft agent in this turn; its thread only. */
+    /** The frames queued in this turn. Only the Raft agent's thread uses the list. */
     List<PeerFrame> offered = new ArrayList<>();
 
     /** Bytes of {@link #offered}; the raft agent's thread only. */
     int offeredBytes;
 
-    /** Empty: takes the place of {@link #offered} while that is written. */
+    /** An empty list that replaces {@link #offered} while those frames are written. */
     private List<PeerFrame> spare = new ArrayList<>();
 
-    /** From the agent's hand to the kernel's. */
+    /** The bytes that the Raft agent has queued and the kernel has not accepted yet. */
     private final AtomicInteger queuedBytes = new AtomicInteger();
 
     /** The established connection, or null. Written on the event loop, read anywhere. */
     private volatile Channel established;
 
-    /** The connection that takes nothing more, though it may still be up. */
+    /** The connection on which sending is blocked, although it may still be open. */
     private volatile Channel silenced;
 
-    /** What the program at the other end of {@link #established} reads; it may have been rolled back since the connection before. */
+    /** The highest format that the connected peer reads. A downgrade can lower it between two connections. */
     private int formatRead;
 
-    /** Likewise. */
+    /** The messages that the connected peer can decode. */
     private Capabilities capabilities = Capabilities.BASELINE;
 
     private Channel connecting;
@@ -152,23 +152,23 @@ final class PeerLink {
         return established != null;
     }
 
-    /** What the peer said when it refused the last connection, and to whom; empty if it did not. Any thread. */
+    /** Returns why the peer refused the last connection, or the empty string. Any thread may call it. */
     String refusal() {
         return refusal;
     }
 
-    /** Whether a message has a connection to go on. The raft agent's thread. */
+    /** Returns whether a connection is available for sending. Call it on the Raft agent's thread. */
     boolean isOpenForMessages() {
         Channel channel = established;
         return channel != null && channel != silenced;
     }
 
-    /** Nothing more goes on the connection that is up now. The raft agent's thread. */
+    /** Blocks further sending on the current connection. Call it on the Raft agent's thread. */
     void silence() {
         silenced = established;
     }
 
-    /** Ends a silence that turned out to be needless. */
+    /** Allows sending again after {@link #silence}. */
     void endSilence() {
         silenced = null;
     }
@@ -191,7 +191,7 @@ final class PeerLink {
         long bound = bytes <= PeerLinkLimits.SMALL_BYTES_MAX
                 ? (long) limits.queueBytesMax() + PeerLinkLimits.RESERVE_BYTES
                 : limits.queueBytesMax();
-        // A single frame above the bound must get through some time.
+        // An empty queue accepts any frame, or an oversized frame could never be sent.
         if (queued > 0 && queued + bytes > bound) {
             return false;
         }
@@ -201,7 +201,7 @@ final class PeerLink {
         return true;
     }
 
-    /** What the peer has told; nothing while the link is down. Event loop only. */
+    /** Returns the Redis addresses from the peer's handshake, or none while the link is down. Event loop only. */
     RedisAddresses redisAddresses() {
         return isUp() ? redis : RedisAddresses.NONE;
     }
@@ -239,7 +239,7 @@ final class PeerLink {
         for (int i = 0; i < last; i++) {
             channel.write(frames.get(i), channel.voidPromise());
         }
-        // Writes complete in order, so the last one's end is the end of all.
+        // Writes complete in order, so only the last one needs a listener.
         channel.writeAndFlush(frames.get(last)).addListener(done -> queuedBytes.addAndGet(-bytes));
     }
 
@@ -389,7 +389,7 @@ final class PeerLink {
     private void tellIfGone(Throwable cause) {
         if (asksWhetherGone && !closed && SocketErrors.isRefusal(cause)) {
             asksWhetherGone = false;
-            // Not before what the peer had sent: that may wait to be read in this very round of the loop.
+            // Report it in a new task, because the peer's last messages may still be read in this loop iteration.
             network.loop().execute(() -> linkEvents.accept(new Input.PeerGone(peer)));
         }
     }
@@ -446,7 +446,7 @@ final class PeerLink {
             isConfirming = false;
             linkEvents.accept(new Input.LinkLost(peer));
             asksWhetherGone = true;
-            // At once, as whether somebody listens there tells a dead process from a broken link.
+            // Reconnect at once, because a refused connection distinguishes a dead process from a broken link.
             long upNanos = network.clock().nanoTime() - upSinceNanos;
             if (upNanos >= TimeUnit.MILLISECONDS.toNanos(limits.reconnectMillisMin())) {
                 attempt();
@@ -477,7 +477,7 @@ final class PeerLink {
             return;
         }
         addressTurn++;
-        // Once for each problem, not for each attempt.
+        // Log each problem once, not at each attempt.
         int problemTimes = problems.merge(
                         address,
                         new Problem(problem, 1),
@@ -485,7 +485,7 @@ final class PeerLink {
                 .times;
         refusal = refused ? "can't connect to node " + peer + " at " + address + ": " + problem : "";
         if (refused && problemTimes == REFUSALS_LASTING) {
-            // What is wrong is most likely wrong here, and stays so until somebody sees to it.
+            // The cause is probably on this node, and lasts until an operator fixes it.
             LOGGER.error("can't connect to node {} at {}: {}", peer, address, problem);
         } else if (problemTimes == 1) {
             LOGGER.warn("can't connect to node {} at {}: {}; retrying", peer, address, problem);

@@ -54,7 +54,7 @@ public final class PeerLinks implements PeerSender {
     private record Outgoing(PeerLink link, List<PeerFrame> frames, int bytes) {}
 
     /**
-     * Makes links that do not connect yet.
+     * Creates the links, which do not connect until {@link #open}.
      *
      * @param jitter spreads attempts to connect; used on the event loop only
      * @param compressor compresses large frames for other regions; empty to send them as they are
@@ -144,7 +144,7 @@ public final class PeerLinks implements PeerSender {
         return link != null && link.isUp();
     }
 
-    /** Where a peer takes Redis clients; nowhere while no link to it is up. Event loop only. */
+    /** Returns a peer's Redis addresses, or none while its link is down. Event loop only. */
     public RedisAddresses redisAddresses(int peer) {
         PeerLink link = links.get(peer);
         return link == null ? RedisAddresses.NONE : link.redisAddresses();
@@ -188,7 +188,9 @@ public final class PeerLinks implements PeerSender {
         return Optional.ofNullable(links.get(peer)).map(link -> link.traffic);
     }
 
-    /** Nothing is sent from now on: else the peer would catch up, and seem well for as long as its connections still last. */
+    /**
+     * Stops sending at once. Otherwise the peer would catch up, and look healthy for as long as its connections last.
+     */
     @Override
     public void shutOut(int peer) {
         PeerLink link = links.get(peer);

@@ -57,12 +57,12 @@ public final class PeerPublications {
         this.network = network;
     }
 
-    /** Begins to take part. Call it before any peer is connected. */
+    /** Sets the listener for received publications. Call it before any peer is connected. */
     public void deliverTo(Listener receiver) {
         listener = receiver;
     }
 
-    /** Never waits. A peer that is not connected is told of the loss when it is again. */
+    /** Sends to all peers without blocking. A disconnected peer learns of the loss when it reconnects. */
     public void send(Publication publication) {
         senders.values().forEach(sender -> sender.send(publication));
     }

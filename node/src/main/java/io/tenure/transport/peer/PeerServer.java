@@ -59,7 +59,10 @@ public final class PeerServer {
 
     private static final int STRANGERS_MAX = 16;
 
-    /** Further connections with TLS, where each new stranger pushes out the oldest, and a peer needs two round trips to authenticate. */
+    /**
+     * Further connections with TLS, where each new unauthenticated connection pushes out the oldest, and a peer needs
+     * two round trips to authenticate.
+     */
     public static final int TLS_HANDSHAKES_MAX = 128;
 
     private final Network network;
@@ -78,7 +81,7 @@ public final class PeerServer {
     private RedisAddresses redis = RedisAddresses.NONE;
 
     /**
-     * Makes a server that does not listen yet.
+     * Creates the server, which does not listen until {@link #open}.
      *
      * @param connected is told, on the event loop, of each peer that connects; for {@link PeerLinks#reconnectNow}
      */
@@ -109,7 +112,7 @@ public final class PeerServer {
         });
     }
 
-    /** Has peers told where they can send Redis clients; before {@link #open}. */
+    /** Sets the Redis addresses that handshakes announce to peers. Call it before {@link #open}. */
     public void announce(RedisAddresses addresses) {
         redis = addresses;
     }
@@ -184,7 +187,7 @@ public final class PeerServer {
                 .build();
     }
 
-    /** Where it listens. */
+    /** Returns the bound address. */
     public InetSocketAddress address() {
         return listener.address();
     }

@@ -28,7 +28,7 @@ final class ReadIndexCodec {
 
     private ReadIndexCodec() {}
 
-    /** For a node that knows no pings, a question of a term that is over: it says at once that it does not lead. */
+    /** Encodes a ping as a ReadIndex request of a past term, which a node without ping support refuses at once. */
     static ReadIndex encode(Ping ping) {
         return ReadIndex.newBuilder().setNumber(ping.number()).setPing(true).build();
     }
@@ -121,7 +121,7 @@ final class ReadIndexCodec {
 
     static PeerMessage decode(ReadIndexReply reply) throws MalformedFrameException {
         String what = "ReadIndexReply";
-        // Who has never seen a term may be asked by mistake.
+        // A node that has no term yet may get a request by mistake, and replies with term -1.
         term(what, "term", reply.getTerm(), -1);
         atLeast(what, "number", reply.getNumber(), 1);
         if (reply.getPong()) {

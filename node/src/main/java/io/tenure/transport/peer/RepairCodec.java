@@ -36,7 +36,7 @@ final class RepairCodec {
                 request.getFirstIndex(), snapshot, request.getOffset(), request.getLowestIndex());
     }
 
-    /** Refers to the bytes of entries and chunk. */
+    /** The result shares the bytes of the entries and the chunk, without copying them. */
     static RepairReply encode(RepairMessage.Reply reply) {
         RepairReply.Builder encoded = RepairReply.newBuilder()
                 .setTerm(reply.term())

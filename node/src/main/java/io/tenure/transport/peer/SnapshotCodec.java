@@ -11,7 +11,7 @@ import io.tenure.raft.SnapshotChunk;
 final class SnapshotCodec {
     private SnapshotCodec() {}
 
-    /** Refers to the chunk's bytes. */
+    /** The result shares the chunk's bytes, without copying them. */
     static InstallSnapshot encode(int self, Message.InstallSnapshot install) {
         SnapshotChunk chunk = install.chunk();
         return InstallSnapshot.newBuilder()

@@ -29,7 +29,7 @@ public final class NodeTls {
     /** An estimate of the memory that an engine, its session and its ciphers use. */
     private static final long ENGINE_BYTES = 12 << 10;
 
-    /** The JVM uses the CPU's AES instructions only in code that its second compiler has compiled, which takes so many calls. */
+    /** The JVM uses the CPU's AES instructions only in C2-compiled code, which takes this many calls. */
     private static final int WARMUP_RECORDS = 12_000;
 
     private static final int WARMUP_RECORD_BYTES = 80;

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLException;
  * large write is encrypted in slices, records without data are limited, and closing never waits. Confined to the event loop.
  */
 final class TlsRecords extends SslHandler {
-    /** So much is encrypted before the event loop serves its timers and other sockets. */
+    /** The most bytes that are encrypted before the event loop serves its timers and other sockets. */
     static final int SLICE_BYTES = 128 << 10;
 
     /** Session tickets and key updates. Each takes CPU time, but reaches no handler that would limit it. */
@@ -30,8 +30,9 @@ final class TlsRecords extends SslHandler {
     private static final long EMPTY_RECORDS_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     /**
-     * So much data, in either direction, pays for one more record without data. Keys are updated after a number of bytes, and then in a
-     * burst: the JDK sends a request for each record that it reads until the first response arrives (JDK-8329548).
+     * This much data, in either direction, pays for one more record without data. Keys are updated after a number of
+     * bytes, and then in a burst: the JDK sends a request for each record that it reads until the first response
+     * arrives (JDK-8329548).
      */
     private static final int CREDIT_PER_EMPTY_RECORD_BYTES = 512;
 

@@ -18,7 +18,7 @@ public final class Json {
 
     private Json() {}
 
-    /** One line, with its end. */
+    /** Returns a JSON object on one line, followed by a newline. */
     public static ByteString object(Fields fields) {
         ByteString.Output bytes = ByteString.newOutput();
         try (JsonGenerator json = FACTORY.createGenerator(bytes)) {
@@ -40,7 +40,7 @@ public final class Json {
         }
     }
 
-    /** Key, value if it is wanted and there, and revision. */
+    /** Writes the key and its revision, and its value if that is requested and exists. */
     public static void writeKey(JsonGenerator json, ByteString key, KeyVersion version, boolean withValue)
             throws IOException {
         writeBytes(json, "key", key);
@@ -50,7 +50,7 @@ public final class Json {
         json.writeNumberField("revision", revision(version));
     }
 
-    /** As the SDK tells it: -1 in a cluster that has no revisions yet, as 0 means absent. */
+    /** Returns the revision as the SDK reports it: 0 for an absent key, and -1 if the cluster has no revisions yet. */
     public static long revision(KeyVersion version) {
         return version.hasValue() && version.getRevision() == 0 ? -1 : version.getRevision();
     }

@@ -126,7 +126,7 @@ public record Request(
         return OneLine.of(bytes(letters).toStringUtf8(), 100);
     }
 
-    /** A name with a slip in it must not widen a scan, or drop a time to live. */
+    /** Rejects all other parameters, so that a misspelled name cannot widen a scan or drop a TTL. */
     public void allow(String... names) {
         List<String> allowed = List.of(names);
         parameters.keySet().forEach(name -> {
@@ -175,7 +175,7 @@ public record Request(
         return targetWith(Map.of(name, value));
     }
 
-    /** The same, with several parameters. */
+    /** Returns this request's path and query, with several parameters replaced. */
     public String targetWith(Map<String, String> replaced) {
         Map<String, String> all = new TreeMap<>();
         parameters.forEach((each, values) -> all.put(each, values.get(0)));

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * an {@link HttpException} the start of the next request is unknown, and the connection must be closed.
  */
 public final class RequestReader {
-    /** Three of the longest keys, each byte escaped. */
+    /** Leaves room for three keys of the maximum length with every byte percent-encoded. */
     private static final int LINE_BYTES_MAX = 40 << 10;
 
     private static final int HEADERS_BYTES_MAX = 8 << 10;
@@ -38,7 +38,7 @@ public final class RequestReader {
     /** An estimate of the objects of one header line. */
     private static final int HEADER_BYTES = 128;
 
-    /** The head is held by the decoder, as text, and decoded. */
+    /** The request head is in memory three times: in the decoder, as text, and parsed. */
     private static final int HEAD_COPIES = 3;
 
     private final int bodyBytesMax;
@@ -50,7 +50,7 @@ public final class RequestReader {
     /** Null until the request line is read. */
     private HttpRequest head;
 
-    /** Without its body; null until the head is read. */
+    /** The request without its body, or null until the head is read. */
     private Request request;
 
     private long headBytes;

@@ -53,7 +53,7 @@ public record Response(HttpResponseStatus status, String contentType, ByteString
         describe(head.headers(), contentType);
         headers.forEach(head.headers()::set);
         if (status.equals(HttpResponseStatus.NOT_MODIFIED)) {
-            // A cache would copy it to the response that it has stored.
+            // A cache would copy this Content-Type to the response that it has stored.
             head.headers().remove(HttpHeaderNames.CONTENT_TYPE);
         } else if (!contentType.equals(EVENT_STREAM) || !body.isEmpty()) {
             HttpUtil.setContentLength(head, body.size());
@@ -61,7 +61,9 @@ public record Response(HttpResponseStatus status, String contentType, ByteString
         return head;
     }
 
-    /** So that no browser takes a value for a page, and no cache gives an old one without asking. */
+    /**
+     * Sets the content type, and headers that keep browsers from rendering a value and caches from serving a stale one.
+     */
     private static void describe(HttpHeaders headers, String contentType) {
         headers.set(HttpHeaderNames.CONTENT_TYPE, contentType)
                 .set(HttpHeaderNames.DATE, DATE.format(Instant.now()))

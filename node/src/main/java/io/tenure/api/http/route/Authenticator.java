@@ -34,7 +34,7 @@ public final class Authenticator {
     private final Runnable onRevoked;
     private Access.Registration revocation = () -> {};
 
-    /** That of the latest request that had one; null while the connection is a stranger's. */
+    /** The identity of the latest authenticated request, or null if there has been none. */
     private Identity lastIdentity;
 
     /** {@code onRevoked} runs on the HTTP thread when the token or user of the latest request is removed. */

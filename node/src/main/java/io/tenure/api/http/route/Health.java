@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * files: a restart would fix none of these, and an orchestrator would restart the surviving nodes.
  */
 final class Health {
-    /** Within the second that probes wait by default; a loaded node answers in milliseconds. */
+    /** The timeout of a health check. It is below the default probe timeout of one second. */
     private static final int CHECK_MILLIS_MAX = 900;
 
     private static final String PASSED = "";

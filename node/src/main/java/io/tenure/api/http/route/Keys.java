@@ -146,7 +146,9 @@ final class Keys {
         });
     }
 
-    /** With the key as it is, unless that is null: only the first answer to a request tells it. */
+    /**
+     * Returns the response to a failed condition. {@code present} is the key's state, or null if a retry has lost it.
+     */
     private static Response notHeld(ByteString key, KeyVersion present) {
         return Response.json(HttpResponseStatus.PRECONDITION_FAILED, json -> {
             json.writeStringField("error", "the precondition failed");

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  * by a plain SET. Confined to the network thread, except for {@link #revisionOf}.
  */
 final class PlainWrites {
-    /** Its condition always succeeds, and it needs nothing beyond format 2. */
+    /** A transaction that changes nothing, always succeeds, and needs only format 2. */
     private static final TransactionRequest NO_CHANGE = TransactionRequest.newBuilder()
             .addConditions(KeyCondition.newBuilder().setRevisionNot(-1))
             .build();

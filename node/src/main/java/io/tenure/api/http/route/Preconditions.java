@@ -77,12 +77,12 @@ public final class Preconditions {
         return alternatives;
     }
 
-    /** Whether a reader wants the key only at another revision than this. */
+    /** Returns whether If-Match rules out this revision. */
     boolean wantsOther(long revision) {
         return ifMatch.isGiven() && !ifMatch.matches(revision);
     }
 
-    /** Whether a reader has this revision already. */
+    /** Returns whether If-None-Match matches this revision. */
     boolean isKnown(long revision) {
         return ifNoneMatch.isAny() || (revision > 0 && ifNoneMatch.matches(revision));
     }

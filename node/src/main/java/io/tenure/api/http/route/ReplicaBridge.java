@@ -115,12 +115,12 @@ public final class ReplicaBridge {
         return status.get().thenApply(ClientReply::getStatus);
     }
 
-    /** Whether its own data can be read, however old; not while a snapshot takes their place. */
+    /** Checks whether this node can serve a stale read, which it cannot while it loads a snapshot. */
     CompletableFuture<Boolean> readLocally() {
         return CompletableFuture.supplyAsync(gateway::isReadable, network.loop());
     }
 
-    /** Of this node, and no other. */
+    /** Runs a linearizable read on this node, without trying any other. */
     CompletableFuture<ClientReply> readLinearizably() {
         return linearizableRead.get();
     }

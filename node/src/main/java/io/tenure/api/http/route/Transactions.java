@@ -38,7 +38,7 @@ public final class Transactions {
         TransactionRequest transaction = parse(JsonObject.bodyOf(request));
         Function<Forwarder.Proxy, CompletableFuture<Result>> call =
                 forwarder -> forwarder.transact(transaction, Keys.TIMEOUT_MILLIS);
-        // One that only reads can be repeated until there is memory for its result.
+        // A read-only transaction can be repeated until there is memory for its result.
         return (onlyReads(transaction)
                         ? calls.read(node, call)
                         : calls.write(node, transaction.getSerializedSize(), call))

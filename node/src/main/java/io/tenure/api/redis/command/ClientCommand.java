@@ -93,7 +93,7 @@ final class ClientCommand {
         switch (request.word(2)) {
             case "on" -> session.skipReplies(0);
             case "off" -> session.skipReplies(Long.MAX_VALUE);
-            // Its own reply, and that of the next command.
+            // Skip the reply to this command and to the next.
             case "skip" -> session.skipReplies(Math.max(2, session.repliesToSkip()));
             default -> throw CommandException.syntax();
         }

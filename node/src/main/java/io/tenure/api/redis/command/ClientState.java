@@ -5,10 +5,10 @@ import io.tenure.api.redis.script.LoadedScripts;
 
 /** What the commands of a transaction can change apart from keys. EXEC works on a {@link #draft}, which an abort throws away. */
 public final class ClientState {
-    /** After READONLY, a follower serves the reads of this connection. */
+    /** Whether READONLY lets a follower serve the reads of this connection. */
     boolean readsHere;
 
-    /** After Valkey's CLIENT CAPA redirect. */
+    /** Whether the client has sent Valkey's CLIENT CAPA redirect. */
     boolean takesRedirects;
 
     /** The client may believe that it uses another database, so it must not touch any keys. */

@@ -32,9 +32,9 @@ record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Hand
     enum Kind {
         READ,
         WRITE,
-        /** Needs no data. */
+        /** Accesses no keys. */
         LOCAL,
-        /** Is more than one request, or changes the connection: not for a transaction. */
+        /** Needs several requests or changes the connection, so it is not allowed inside MULTI. */
         ALONE,
         /** Begins or ends a transaction. */
         CONTROL
@@ -68,16 +68,16 @@ record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Hand
         /** A connection may send it before it has authenticated. */
         NONE,
         IDENTITY,
-        /** On the keys at the command's key positions. */
+        /** Needs the right to read the command's keys. */
         READ_KEYS,
         WRITE_KEYS,
-        /** On all keys that start with the literal prefix of the command's pattern. */
+        /** Needs the right to read all keys that start with the literal prefix of the command's pattern. */
         READ_PATTERN,
-        /** To read the first key, and to write the second. */
+        /** Needs the rights to read the first key, and to write the second. */
         COPY,
-        /** On the key that has the name of the channel in its first argument. */
+        /** Needs the right to write the key that has the name of the channel in its first argument. */
         WRITE_CHANNEL,
-        /** On all keys of the selected database. */
+        /** Needs the right to read all keys of the selected database. */
         READ_ALL,
         WRITE_ALL,
         WRITE_ALL_DATABASES;
@@ -150,7 +150,9 @@ record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Hand
         return new Command(name, arity, Kind.WRITE, keys, Rights.WRITE_KEYS, (session, request) -> plan.apply(request));
     }
 
-    /** Its short answer is made when it is read, which may be before earlier commands are done. */
+    /**
+     * Defines a command whose short reply is built as soon as it is parsed, possibly before earlier commands finish.
+     */
     static Command local(String name, int arity, Rights rights, BiFunction<Session, Request, Reply> reply) {
         return new Command(
                 name,
@@ -169,7 +171,7 @@ record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Hand
         return new CommandException("ERR unknown subcommand '" + request.shown(1) + "'");
     }
 
-    /** Throws unless the subcommand has so many words in all. */
+    /** Throws unless the request has from {@code least} to {@code most} words, including the command's name. */
     static void requireCount(Request request, int least, int most) {
         if (request.count() < least || request.count() > most) {
             throw CommandException.wrongCount(request.word(0) + "|" + request.word(1));

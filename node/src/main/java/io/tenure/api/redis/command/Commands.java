@@ -22,7 +22,10 @@ public final class Commands {
     private static final Set<String> WHILE_SUBSCRIBED =
             Set.of("subscribe", "unsubscribe", "psubscribe", "punsubscribe", "ping", "quit", "reset");
 
-    /** An MSET of as many keys as a transaction takes. Planning a longer command would hold up the event loop. */
+    /**
+     * The word count of the largest MSET that fits a transaction. Planning a longer command would hold up the event
+     * loop.
+     */
     static final int WORDS_MAX = 1 + 2 * Limits.ATOMIC_KEYS_MAX;
 
     /** The replies of commands such as COMMAND INFO are built in one step. */
@@ -55,7 +58,7 @@ public final class Commands {
                 .forEach(command -> byName.put(command.name(), command));
     }
 
-    /** What is to be done for it; an error is a plan like any other. */
+    /** Returns the task that executes the request. An invalid request gets a plan that replies with the error. */
     public Task plan(Session session, Request request) {
         try {
             Command command = find(session, request);
@@ -93,7 +96,7 @@ public final class Commands {
     }
 
     private static CommandException refusal(Session session, Request request, Command command) {
-        // A stranger does not even learn which commands exist.
+        // An unauthenticated client does not even learn which commands exist.
         if (session.caller().identity().isAnonymous() && (command == null || command.rights() != Rights.NONE)) {
             return session.login()
                     .refusal(command == null ? "unknown command" : command.name(), Needs.of(Privilege.IDENTITY));

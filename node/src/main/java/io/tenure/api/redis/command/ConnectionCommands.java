@@ -57,7 +57,9 @@ final class ConnectionCommands {
         return request.count() == 2 ? message : PONG;
     }
 
-    /** Over TLS it is a job, so it ends the batch: the commands before it must run as the user who sent them. */
+    /**
+     * Over TLS, AUTH runs as a job and so ends the batch, because earlier commands must run as the user who sent them.
+     */
     private static Task authenticate(Session session, Request request) {
         if (request.count() > 3) {
             throw CommandException.syntax();

@@ -15,7 +15,7 @@ final class Cursors {
     private static final int USED_BYTES_MAX = 1 << 20;
     private static final int ENTRY_BYTES = 100;
 
-    /** What a number of JavaScript holds. */
+    /** Cursors stay below this, so that JavaScript numbers represent them exactly. */
     private static final long NUMBER_LIMIT = 1L << 53;
 
     private record Id(String owner, long number) {}
@@ -23,14 +23,14 @@ final class Cursors {
     private final Shelf open = new Shelf(OPEN_BYTES_MAX);
     private final Shelf used = new Shelf(USED_BYTES_MAX);
 
-    /** Drawn, so that one of another node or an earlier start is not taken for one of these. */
+    /** Returns a new cursor. It is random, so that cursors of other nodes or from before a restart do not match. */
     long add(String owner, ByteString start) {
         long cursor = ThreadLocalRandom.current().nextLong(1, NUMBER_LIMIT);
         open.put(new Id(owner, cursor), start);
         return cursor;
     }
 
-    /** Null if it is not known. */
+    /** Returns the key at which the scan resumes, or null if the cursor is unknown. */
     ByteString use(String owner, long number) {
         Id cursor = new Id(owner, number);
         ByteString start = open.remove(cursor);

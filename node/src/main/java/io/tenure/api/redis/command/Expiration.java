@@ -18,7 +18,7 @@ enum Expiration {
         this.isDate = isDate;
     }
 
-    /** Null if the word is none of them. */
+    /** Returns the option with this name, or null. */
     static Expiration named(String word) {
         return switch (word) {
             case "ex" -> EX;
@@ -29,7 +29,7 @@ enum Expiration {
         };
     }
 
-    /** Of the argument at this place; 0 if it lies in the past. */
+    /** Converts the argument at this position to a TTL, which is 0 for a time in the past. */
     long millisFromNow(Request request, int place) {
         long now = System.currentTimeMillis();
         try {
@@ -40,7 +40,7 @@ enum Expiration {
         }
     }
 
-    /** The same where the argument must be above 0. */
+    /** Like {@link #millisFromNow}, but the argument must be positive. */
     long positiveMillisFromNow(Request request, int place) {
         if (request.integer(place) <= 0) {
             throw invalid(request);
@@ -48,7 +48,7 @@ enum Expiration {
         return millisFromNow(request, place);
     }
 
-    /** What is left of a deadline, told this way, to the nearest unit. */
+    /** Converts a remaining TTL to this form, rounded to the nearest unit. */
     long tell(long millisLeft) {
         long millis = millisLeft + (isDate ? System.currentTimeMillis() : 0);
         return millis < 0

@@ -21,7 +21,9 @@ public final class Failures {
 
     private Failures() {}
 
-    /** The first word tells clients whether they may send it again: all but UNKNOWN mean that it is certainly not done. */
+    /**
+     * Returns the Redis error. Every error code but UNKNOWN means that the command had no effect and can be retried.
+     */
     public static CommandException of(Session session, Result.Failed failed) {
         if (isDenied(failed)) {
             return denied(failed.reason());
@@ -40,7 +42,7 @@ public final class Failures {
         return new CommandException(words + failed.reason());
     }
 
-    /** Whether it is certainly not done, because the caller lacks a right. */
+    /** Returns whether the request had no effect because the caller lacks a right. */
     public static boolean isDenied(Result.Failed failed) {
         return failed.refusal() == Outcome.DENIED && failed.failure() != Result.Failure.UNKNOWN;
     }
@@ -60,12 +62,12 @@ public final class Failures {
                 + " user's rights with \"kv user set\", and add " + option + " with a prefix of that name");
     }
 
-    /** It begins with the words of Redis. */
+    /** Returns a permission error that begins with the same text as in Redis. */
     static CommandException denied(String reason) {
         return new CommandException("NOPERM No permissions to access a key: " + reason);
     }
 
-    /** Of a transaction that only reads, and so has no effect whatever became of it. */
+    /** Returns the error for a read-only transaction, which has no effect even if its outcome is unknown. */
     public static CommandException ofRead(Session session, Result.Failed failed) {
         return failed.failure() == Result.Failure.UNKNOWN
                 ? of(

@@ -66,7 +66,7 @@ final class Keyspace {
             if (keys.isEmpty() || keys.size() == scan.getCount()) {
                 return new Page(keys, scan.getCount(), null);
             }
-            // A copy, as a key is a view of an array that holds its value, too.
+            // Copy the key, because it is a view that would keep its value in memory too.
             ByteString start =
                     ByteString.copyFrom(Spans.behind(keys.get(keys.size() - 1)).toByteArray());
             return new Page(

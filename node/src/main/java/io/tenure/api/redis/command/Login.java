@@ -124,7 +124,10 @@ public final class Login {
         become(security.identity());
     }
 
-    /** A connection that gives up its identity has escaped the limits for strangers, so it still ends with the token that it used. */
+    /**
+     * A connection that gives up its identity has escaped the limits for unauthenticated connections, so it still ends
+     * with the token that it used.
+     */
     private void become(Identity identity) {
         caller = caller.as(identity);
         if (!identity.isAnonymous()) {

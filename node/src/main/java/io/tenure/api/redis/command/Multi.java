@@ -28,7 +28,9 @@ public final class Multi {
     private static final Reply QUEUED = new Reply.Status("QUEUED");
     private static final int COMMANDS_MAX = Limits.STEPS_MAX;
 
-    /** Revision and deadline: as in Redis, an EXPIRE of somebody else counts as a change. */
+    /**
+     * A watched key needs conditions on its revision and its expiry, because EXPIRE counts as a change, as in Redis.
+     */
     private static final int CONDITIONS_A_KEY = 2;
 
     private static final int WATCHED_KEYS_MAX = Limits.KEYS_A_REQUEST_MAX / CONDITIONS_A_KEY;
@@ -48,7 +50,7 @@ public final class Multi {
     private boolean isOpen;
     private boolean hasRefused;
 
-    /** A WATCH has failed, and whoever sends on without looking must not go unguarded. */
+    /** Whether a WATCH has failed. EXEC must then not run, even if the client has ignored that error. */
     private boolean isUnguarded;
 
     Multi(Session session) {
@@ -179,7 +181,7 @@ public final class Multi {
         return conditions;
     }
 
-    /** By a transaction, as keys have revisions only from the cluster's first one on. */
+    /** Reads the revisions in a transaction, because keys have revisions only after the cluster's first transaction. */
     private Task.Job watch(Request request) {
         if (isOpen) {
             throw new CommandException("ERR WATCH inside MULTI is not allowed");

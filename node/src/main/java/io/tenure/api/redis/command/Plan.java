@@ -26,7 +26,7 @@ public record Plan(
         boolean endsBatch,
         List<Message> messages)
         implements Task {
-    /** Publishes nothing. */
+    /** Creates a plan that publishes no messages. */
     public Plan(
             List<KeyCondition> conditions,
             List<KeyStep> steps,
@@ -37,7 +37,7 @@ public record Plan(
         this(conditions, steps, needsTime, wording, heldBytes, endsBatch, List.of());
     }
 
-    /** Needs no data. */
+    /** Returns a plan with a fixed reply and no steps. */
     static Plan of(Reply reply) {
         return new Plan(List.of(), List.of(), false, results -> reply, reply.heldBytes(), false);
     }

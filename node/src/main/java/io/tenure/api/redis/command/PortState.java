@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /** What the connections of one Redis port share. Confined to the network thread. */
 public final class PortState {
-    /** For a DEL of very many keys. */
+    /** The size limit of a command is at least this, to allow a DEL of very many keys. */
     private static final int COMMAND_BYTES_MIN = 8 << 20;
 
     final Set<Session> sessions = new LinkedHashSet<>();

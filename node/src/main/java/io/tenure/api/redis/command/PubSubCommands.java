@@ -27,13 +27,15 @@ import java.util.stream.IntStream;
 
 /** Implements the commands of publish and subscribe. */
 final class PubSubCommands {
-    /** Of one connection. Celery subscribes to a channel for each task that it waits for. */
+    /** The limit for one connection. Celery subscribes to a channel for each task that it waits for. */
     static final int SUBSCRIPTIONS_MAX = 10_000;
 
     /** The keyspace channel of the longest key. */
     static final int CHANNEL_BYTES_MAX = Limits.KEY_BYTES_MAX + "__keyspace@15__:".length();
 
-    /** Matching it against the longest channel stays within the steps that {@link Glob} allows. */
+    /**
+     * The longest pattern. Matching it against the longest channel name stays within the step limit of {@link Glob}.
+     */
     private static final int PATTERN_BYTES_MAX = 1000;
 
     private static final int NAMES_AT_ONCE_MAX = 16;

@@ -32,7 +32,7 @@ final class ReplicaWait {
         endNanos = node.network().clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
-    /** A time-out of 0, for ever to Redis, is that of all commands here. */
+    /** A timeout of 0, which means forever in Redis, is replaced by the port's command timeout. */
     static Task plan(Session session, Request request) {
         long wanted = request.integer(1);
         long millis = request.integer(2);

@@ -16,7 +16,7 @@ import java.util.List;
  * @param timeMillis the cluster time
  */
 public record Results(List<StepReply> steps, Boolean changedAny, long timeMillis) {
-    /** Of a plan without steps. */
+    /** The results of a plan without steps. */
     public static final Results NONE = new Results(List.of(), false, 0);
 
     /** The memory of the objects that hold the result for one key. */
@@ -39,7 +39,7 @@ public record Results(List<StepReply> steps, Boolean changedAny, long timeMillis
         return bytes;
     }
 
-    /** Those of a part of the steps. */
+    /** Returns the results of {@code count} steps, starting at {@code from}. */
     public Results part(int from, int count, boolean isAll) {
         return new Results(
                 steps == null ? null : steps.subList(from, from + count), isAll ? changedAny : null, timeMillis);
@@ -52,12 +52,12 @@ public record Results(List<StepReply> steps, Boolean changedAny, long timeMillis
         return steps.get(place);
     }
 
-    /** Of a step without which the plan changes nothing. */
+    /** Returns whether the step changed its key. The plan must change nothing unless this step does. */
     boolean changed(int place) {
         return (steps == null && changedAny != null) ? changedAny : step(place).getChanged();
     }
 
-    /** Of such a step, if it may be taken and yet change nothing. */
+    /** Like {@link #changed}, but returns whether the step ran, even if it changed nothing. */
     boolean taken(int place) {
         return (steps == null && Boolean.TRUE.equals(changedAny))
                 || !step(place).getSkipped();

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /** Implements the commands that report on the server. */
 final class ServerCommands {
-    /** Clients choose by it which commands they use. */
+    /** The reported Redis version, from which clients decide which commands to use. */
     static final String REDIS_VERSION = "7.2.0";
 
     private static final Set<String> ALL_SECTIONS = Set.of("all", "default", "everything");

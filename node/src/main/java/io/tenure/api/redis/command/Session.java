@@ -187,7 +187,7 @@ public final class Session {
         }
     }
 
-    /** For CLIENT REPLY. */
+    /** Suppresses the next {@code count} replies, for CLIENT REPLY. */
     void skipReplies(long count) {
         repliesToSkip = count;
     }
@@ -240,7 +240,7 @@ public final class Session {
         }
     }
 
-    /** Up to here the log holds all that this connection was told is written. */
+    /** Returns a log index that covers all acknowledged writes of this connection. */
     public long writtenIndex() {
         return writtenIndex;
     }
@@ -262,12 +262,12 @@ public final class Session {
         return subscriber == null ? 0 : subscriber.count(toPatterns);
     }
 
-    /** In RESP2, who has subscribed can't tell answers from messages. */
+    /** Whether only subscription commands are allowed, because a RESP2 subscriber cannot tell replies from messages. */
     public boolean onlyListens() {
         return !isResp3 && subscriptions() > 0;
     }
 
-    /** Where a command with keys is to be sent instead; null if it is taken here. */
+    /** Returns the address to which a command with keys is redirected, or null if this node serves it. */
     HostPort sendsAwayTo(boolean isRead) {
         boolean goesItself = port.isCluster() || state.takesRedirects;
         return goesItself && !(isRead && state.readsHere) ? port.topology().leaderElsewhere() : null;
@@ -283,7 +283,7 @@ public final class Session {
         return isClosed;
     }
 
-    /** As a new connection is. */
+    /** Restores the state of a new connection. */
     public void reset() {
         multi.reset();
         if (subscriber != null) {

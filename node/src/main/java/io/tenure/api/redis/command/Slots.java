@@ -9,7 +9,7 @@ final class Slots {
 
     private Slots() {}
 
-    /** Of what stands between the first braces, if anything does; else of the whole key. */
+    /** Returns the slot of the key's hash tag, or of the whole key if it has no tag. */
     static int of(byte[] key) {
         int open = indexOf(key, '{', 0);
         int close = indexOf(key, '}', open + 1);
@@ -24,7 +24,7 @@ final class Slots {
         return crc & LAST;
     }
 
-    /** At least the length if there is none. */
+    /** Returns the position of the character, or at least the key's length if it is not found. */
     private static int indexOf(byte[] key, char wanted, int from) {
         int at = from;
         while (at < key.length && key[at] != wanted) {

@@ -25,7 +25,7 @@ final class Steps {
                 .toList();
     }
 
-    /** A condition that lacks its test. */
+    /** Starts a condition on the key. The caller adds the comparison. */
     static KeyCondition.Builder when(ByteString key) {
         return KeyCondition.newBuilder().setKey(key);
     }

@@ -64,7 +64,7 @@ final class StringCommands {
                 Command.write("incrbyfloat", 3, Keys.FIRST, StringCommands::addDecimal));
     }
 
-    /** Answers with the value before the step. */
+    /** Returns a plan whose reply is the key's value before the step. */
     private static Plan telling(KeyStep.Builder step) {
         return Plan.of(step.setReturnPrevious(true), results -> results.previous(0));
     }
@@ -194,7 +194,10 @@ final class StringCommands {
         return Plan.of(pairs(request).stream().map(KeyStep.Builder::build).toList(), results -> Reply.OK);
     }
 
-    /** Not by conditions of the whole transaction, which would judge before the earlier commands of a MULTI, and fail them all. */
+    /**
+     * Implements MSETNX with conditions on steps. Conditions on the whole transaction would be evaluated before the
+     * earlier commands of a MULTI, and would fail them all.
+     */
     private static Plan setManyIfAbsent(Session session, Request request) {
         ByteString flag = flagFor(session, request);
         KeyStep.Builder raise = Steps.set(flag, ByteString.EMPTY);

@@ -23,7 +23,10 @@ public sealed interface Task permits Plan, Task.Job, Task.Unfinished {
         CompletableFuture<Reply> run();
     }
 
-    /** For what needs no data, but changes how later commands are answered, or tells of earlier ones. */
+    /**
+     * Returns a job for a command that reads no keys, but must run in order because it depends on earlier commands or
+     * affects later ones.
+     */
     static Job inTurn(Supplier<Reply> reply) {
         return () -> CompletableFuture.completedFuture(reply.get());
     }

@@ -44,7 +44,7 @@ public final class Topology {
         return nameOf(node.cluster().view().nodeId());
     }
 
-    /** Null if this node is to be taken for the master. */
+    /** Returns the leader's Redis address, or null if this node presents itself as the master. */
     public HostPort leaderElsewhere() {
         return elsewhere(node.cluster().status().get().leader());
     }
@@ -57,7 +57,7 @@ public final class Topology {
         return isCluster ? told.cluster() : told.plain();
     }
 
-    /** The master first. */
+    /** Returns the reachable members, starting with the master. */
     List<Member> members() {
         int self = node.cluster().view().nodeId();
         int leader = node.cluster().status().get().leader();
@@ -77,7 +77,7 @@ public final class Topology {
         return members;
     }
 
-    /** Grows with every election. */
+    /** Returns the Redis Cluster epoch, which grows with every election. */
     long epoch() {
         return node.cluster().status().get().term() + 1;
     }

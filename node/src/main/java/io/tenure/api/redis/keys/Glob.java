@@ -14,10 +14,13 @@ import java.util.Set;
  * thread that also sends heartbeats, so matching can pause anywhere, even within a key. It filters one list of keys at a time.
  */
 public final class Glob {
-    /** For one list. A thousand of the longest keys are within it, for any pattern that does not go back far. */
+    /**
+     * The most matching steps for one list. It allows 1,000 keys of the maximum length unless the pattern backtracks a
+     * lot.
+     */
     private static final long STEPS_MAX = 10_000_000;
 
-    /** Well below a millisecond. */
+    /** The steps between two pauses, which take well below a millisecond. */
     private static final int STEPS_A_CALL = 20_000;
 
     private static final int NO_MATCH = -1;
@@ -43,7 +46,7 @@ public final class Glob {
         return pattern.length;
     }
 
-    /** What all its matches begin with, as far as a key is long. */
+    /** Returns the pattern's literal prefix, truncated to the maximum key length. */
     public ByteString prefix() {
         ByteString.Output prefix = ByteString.newOutput();
         for (int at = 0;
@@ -110,7 +113,7 @@ public final class Glob {
         afterStar = NO_MATCH;
     }
 
-    /** Goes back to the last star only, which is enough: whatever an earlier one could take in addition, so can this one. */
+    /** Backtracks only to the last star, which can match anything extra that an earlier star could. */
     private void step(ByteString key) {
         count();
         if (patternAt < pattern.length && pattern[patternAt] == '*') {
@@ -132,7 +135,7 @@ public final class Glob {
         }
     }
 
-    /** Where the pattern goes on if what stands at this place takes the byte. */
+    /** Returns the position after the pattern element at {@code at} if that element matches the byte. */
     private int behindMatch(int at, int unit) {
         if (pattern[at] == '[') {
             return behindClass(at + 1, unit);
@@ -141,7 +144,7 @@ public final class Glob {
         return pattern[at] == '?' || unit(literal) == unit ? literal + 1 : NO_MATCH;
     }
 
-    /** A class that is not closed ends with the pattern. */
+    /** Matches a character class. A class without a closing bracket extends to the end of the pattern. */
     private int behindClass(int first, int unit) {
         boolean isNegated = first < pattern.length && pattern[first] == '^';
         boolean isIn = false;

@@ -39,10 +39,10 @@ import org.slf4j.LoggerFactory;
 public final class Broker {
     private static final Logger LOGGER = LoggerFactory.getLogger(Broker.class);
 
-    /** The publications of peers may wait with this share of the clients' memory budget. */
+    /** Queued publications from peers may use a quarter of the clients' memory budget. */
     private static final int BACKLOG_SHARE = 4;
 
-    /** Clients of this node may publish until this share waits. */
+    /** This node's clients may publish until the queue uses half of that budget. */
     private static final int OVERLOAD_SHARE = 2;
 
     private static final int JOB_BYTES = 256;

@@ -50,13 +50,13 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
     private final GapDetector gaps;
     private final Set<Integer> oldPeers = new HashSet<>();
 
-    /** For messages and for queries each. Together they leave room in the queue to a peer. */
+    /** The limit applies to messages and to queries separately. Together they leave room in the queue to a peer. */
     private final long inFlightBytesMax;
 
     private long queryBytes;
     private long heartbeatAtNanos;
 
-    /** Its runner must be connected to {@link #wakeup}. */
+    /** Creates the stage. The caller must connect the stage's runner to {@link #wakeup}. */
     public ClusterPubSub(
             Network network,
             ClusterView cluster,
@@ -86,7 +86,10 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
         return published.ledTermChanges();
     }
 
-    /** Whether it owes nothing as a leader, so that stopping the node disconnects no subscriber elsewhere. */
+    /**
+     * Whether this node has no messages left to send as leader, so that stopping it disconnects no subscriber
+     * elsewhere.
+     */
     public boolean isIdle() {
         return sequencer.isIdle();
     }
@@ -165,7 +168,7 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
         broker.onPublication(publication);
     }
 
-    /** A link may have lost something. Ordered messages have numbers, which tell for certain. */
+    /** A peer connection may have lost messages. Ordered messages rely on their sequence numbers to detect a loss. */
     @Override
     public void onLoss(String cause) {
         if (!isOrdered()) {

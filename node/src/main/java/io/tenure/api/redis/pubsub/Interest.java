@@ -35,12 +35,12 @@ public record Interest(boolean inPublications, boolean inNotifications, Needs ne
         return isPrefix ? visitor -> visitor.readsRange(Spans.ofPrefix(start)) : visitor -> visitor.reads(start);
     }
 
-    /** The channel for the events of one key is this and the key. */
+    /** Returns the prefix of the keyspace channels, whose names end in a key. */
     static ByteString keyspacePrefix(Database database) {
         return ByteString.copyFromUtf8("__keyspace@" + database.number() + "__:");
     }
 
-    /** The channel for the keys of one event is this and the event. */
+    /** Returns the prefix of the keyevent channels, whose names end in an event. */
     static ByteString keyeventPrefix(Database database) {
         return ByteString.copyFromUtf8("__keyevent@" + database.number() + "__:");
     }

@@ -5,7 +5,7 @@ import io.tenure.protocol.proto.ChannelMessage;
 
 /** What one PUBLISH sends, and then its result. Once it is sent, only the network thread uses it. */
 public final class Message {
-    /** In place of the number of receivers: its transaction has committed, but the message may or may not have been published. */
+    /** The receiver count of a message whose transaction has committed, but which may not have been published. */
     public static final int UNKNOWN = -1;
 
     private final ChannelMessage content;

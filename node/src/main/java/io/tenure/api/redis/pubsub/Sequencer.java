@@ -34,7 +34,10 @@ final class Sequencer {
     private final TurnBudget budget;
     private final ArrayDeque<Request> unsent = new ArrayDeque<>();
 
-    /** These wait for their counts. They keep their order, so that a retry, which has no counts, does not overtake its first copy. */
+    /**
+     * The sent requests that wait for their receiver counts. They keep their order, so that a retry, which has no
+     * counts, does not overtake its first copy.
+     */
     private final ArrayDeque<Request> sent = new ArrayDeque<>();
 
     private long heldBytes;

@@ -23,7 +23,7 @@ public final class Subscriptions {
     final TreeMap<byte[], Topic> channels = new TreeMap<>(Arrays::compareUnsigned);
     final TreeMap<byte[], Topic> patterns = new TreeMap<>(Arrays::compareUnsigned);
 
-    /** Those that have a subscription, by ID. */
+    /** The subscribers with at least one subscription, by ID. */
     final TreeMap<Long, Subscriber> subscribers = new TreeMap<>();
 
     private final Databases databases;

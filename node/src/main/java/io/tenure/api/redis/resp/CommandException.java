@@ -6,7 +6,7 @@ import io.tenure.protocol.tls.Tokens;
 public final class CommandException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** Of a write that is done, but whose result was lost on its way. */
+    /** The error for a write that was applied, but whose result was lost. */
     public static final String LOST = "UNKNOWN done, but its answer is lost";
 
     public static final String NO_INTEGER = "ERR value is not an integer or out of range";

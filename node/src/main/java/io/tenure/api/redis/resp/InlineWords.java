@@ -10,7 +10,7 @@ public final class InlineWords {
     private static final String ESCAPES = "nrtba";
     private static final String ESCAPED = "\n\r\t\b\007";
 
-    /** A letter for each byte. */
+    /** The line, with one character for each byte. */
     private final String line;
 
     private int at;

@@ -44,7 +44,7 @@ public sealed interface Reply extends Encodable {
         return new Array(List.of(items));
     }
 
-    /** Of names and values in turn. */
+    /** Returns a map from alternating names and values. */
     static Reply map(Reply... items) {
         return new Pairs(List.of(items));
     }

@@ -36,7 +36,7 @@ public final class Request {
         this.isKey = isKey;
     }
 
-    /** One that was too large, and has been passed over. */
+    /** Creates a request whose arguments were skipped because it was too large. */
     Request(byte[] name, String refusal) {
         this(new byte[][] {name}, refusal, null, null);
     }
@@ -51,7 +51,7 @@ public final class Request {
         return new Request(words, refusal, null, null);
     }
 
-    /** Why it was passed over; null if it was not. */
+    /** Returns why the request was skipped, or null if it was read completely. */
     public String refusal() {
         return refusal;
     }
@@ -60,7 +60,7 @@ public final class Request {
         return words.length;
     }
 
-    /** The caller must not change it. */
+    /** Returns the bytes of the word at this position. The caller must not modify the array. */
     public byte[] array(int place) {
         if (keyPrefix == null || !isKey.test(place)) {
             return words[place];
@@ -95,7 +95,7 @@ public final class Request {
                 || (count() == place + 1 && Set.of("sync", "async").contains(word(place)));
     }
 
-    /** Its beginning, for a message. */
+    /** Returns the start of the word at this position, for an error message. */
     public String shown(int place) {
         return new String(words[place], 0, Math.min(words[place].length, SHOWN_BYTES_MAX), StandardCharsets.UTF_8);
     }
@@ -133,7 +133,7 @@ public final class Request {
         }
     }
 
-    /** What it takes of memory, roughly. */
+    /** Returns the approximate memory use of this request. */
     public long heldBytes() {
         long bytes = 0;
         for (byte[] word : words) {

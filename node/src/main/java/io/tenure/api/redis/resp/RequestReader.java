@@ -15,7 +15,7 @@ public final class RequestReader {
     static final int WORDS_MAX = 100_000;
     static final int LINE_BYTES_MAX = 64 << 10;
 
-    /** Beyond these, as in Redis, it is taken for something else than a command. */
+    /** As in Redis, input beyond these limits is a protocol error. */
     private static final long WORDS_PLAUSIBLE = Integer.MAX_VALUE;
 
     private static final long WORD_BYTES_PLAUSIBLE = 512 << 20;
@@ -44,12 +44,12 @@ public final class RequestReader {
     private long wordsLeft;
     private int scanned;
 
-    /** Of the word at hand with its line end; 0 between words. */
+    /** The unread bytes of the current word, including its CRLF; 0 between words. */
     private long bytesLeft;
 
     private String refusal;
 
-    /** Of a command that is refused. */
+    /** The name of the oversized command that is being skipped. */
     private byte[] name = NO_NAME;
 
     public RequestReader(int wordBytesMax, int commandBytesMax) {
@@ -151,7 +151,7 @@ public final class RequestReader {
         return true;
     }
 
-    /** With this word; null if it is not. */
+    /** Returns an error if a word of this length makes the command too large, and otherwise null. */
     private String tooLarge(int length) {
         if (words.size() == 1 && wordsLeft >= WORDS_MAX) {
             return "a command of " + (wordsLeft + 1) + " words; at most " + WORDS_MAX + " are allowed";
@@ -179,7 +179,7 @@ public final class RequestReader {
         return true;
     }
 
-    /** The number behind the type, up to the end of the line. */
+    /** Parses the length that follows the type byte of a RESP header. */
     private long head(ByteBuf in, String otherwise) throws ProtocolException {
         int first = in.readerIndex() + scanned + 1;
         boolean isNegative = first < in.writerIndex() && in.getByte(first) == '-';

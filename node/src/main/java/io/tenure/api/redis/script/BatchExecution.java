@@ -17,13 +17,13 @@ import java.util.function.Predicate;
  * Script thread only.
  */
 final class BatchExecution {
-    /** Their calls write too few keys to need a format upgrade. */
+    /** The most scripts in a batch. Together they write too few keys to need a format upgrade. */
     private static final int SCRIPTS_MAX = 64;
 
     /** A batch must fit a pipe's buffer, because the node reads no reply before it has sent all of it. */
     private static final int BYTES_MAX = 16 << 10;
 
-    /** What the lengths in a script or a call take, roughly. */
+    /** The approximate size of the length prefixes in an encoded script or call. */
     private static final int FRAMING_BYTES = 40;
 
     private final ScriptEngine engine;
@@ -42,7 +42,9 @@ final class BatchExecution {
         transaction = keys.transaction();
     }
 
-    /** Returns what the scripts of the first submissions have returned, perhaps of none. The others have had no effect. */
+    /**
+     * Runs a prefix of the submissions, which may be empty, and returns their results. The others have had no effect.
+     */
     List<ByteString> run(List<Submission> submissions, Predicate<Submission> isLate) {
         if (hasFailed || submissions.size() < 2) {
             return List.of();

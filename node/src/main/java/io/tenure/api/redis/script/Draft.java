@@ -10,14 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a submission has come to, provided that the commit succeeds.
+ * The result of a submission, provided that the commit succeeds.
  *
  * @param wasAborted whether one of its scripts was stopped, perhaps after a long time
  * @param messages all that it publishes, in order
  * @param ofCommands those of its messages that ordinary commands publish, whose replies need the number of receivers
  */
 record Draft(ScriptReply reply, boolean wasAborted, List<Message> messages, List<Message> ofCommands) {
-    /** Publishes nothing. */
+    /** Creates a draft that publishes no messages. */
     Draft(ScriptReply reply, boolean wasAborted) {
         this(reply, wasAborted, List.of(), List.of());
     }

@@ -23,7 +23,7 @@ final class HotKeys {
         untilNanos.put(key, nowNanos + REMEMBERED_NANOS);
     }
 
-    /** Those of these keys that are hot stay so, because scripts are queuing for them at the leader. */
+    /** Keeps any of these keys hot that already are, because scripts are queuing for them at the leader. */
     void renew(Collection<ByteString> keys, long nowNanos) {
         keys.forEach(key -> untilNanos.replace(key, nowNanos + REMEMBERED_NANOS));
     }

@@ -17,7 +17,7 @@ public final class LoadedScripts {
     private final Cache loaded = new Cache(LOADED_MAX);
     private final Cache evaluated = new Cache(EVALUATED_MAX);
 
-    /** What a draft is based on; otherwise null. */
+    /** The cache that this draft overlays, or null if this is not a draft. */
     private final LoadedScripts base;
 
     /** The user whose scripts this draft has flushed, or null. A draft has only one user. */

@@ -15,7 +15,7 @@ public enum LockScript {
     DELETE(1),
     EXPIRE_IN_SECONDS(2),
     EXPIRE_IN_MILLIS(2),
-    /** Only of a key that expires; the third argument is 0 if the time is added to what is left. */
+    /** Extends the TTL of a key that has one. A third argument of 0 adds the time to the remaining TTL. */
     EXTEND(3);
 
     private static final int TEXT_BYTES_MAX = 4096;
@@ -40,7 +40,7 @@ public enum LockScript {
 
     private static Map<String, LockScript> known() {
         Map<String, LockScript> known = new HashMap<>();
-        // Those of Lock in redis-py.
+        // The scripts of redis-py's Lock class.
         known.put("3ad9a162dace07271ecd3d4fb06ce2c770f0a4f0", DELETE);
         known.put("568f251ae144c32659f1faa8c727866b755df9e0", EXTEND);
         known.put("7bac02815679914e98a2d3abfc299e10f958a8cd", EXPIRE_IN_MILLIS);

@@ -143,12 +143,12 @@ final class RoundRunner {
         });
     }
 
-    /** For the script thread. */
+    /** Passes work from the script thread to the network thread. */
     private void inTurn(Runnable work) {
         network.loop().execute(() -> network.turns().run(work));
     }
 
-    /** For the script thread, which is interrupted when the node stops. */
+    /** Reads keys and blocks the script thread, which is interrupted when the node stops. */
     private Result readAndWait(Round round, List<ByteString> keys) {
         BlockingQueue<Result> result = new ArrayBlockingQueue<>(1);
         inTurn(() -> whenDone(read(round, keys), result::add));
@@ -166,7 +166,7 @@ final class RoundRunner {
             return;
         }
         if (round.submissions.stream().anyMatch(Submission::hasReplied)) {
-            // One has been told that it had no effect, so the others run again without it.
+            // An overdue submission was already reported as not done, so the others run again without it.
             end(round, (submission, place) -> retry(submission, Submission.WAITED_TOO_LONG, this::add));
             return;
         }
@@ -259,7 +259,7 @@ final class RoundRunner {
     /** The round keeps its keys until its submissions are queued again, so that they gather in one round. */
     private void end(Round round, ObjIntConsumer<Submission> each) {
         if (round.reservation != null) {
-            // There was no commit to end it. If this request fails, the reservation expires.
+            // No commit has ended the reservation, so release it now. If this request fails, it expires.
             TransactionRequest release = round.releasing(RoundKeys.readOf(List.of()));
             whenDone(cluster.transact(round.caller(), release, limits.commitMillisMin()), result -> {});
         }

@@ -13,7 +13,7 @@ import java.util.Set;
  * @param isReadOnly whether its first line is {@code #!lua flags=no-writes}
  */
 public record Script(ByteString text, LockScript lock, boolean isReadOnly) {
-    /** Its digest is computed on the network thread. */
+    /** The size limit of a script. It is low because the network thread computes the digest. */
     public static final int BYTES_MAX = 256 << 10;
 
     private static final ByteString SHEBANG = ByteString.copyFromUtf8("#!");

@@ -29,7 +29,7 @@ public final class ScriptValues {
     public static final byte BIG_NUMBER = '(';
     public static final byte ARRAY = '*';
     public static final byte SET = '~';
-    /** Its count includes both names and values. */
+    /** The type of a map, whose count includes both names and values. */
     public static final byte MAP = '%';
 
     /** The limits of a script's reply, which the network thread decodes in one step. */

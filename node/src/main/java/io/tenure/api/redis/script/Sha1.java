@@ -10,7 +10,7 @@ public final class Sha1 {
 
     private Sha1() {}
 
-    /** In 40 hexadecimal digits. */
+    /** Returns the digest as 40 hexadecimal digits. */
     public static String of(byte[] bytes) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(bytes));

@@ -96,7 +96,10 @@ final class Submission {
         replyOnce(reply);
     }
 
-    /** It stays in its round, which then commits nothing of it. */
+    /**
+     * Handles the deadline. Unless its commit is in flight, the submission fails now, and its round discards its
+     * writes.
+     */
     void onOverdue() {
         isOverdue = true;
         if (!isCommitting) {

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * raises the rate of a hot script from 21% to 56% of the rate of INCR. Script thread only.
  */
 final class CallPredictor {
-    /** So short that a whole batch of scripts normally stays within the time limit of one. */
+    /** The run time limit for batching. A whole batch of such scripts normally stays within one script's time limit. */
     private static final long RUN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final int SCRIPTS_MAX = 128;
