@@ -6,7 +6,7 @@
 #   bench/compare.sh --redis            compares Tenure's Redis port with Redis instead
 #   bench/compare.sh [--redis] --help   lists all options, once bench.jar is built
 #
-# A missing etcd or Redis is installed with apt-get if possible. Maven downloads the other systems. A system that cannot
+# A missing etcd or Redis is fetched with apt-get if possible. Maven downloads the other systems. A system that cannot
 # run is skipped, and the report says why.
 # Exit codes: 0 on success; 1 for bad arguments, or if nothing could be measured; 2 if the build or the start failed.
 set -euo pipefail
