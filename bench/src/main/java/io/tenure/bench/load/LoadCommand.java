@@ -177,7 +177,17 @@ public final class LoadCommand implements Callable<Integer> {
                 : workload == Workload.ADD ? "n" : "k";
         try {
             return new LoadPlan(
-                    workload, outstanding, rate, keys, keyDistribution, prefix, keyBytes, bytes, isRecorded, valueKind);
+                    workload,
+                    outstanding,
+                    rate,
+                    keys,
+                    keyDistribution,
+                    prefix,
+                    keyBytes,
+                    bytes,
+                    isRecorded,
+                    valueKind,
+                    false);
         } catch (IllegalArgumentException e) {
             throw usage(e.getMessage());
         }

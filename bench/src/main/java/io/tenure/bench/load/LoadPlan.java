@@ -10,6 +10,8 @@ package io.tenure.bench.load;
  * @param keyBytes the length to which keys are padded with zeros
  * @param valueBytes the length of the values; a unique value may be longer
  * @param uniqueValues whether no value is written twice, which a history requires
+ * @param varyingLengths whether value lengths are spread evenly from 50% to 150% of {@code valueBytes}; it does not
+ *     apply to unique values
  */
 public record LoadPlan(
         Workload workload,
@@ -21,7 +23,8 @@ public record LoadPlan(
         int keyBytes,
         int valueBytes,
         boolean uniqueValues,
-        ValueKind valueKind) {
+        ValueKind valueKind,
+        boolean varyingLengths) {
 
     public LoadPlan {
         if (outstanding < 1 || keys < 1) {
@@ -60,7 +63,8 @@ public record LoadPlan(
                 keyBytes,
                 valueBytes,
                 uniqueValues,
-                ValueKind.LETTERS);
+                ValueKind.LETTERS,
+                false);
     }
 
     /** A plan with unpadded keys that are picked uniformly. */
@@ -101,7 +105,8 @@ public record LoadPlan(
                 keyBytes,
                 valueBytes,
                 uniqueValues,
-                kind);
+                kind,
+                varyingLengths);
     }
 
     /** Whether values are written and read as bytes instead of strings. */

@@ -1,6 +1,9 @@
 package io.tenure.bench.load;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -24,14 +27,26 @@ public final class ValueGenerator {
         int count = plan.uniqueValues() ? 0 : Math.min(POOL_VALUES_MAX, fitting);
         texts = new String[plan.isBinary() ? 0 : count];
         binaries = new byte[plan.isBinary() ? count : 0][];
+        List<Integer> lengths = lengths(plan, count);
         for (int i = 0; i < count; i++) {
-            byte[] value = plan.valueKind().generate(plan.valueBytes(), ThreadLocalRandom.current());
+            byte[] value = plan.valueKind().generate(lengths.get(i), ThreadLocalRandom.current());
             if (plan.isBinary()) {
                 binaries[i] = value;
             } else {
                 texts[i] = new String(value, StandardCharsets.UTF_8);
             }
         }
+    }
+
+    /** The lengths are evenly spaced rather than random, so that every run has the same mean. */
+    private static List<Integer> lengths(LoadPlan plan, int count) {
+        List<Integer> lengths = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            double factor = plan.varyingLengths() ? 0.5 + i / (count - 1.0) : 1;
+            lengths.add((int) Math.round(factor * plan.valueBytes()));
+        }
+        Collections.shuffle(lengths);
+        return lengths;
     }
 
     /** Returns the next value of a plan whose values are text. */

@@ -68,9 +68,10 @@ final class AeronNode {
                 .clusterMemberId(id)
                 .clusterMembers(members(layout))
                 .clusterDir(clusterDirectory)
-                .maxConcurrentSessions(2 * LoadSpec.M64.clients())
+                .maxConcurrentSessions(2 * LoadSpec.M256.clients())
                 .ingressChannel("aeron:udp?mtu=" + MTU)
-                .egressChannel("aeron:udp?term-length=1m|mtu=" + MTU)
+                // A message may fill an eighth of a term, and the largest value has 150 KiB.
+                .egressChannel("aeron:udp?term-length=2m|mtu=" + MTU)
                 .logChannel("aeron:udp?term-length=64m|mtu=" + MTU)
                 .replicationChannel(anyPort)
                 .archiveContext(toOwn.clone())

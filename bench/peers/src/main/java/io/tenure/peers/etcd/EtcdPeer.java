@@ -33,7 +33,7 @@ public final class EtcdPeer implements PeerSystem {
     @Override
     public List<String> settings() {
         return List.of(
-                "default settings: fsync on, heartbeat 100 ms, election 1000 ms, a snapshot every 100,000 entries",
+                "default settings: fsync on, heartbeat 100 ms, election 1000 ms",
                 "linearizable range, its default",
                 "a quota of 8 GiB instead of 2 GiB, which the old versions of large values would fill",
                 EtcdClient.CLIENTS + " clients, connected to the first leader",
@@ -45,7 +45,7 @@ public final class EtcdPeer implements PeerSystem {
     public List<String> caveats() {
         return List.of(
                 "It is written in Go, so the JVM options apply only to its client.",
-                "It is the first etcd on the PATH; 3.4 and older are out of support.",
+                
                 "It keeps every version of a key until compaction, which this benchmark does not run.");
     }
 

@@ -11,7 +11,7 @@ import io.tenure.bench.load.Preload;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.load.TenureTarget;
 import io.tenure.bench.load.ValueGenerator;
-import io.tenure.bench.load.VaryingSizes;
+import io.tenure.bench.load.ValueKind;
 import io.tenure.bench.load.Workload;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterOptions;
@@ -184,10 +184,10 @@ public final class BigDataCommand implements Callable<Integer> {
     }
 
     private LoadPlan plan(int outstanding, double opsPerSecond) {
-        return plan(Workload.SET, outstanding, opsPerSecond, valueBytes);
+        return plan(Workload.SET, outstanding, opsPerSecond, false);
     }
 
-    private LoadPlan plan(Workload workload, int outstanding, double opsPerSecond, int valueLength) {
+    private LoadPlan plan(Workload workload, int outstanding, double opsPerSecond, boolean varyingLengths) {
         return new LoadPlan(
                 workload,
                 outstanding,
@@ -196,8 +196,10 @@ public final class BigDataCommand implements Callable<Integer> {
                 KeyDistribution.UNIFORM,
                 KEY_PREFIX,
                 KEY_BYTES,
-                valueLength,
-                false);
+                valueBytes,
+                false,
+                ValueKind.LETTERS,
+                varyingLengths);
     }
 
     private boolean fill(ProcessCluster processes, List<TenureTarget> targets, GcPauses pauses, Path directory)
@@ -230,7 +232,7 @@ public final class BigDataCommand implements Callable<Integer> {
     private boolean measureSpeed(Workload workload, int outstanding, List<TenureTarget> targets)
             throws IOException, InterruptedException {
         LoadReport report =
-                new LoadRun(plan(workload, outstanding, 0, valueBytes), targets).run(speedSeconds / 2.0, speedSeconds);
+                new LoadRun(plan(workload, outstanding, 0, false), targets).run(speedSeconds / 2.0, speedSeconds);
         System.out.println(report.toText());
         return report.errors() + report.unknown() == 0;
     }
@@ -241,18 +243,14 @@ public final class BigDataCommand implements Callable<Integer> {
         List<Path> directories =
                 processes.ids().stream().map(processes::dataFolder).toList();
         long termBefore = processes.awaitLeader(TIMEOUT).term();
-        int spread = valueBytes / 2;
-        List<VaryingSizes> varying = targets.stream()
-                .map(target -> new VaryingSizes(target, valueBytes - spread))
-                .toList();
+
         try (SnapshotWatch watch = new SnapshotWatch(directories);
                 SlowWrites slow = slowWrites(processes, directory)) {
-            Load load = new Load(
-                    plan(Workload.SET, OUTSTANDING, rate, valueBytes + spread), varying, new Latencies(), operation -> {
-                        long returned = Math.min(operation.returned(), System.nanoTime());
-                        watch.ended(operation.invoke(), returned);
-                        slow.ended(operation.invoke(), returned);
-                    });
+            Load load = new Load(plan(Workload.SET, OUTSTANDING, rate, true), targets, new Latencies(), operation -> {
+                long returned = Math.min(operation.returned(), System.nanoTime());
+                watch.ended(operation.invoke(), returned);
+                slow.ended(operation.invoke(), returned);
+            });
             long begin = System.nanoTime();
             load.start();
             Await.pause(Duration.ofSeconds(seconds));

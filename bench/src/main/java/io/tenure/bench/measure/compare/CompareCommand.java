@@ -68,8 +68,8 @@ public final class CompareCommand implements Callable<Integer> {
             paramLabel = "A,B,...",
             split = ",",
             description = "tenure, tenure-plain, tenure-tls, aeron, jraft, etcd, ratis, ratis-eager, zookeeper"
-                    + " (the default); also jraft-quorum, tenure-dedicated,"
-                    + " tenure-before. A system that is listed twice runs twice per round")
+                    + " (the default); also jraft-quorum, and " + TenureVariant.SYNTAX + ", where N is the"
+                    + " number of I/O threads. A system that is listed twice runs twice per round")
     private List<String> systems = Systems.ALL;
 
     @Option(
@@ -83,7 +83,7 @@ public final class CompareCommand implements Callable<Integer> {
             paramLabel = "A,B,...",
             split = ",",
             description = "any of ${COMPLETION-CANDIDATES} (all). W: SET, R: GET, C: compare-and-set,"
-                    + " M: many clients, O: a fixed rate, W_ and R_: large values")
+                    + " M and MR: SET and GET from many clients, O: a fixed rate, W_ and R_: large values")
     private List<LoadSpec> workloads = List.of(LoadSpec.values());
 
     @Option(names = "--no-floors", description = "leave out the echo servers, which show what the machine allows")
@@ -165,14 +165,23 @@ public final class CompareCommand implements Callable<Integer> {
 
     private List<String> allSystems() {
         List<String> names = new ArrayList<>(systems);
-        if (before != null && !names.contains(Systems.BEFORE)) {
+        if (before != null && !listsEarlierBuild()) {
             names.add(names.indexOf(Systems.TENURE) + 1, Systems.BEFORE);
         }
         return names;
     }
 
+    private boolean listsEarlierBuild() {
+        return systems.stream().anyMatch(name -> name.startsWith(Systems.BEFORE));
+    }
+
     private void check() {
-        if (before == null && systems.contains(Systems.BEFORE)) {
+        for (String name : systems) {
+            if (name.startsWith(Systems.TENURE) && TenureVariant.parse(name).isEmpty()) {
+                throw usage("there is no system " + name + "; write " + TenureVariant.SYNTAX);
+            }
+        }
+        if (before == null && listsEarlierBuild()) {
             throw usage(Systems.BEFORE + " needs --before FILE, the node.jar of an earlier build");
         }
         if (before != null && !Files.isRegularFile(before)) {

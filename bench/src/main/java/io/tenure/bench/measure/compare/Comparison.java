@@ -112,7 +112,7 @@ final class Comparison {
                 driver.execute("preload " + plan.preload(), PRELOAD_TIMEOUT);
                 driver.execute(
                         "settle " + settleSeconds(name) + " "
-                                + (plan.specs().contains(LoadSpec.M64) ? LoadSpec.M64.clients() : 1),
+                                + (specs.stream().anyMatch(spec -> spec.clients() > 1) ? LoadSpec.M64.clients() : 1),
                         PRELOAD_TIMEOUT);
             } catch (DriverProcess.RefusedException e) {
                 throw new IOException("did not start: " + e.getMessage() + "; " + cluster.lastWords(), e);
@@ -170,7 +170,7 @@ final class Comparison {
         // Compare-and-set first tries every key.
         Duration allowance = spec.workload() == Workload.CAS ? PRELOAD_TIMEOUT : COMMAND_TIMEOUT;
         Duration timeout = allowance.plusMillis((long) (1000 * (warmupSeconds + seconds)));
-        try (NodeMeter meter = new NodeMeter(cluster)) {
+        try (NodeMeter meter = new NodeMeter(cluster, driver)) {
             JsonNode response = driver.execute(command, timeout, event -> {
                 if (event.equals("open")) {
                     meter.begin();

@@ -74,6 +74,10 @@ final class DriverProcess implements AutoCloseable {
         }
     }
 
+    long cpuNanos() {
+        return process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
+    }
+
     boolean isRunning() {
         return process.isAlive();
     }

@@ -27,6 +27,7 @@ final class JsonReport {
                 .put("kills", plan.kills())
                 .put("keys", Driver.KEYS)
                 .put("key_bytes", Driver.KEY_BYTES)
+                .put("value_lengths_vary", true)
                 .put("value_bytes", Driver.VALUE_BYTES);
         root.set("systems", JSON.valueToTree(results.systems()));
         rows(root.putArray("rows"), results);

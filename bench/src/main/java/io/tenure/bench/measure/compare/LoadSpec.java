@@ -18,6 +18,8 @@ public enum LoadSpec {
     W1024(Workload.SET, 1024),
     /** Writes from 64 clients, each with one in flight. */
     M64(Workload.SET, 64, 0, 64),
+    /** Writes from 256 clients, each with one in flight. */
+    M256(Workload.SET, 256, 0, 256),
     /** Writes at a steady 2,000 a second, whose latencies count from when they were due. */
     O2000(Workload.SET, 1024, 2_000, 1),
     /** Writes at a fixed 12,000 a second. */
@@ -28,6 +30,8 @@ public enum LoadSpec {
     R1(Workload.GET, 1),
     /** Linearizable reads, 64 in flight. */
     R64(Workload.GET, 64),
+    /** Linearizable reads from 64 clients, each with one in flight. */
+    MR64(Workload.GET, 64, 0, 64),
     /** Compare-and-set, 64 in flight. */
     C64(Workload.CAS, 64),
     /** Compare-and-set, 1,024 in flight. */

@@ -43,12 +43,13 @@ final class MarkdownReport {
                         + " medians of %s. In each round, every system starts empty on the same disk and warms up for"
                         + " %s s. Loads are measured in windows of %s s after %s s of warm-up. W (SET), R"
                         + " (linearizable GET) and C (successful compare-and-set) are followed by the number of"
-                        + " requests in flight, and M (SET) by the number of clients. COLD is W1 in a new cluster's"
+                        + " requests in flight, and M (SET) and MR (GET) by the number of clients. COLD is W1 in a new cluster's"
                         + " first "
                         + ComparisonPlan.COLD_SECONDS
                         + " s, and COLD1024 is W1024 around the end of that time. O sends a fixed number of SET/s"
                         + " for %s s, and measures latency from the scheduled time. Keys have %d bytes, there are"
-                        + " %,d of them, and values have %d bytes. W_ and R_ use larger values.",
+                        + " %,d of them, and values have %d bytes. W_ and R_ use larger values."
+                        + " All value sizes are means: the lengths vary evenly from 50%% to 150%% of them.",
                 plan.rounds() == 1 ? "1 round" : plan.rounds() + " rounds",
                 plain(plan.settleSeconds()),
                 plain(plan.seconds()),

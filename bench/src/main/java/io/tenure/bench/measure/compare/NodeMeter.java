@@ -18,13 +18,18 @@ final class NodeMeter implements AutoCloseable {
     /** The CPU time of the network thread of Tenure's leader for one operation. */
     static final String NETWORK_MICROS = "network_thread_us";
 
+    /** The CPU time of all nodes and the client for one operation. */
+    static final String TOTAL_MICROS = "total_cpu_us";
+
     private static final double OPERATIONS = 100_000;
 
     private final ComparedCluster cluster;
+    private final DriverProcess client;
     private final List<HeapAllocation> heaps = new ArrayList<>();
     private final OptionalInt leader;
     private final Optional<ThreadState> networkThread;
     private long networkNanos;
+    private long clientNanos;
     private Duration cpuBefore;
     private long[] allocatedBefore;
     private Duration cpu;
@@ -33,7 +38,8 @@ final class NodeMeter implements AutoCloseable {
     private IOException failure;
 
     /** Attaches to the nodes' JVMs. That costs them CPU time, so create the meter well before the window opens. */
-    NodeMeter(ComparedCluster cluster) throws IOException {
+    NodeMeter(ComparedCluster cluster, DriverProcess client) throws IOException {
+        this.client = client;
         this.cluster = cluster;
         leader = cluster.leader();
         networkThread = leader.isPresent()
@@ -50,12 +56,14 @@ final class NodeMeter implements AutoCloseable {
     }
 
     void begin() {
+        clientNanos = client.cpuNanos();
         networkNanos = networkNanosSoFar();
         cpuBefore = cluster.cpuTime();
         allocatedBefore = allocatedSoFar();
     }
 
     void end() {
+        clientNanos = client.cpuNanos() - clientNanos;
         networkNanos = networkNanosSoFar() - networkNanos;
         cpu = cluster.cpuTime().minus(cpuBefore);
         allocated = allocatedSoFar();
@@ -87,6 +95,7 @@ final class NodeMeter implements AutoCloseable {
     void report(Map<String, Double> figures) throws IOException, InterruptedException {
         double operations = figures.get("ops");
         figures.put("cpu_s_per_100k", cpu.toMillis() / 1e3 * OPERATIONS / operations);
+        figures.put(TOTAL_MICROS, (cpu.toNanos() + clientNanos) / 1e3 / operations);
         if (networkNanos > 0 && leader.equals(cluster.leader())) {
             figures.put(NETWORK_MICROS, networkNanos / 1e3 / operations);
         }

@@ -7,7 +7,8 @@ import io.tenure.bench.load.Workload;
 
 /**
  * The values of a workload. Large values have so few keys that they fit into the heap of every system, and all kinds of one size share
- * their keys.
+ * their keys. The sizes are means. Lengths vary, because overwriting a value of the same length is
+ * Tenure's best case.
  */
 enum Payload {
     SMALL("100 bytes", ValueKind.LETTERS, Driver.VALUE_BYTES, Driver.KEYS),
@@ -46,7 +47,8 @@ enum Payload {
                 Driver.KEY_BYTES,
                 bytes,
                 false,
-                kind);
+                kind,
+                true);
     }
 
     /** The other systems do not look at a value, so JSON stands for all large values of its size. */

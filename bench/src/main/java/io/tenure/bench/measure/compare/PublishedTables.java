@@ -13,6 +13,7 @@ final class PublishedTables {
     private static final List<Row> HEADLINE = List.of(
             rate(LoadSpec.W1024),
             rate(LoadSpec.W64),
+            rate(LoadSpec.M256),
             rate(LoadSpec.W_JSON4K),
             rate(LoadSpec.W_JSON100K),
             latency(LoadSpec.W1, "p50"),
@@ -60,11 +61,20 @@ final class PublishedTables {
         comparison(FULL_LOADS.stream().map(PublishedTables::rate).toList());
         page.heading(2, "Latency");
         comparison(FULL_LOADS.stream().map(spec -> latency(spec, "p99")).toList());
+        page.heading(2, "CPU time");
+        page.paragraph(
+                "This is the CPU time of all three nodes and the client for one request, including the kernel and GC.");
+        comparison(FULL_LOADS.stream().map(PublishedTables::cpuTime).toList());
         networkThread();
     }
 
     private static Row rate(LoadSpec spec) {
         return new Row(spec.operation() + "/s, " + spec.conditions(), spec, "ops_s", 0, true, Row.Baseline.NONE);
+    }
+
+    private static Row cpuTime(LoadSpec spec) {
+        String label = spec.operation() + ", " + spec.conditions() + ", CPU µs";
+        return new Row(label, spec, NodeMeter.TOTAL_MICROS, 0, false, Row.Baseline.NONE);
     }
 
     private static Row latency(LoadSpec spec, String percentile) {
@@ -86,7 +96,7 @@ final class PublishedTables {
 
     private List<String> cells(Row row) {
         List<String> cells = new ArrayList<>(List.of(row.label()));
-        double divisor = row.figure().endsWith("_us") ? 1000 : 1;
+        double divisor = row.figure().matches("p\\d+_us") ? 1000 : 1;
         for (SystemInfo system : systems) {
             double[] values = Arrays.stream(row.rounds(results, system.name()))
                     .map(value -> value / divisor)
@@ -107,7 +117,8 @@ final class PublishedTables {
             return;
         }
         page.heading(2, "The leader's network thread");
-        page.paragraph("This is the thread's CPU time for one request, in the kernel too. At the ceiling, the"
+        page.paragraph("This thread runs Raft, and serves the client sockets unless there are I/O threads."
+                + " The table shows its CPU time for one request, in the kernel too. At the ceiling, the"
                 + " thread would use a whole core,"
                 + " so further cores would not help. Requests that arrive together share work, so a light"
                 + " load understates the ceiling.");

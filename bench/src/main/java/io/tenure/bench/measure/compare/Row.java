@@ -27,6 +27,8 @@ record Row(String label, LoadSpec spec, String figure, int digits, boolean large
             new Row("M64 SET/s", LoadSpec.M64, "ops_s", 0, true, Baseline.ECHO),
             new Row("M64 SET/s relative to W64", LoadSpec.M64, Comparison.BY_ONE_CLIENT, 2, true, Baseline.NONE),
             new Row("M64 p99, us", LoadSpec.M64, "p99_us", 0, false, Baseline.SYNCING_ECHO),
+            new Row("M256 SET/s", LoadSpec.M256, "ops_s", 0, true, Baseline.ECHO),
+            new Row("MR64 GET/s", LoadSpec.MR64, "ops_s", 0, true, Baseline.ECHO),
             new Row("O2000 p50, us", LoadSpec.O2000, "p50_us", 0, false, Baseline.ECHO_AND_FSYNC),
             new Row("O2000 p99, us", LoadSpec.O2000, "p99_us", 0, false, Baseline.SYNCING_ECHO),
             new Row("O12000 p99, us", LoadSpec.O12000, "p99_us", 0, false, Baseline.SYNCING_ECHO),

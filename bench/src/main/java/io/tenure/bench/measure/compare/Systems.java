@@ -38,13 +38,6 @@ record Systems(
         List<String> jvmOptions,
         List<String> tenureOptions) {
     static final String TENURE = "tenure";
-    /** Tenure with {@code threading: dedicated}. */
-    static final String DEDICATED = "tenure-dedicated";
-    /** Tenure as {@code java -jar node.jar} starts it, without any JVM option. */
-    static final String PLAIN = "tenure-plain";
-
-    /** Tenure with TLS between nodes and from its client. */
-    static final String TLS = "tenure-tls";
 
     /** An earlier build of Tenure. */
     static final String BEFORE = "tenure-before";
@@ -53,16 +46,12 @@ record Systems(
     /** A baseline server that acknowledges a write once two of three files have synced it. */
     static final String SYNCING_ECHO = "forcing-echo";
     /** The systems that are compared by default. */
-    static final List<String> ALL =
-            List.of(TENURE, PLAIN, TLS, "aeron", "jraft", "etcd", "ratis", "ratis-eager", "zookeeper");
-
-    private static final Set<String> OURS = Set.of(TENURE, PLAIN, TLS, DEDICATED, BEFORE);
+    static final List<String> ALL = List.of(
+            TENURE, "tenure-plain", "tenure-tls", "aeron", "jraft", "etcd", "ratis", "ratis-eager", "zookeeper");
 
     /** The other peers are libraries: a compare-and-set there would be our own code. */
     private static final Set<String> PEERS_WITH_COMPARE_AND_SET = Set.of("etcd", "zookeeper");
 
-    private static final String PROFILE = "profile: lan";
-    private static final List<String> SETTINGS = List.of(PROFILE, ClusterPlan.FORMAT_4);
     static final int NODES = 3;
     /** This is enough for three nodes of any system. */
     private static final int PORTS = 30;
@@ -94,11 +83,6 @@ record Systems(
     Prepared make(String name, Path directory) throws IOException, InterruptedException {
         Files.createDirectories(directory);
         return switch (name) {
-            case TENURE -> tenure(TENURE, "Tenure", directory, List.of());
-            case DEDICATED -> tenure(DEDICATED, "Tenure, dedicated", directory, List.of("threading: dedicated"));
-            case PLAIN -> plain(directory);
-            case TLS -> tls(directory);
-            case BEFORE -> before(directory);
             case ECHO -> echo(ECHO, "Echo", directory, List.of(), "at once");
             case SYNCING_ECHO ->
                 echo(
@@ -107,71 +91,72 @@ record Systems(
                         directory,
                         List.of("--force-in", directory.toString()),
                         "when two of three files have synced the write");
-            default -> peer(name, directory);
+            default -> isTenure(name) ? tenure(name, directory) : peer(name, directory);
         };
     }
 
-    private Prepared tenure(String name, String title, Path directory, List<String> settings) throws IOException {
-        ClusterPlan plan = plan(directory, settings);
-        List<String> described = List.of(
-                "default settings, profile lan: synced on a majority before a write is acknowledged",
-                "dump.txt on",
-                "reads by the leader's lease",
-                "created in data format 4 (dataFormat: 4)",
-                "nodes with " + JvmOptions.describe(tenureOptions, NODES),
-                "one SDK client; those of M64 share a thread");
-        return new Prepared(
-                new ComparedTenure(new ProcessCluster(plan), this::drive),
-                new SystemInfo(
-                        name,
-                        title,
-                        version(),
-                        joined(described, settings),
-                        List.of("Its lease assumes clocks whose rates differ by no more than clockDriftMax, 10 %.")));
-    }
-
-    private ClusterPlan plan(Path directory, List<String> settings) {
-        return new ClusterPlan(NODES, nodeJar, directory, joined(SETTINGS, settings), tenureOptions);
-    }
-
-    private Prepared plain(Path directory) throws IOException {
-        ProcessCluster cluster = new ProcessCluster(new ClusterPlan(NODES, nodeJar, directory, SETTINGS, List.of()));
-        List<String> settings = List.of("Tenure's settings, and nodes without any JVM option, not even for the heap");
-        return new Prepared(
-                new ComparedTenure(cluster, this::drive),
-                new SystemInfo(PLAIN, "Tenure, plain java -jar", version(), settings, List.of()));
-    }
-
-    private Prepared tls(Path directory) throws IOException, InterruptedException {
-        ClusterPlan plan = plan(directory, List.of());
-        ClusterCertificates certificates = new ClusterCertificates(plan);
+    private Prepared tenure(String name, Path directory) throws IOException, InterruptedException {
+        TenureVariant variant = TenureVariant.parse(name).orElseThrow();
+        String version = variant.isBefore() ? versionOf(beforeJar) : version();
+        List<String> settings = new ArrayList<>(variant.settings());
+        settings.add("profile: lan");
+        // Versions before 0.3 would refuse this setting.
+        if (!version.matches("0\\.[012]\\..*")) {
+            settings.add(ClusterPlan.FORMAT_4);
+        }
+        List<String> options = variant.isPlain() ? List.of() : tenureOptions;
+        ClusterPlan plan =
+                new ClusterPlan(NODES, variant.isBefore() ? beforeJar : nodeJar, directory, settings, options);
         ProcessCluster cluster = new ProcessCluster(plan);
+        List<String> environment = variant.usesTls() ? enableTls(cluster, plan) : List.of();
+        return new Prepared(
+                new ComparedTenure(cluster, addresses -> joined(environment, drive(addresses))),
+                describe(name, variant, version, settings));
+    }
+
+    private SystemInfo describe(String name, TenureVariant variant, String version, List<String> settings) {
+        List<String> described = List.of(
+                "default settings with " + String.join(", ", settings),
+                "writes are synced on a majority before they are acknowledged",
+                "dump.txt on",
+                "lease reads",
+                "nodes with " + (variant.isPlain() ? "no JVM options" : JvmOptions.describe(tenureOptions, NODES)),
+                "all SDK clients share one thread");
+        List<String> caveats = new ArrayList<>();
+        caveats.add("Its lease assumes clocks whose rates differ by no more than clockDriftMax, 10 %.");
+        if (variant.usesTls()) {
+            caveats.add("It uses TLS 1.3 on all connections and a client certificate; the other systems do not.");
+        }
+        if (variant.isBefore()) {
+            caveats.add("Its nodes run the earlier build, but the client is from this build.");
+        }
+        return new SystemInfo(name, variant.title(), version, described, caveats);
+    }
+
+    /** Returns the command prefix that gives the client its credentials. */
+    private static List<String> enableTls(ProcessCluster cluster, ClusterPlan plan)
+            throws IOException, InterruptedException {
+        ClusterCertificates certificates = new ClusterCertificates(plan);
         certificates.secure(cluster);
         Credentials root = certificates.root();
-        List<String> environment = List.of(
+        return List.of(
                 "env",
                 "TENURE_CA=" + root.ca().orElseThrow(),
                 "TENURE_CERT=" + root.certificate().orElseThrow(),
                 "TENURE_KEY=" + root.key().orElseThrow());
-        List<String> settings =
-                List.of("Tenure's settings and JVM options, with TLS 1.3 on all connections and a client certificate");
-        return new Prepared(
-                new ComparedTenure(cluster, addresses -> joined(environment, drive(addresses))),
-                new SystemInfo(TLS, "Tenure, TLS", version(), settings, List.of("The other systems run without TLS.")));
     }
 
-    private Prepared before(Path directory) throws IOException {
-        return new Prepared(
-                new ComparedTenure(
-                        new ProcessCluster(
-                                new ClusterPlan(NODES, beforeJar, directory, List.of(PROFILE), tenureOptions)),
-                        this::drive),
-                new SystemInfo(
-                        BEFORE,
-                        "Tenure before",
-                        "of " + beforeJar.getFileName(),
-                        List.of("Tenure's settings and JVM options, but without dataFormat"),
-                        List.of("Its nodes run the earlier build, but the client is from this build.")));
+    private static String versionOf(Path jar) throws IOException {
+        Process process = new ProcessBuilder(Programs.java(List.of(), jar, "--version")).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return Stream.of(output.split("\\s+"))
+                .filter(word -> word.matches("\\d+\\.\\d+\\..+"))
+                .findFirst()
+                .orElseThrow(() -> new UnavailableException(jar + " prints no version; is it a node.jar?"));
+    }
+
+    private static boolean isTenure(String name) {
+        return TenureVariant.parse(name).isPresent();
     }
 
     private Prepared echo(String name, String title, Path directory, List<String> arguments, String when)
@@ -247,10 +232,10 @@ record Systems(
     /** Returns whether this system runs this load. */
     static boolean runs(String name, LoadSpec spec) {
         if (spec.hasLargeValues()) {
-            return OURS.contains(name) || (isPeer(name) && spec == spec.ofOtherSystems());
+            return isTenure(name) || (isPeer(name) && spec == spec.ofOtherSystems());
         }
         if (spec.workload() == Workload.CAS) {
-            return OURS.contains(name) || PEERS_WITH_COMPARE_AND_SET.contains(name);
+            return isTenure(name) || PEERS_WITH_COMPARE_AND_SET.contains(name);
         }
         if (spec == LoadSpec.COLD1024) {
             return !isBaseline(name);
@@ -272,6 +257,6 @@ record Systems(
 
     /** Returns whether the system is a store other than Tenure. */
     static boolean isPeer(String name) {
-        return !isBaseline(name) && !OURS.contains(name);
+        return !isBaseline(name) && !isTenure(name);
     }
 }

@@ -37,7 +37,7 @@ public final class CompareRedisCommand implements Callable<Integer> {
     private int rounds = 3;
 
     @Option(names = "--seconds", paramLabel = "S", description = "seconds per measurement (${DEFAULT-VALUE})")
-    private double seconds = 3;
+    private double seconds = 10;
 
     @Option(
             names = "--settle",

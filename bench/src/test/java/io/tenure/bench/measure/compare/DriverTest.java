@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.bench.load.ValueGenerator;
+import io.tenure.bench.load.Workload;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -18,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -119,7 +122,21 @@ final class DriverTest {
         assertThat(report.get("ops_s").asDouble()).isBetween(operations / secondsMax / 1.5, operations / 0.3 * 1.5);
         assertThat(report.get("errors").asLong()).isZero();
         assertThat(map.values).containsKeys("key-000000000000", "key-000000000199");
-        assertThat(map.values.get("key-000000000000")).hasSize(Driver.VALUE_BYTES);
+        assertThat(map.values.get("key-000000000000")).hasSizeBetween(50, 150);
+    }
+
+    @Test
+    void valueLengthsVaryAroundTheStatedMean() {
+        for (Payload payload : List.of(Payload.SMALL, Payload.JSON_4K, Payload.JSON_100K)) {
+            var plan = payload.plan(Workload.SET, 1, 0);
+            int mean = plan.valueBytes();
+            ValueGenerator values = new ValueGenerator("c1", plan);
+            var lengths =
+                    IntStream.range(0, 1280).map(i -> values.next().length()).summaryStatistics();
+            assertThat(lengths.getMin()).isEqualTo(mean / 2);
+            assertThat(lengths.getMax()).isEqualTo(mean * 3 / 2);
+            assertThat(lengths.getAverage()).isBetween(mean - 0.5, mean + 0.5);
+        }
     }
 
     @Test

@@ -154,12 +154,14 @@ final class ReportTest {
         }
         sample("fast", LoadSpec.W_JSON4K, "ops_s", 2_900);
         sample("tenure", LoadSpec.W1024, NodeMeter.NETWORK_MICROS, 1.26);
+        sample("tenure", LoadSpec.M256, NodeMeter.TOTAL_MICROS, 84.4);
 
         assertThat(MarkdownReport.of(results, plan, MACHINE, "compare.png"))
                 .contains(
                         "| SET/s, 4 KiB of random bytes, 64 in flight | 5,800 (990 to 20,000) | 2,900, 1 of 3 rounds | - | 2.0 |",
                         "| SET, 100 bytes, one at a time, p50 in ms | 0.30, 1 of 3 rounds |",
-                        "| SET, 100 bytes, 1,024 in flight | 1.3 | 790,000 |")
+                        "| SET, 100 bytes, 1,024 in flight | 1.3 | 790,000 |",
+                        "| SET, 100 bytes, 256 clients with one in flight each, CPU µs | 84, 1 of 3 rounds |")
                 .doesNotContain("LETTERS", "letters");
     }
 
@@ -196,6 +198,15 @@ final class ReportTest {
     void tmpfsIsRecognizedAsAnInMemoryFileSystem() {
         assertThat(Directories.isMemory("tmpfs")).isTrue();
         assertThat(Directories.isMemory("ext4")).isFalse();
+    }
+
+    @Test
+    void theSuffixesOfATenureVariantCanBeCombined() {
+        assertThat(TenureVariant.parse("tenure-before-tls")).contains(new TenureVariant(true, false, true, List.of()));
+        assertThat(TenureVariant.parse("tenure-plain-dedicated-io2"))
+                .contains(new TenureVariant(false, true, false, List.of("threading: dedicated", "ioThreads: 2")));
+        assertThat(TenureVariant.parse("tenure-io")).isEmpty();
+        assertThat(Systems.isPeer("tenure-tls-io2")).isFalse();
     }
 
     private static Row row(String label) {
