@@ -20,8 +20,14 @@ final class ChronicleBytes extends GrowingBytes {
     }
 
     @Override
-    void truncate(int size) {
+    void resize(int size) {
         bytes.writePosition(size);
+    }
+
+    @Override
+    byte[] reserve(int extraBytes) {
+        bytes.ensureCapacity(bytes.writePosition() + extraBytes);
+        return bytes.underlyingObject();
     }
 
     /** Appends the bytes without {@code bytes.write}, which looks up the JVM's array layout on every call. */

@@ -10,14 +10,14 @@ public final class EncodedField {
 
     /** Encodes a key, and returns the length of the field in bytes. */
     public int encodeKey(byte[] bytes, int from, int to) {
-        text.truncate(0);
+        text.resize(0);
         fields.append(bytes, from, to);
         return text.size();
     }
 
     /** Encodes a value for a file of this {@link Format}, and returns the length of the field in bytes. */
     public int encodeValue(byte[] bytes, int from, int to, int format) {
-        text.truncate(0);
+        text.resize(0);
         values.begin(bytes, from, to, format);
         values.appendSome(bytes, Integer.MAX_VALUE);
         return text.size();

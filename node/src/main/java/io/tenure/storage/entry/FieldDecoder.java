@@ -26,9 +26,6 @@ final class FieldDecoder {
     private final byte[] sequence = new byte[4];
     private byte[] bytes = new byte[256];
 
-    /** Null until the first value in Base64, because many parsers read only one line. */
-    private Base64Field base64;
-
     private int size;
     private boolean isBinary;
 
@@ -87,22 +84,22 @@ final class FieldDecoder {
 
     /** Like {@link #decode}, for the characters after the mark of a {@link Base64Field}. It pauses only between blocks. */
     int decodeBase64(byte[] line, int from, int pauseAt, int end) {
-        base64 = base64 == null ? new Base64Field() : base64;
         int at = from;
-        while (at < pauseAt) {
-            int to = LineFormat.endOfField(line, at, at + Math.min(end - at, Base64Field.BLOCK_CHARS));
-            int length = base64.decodeBlock(line, at, to, to == end || line[to] == ' ');
-            if (length == LineFormat.INVALID) {
-                break;
-            }
-            append(base64.block(), 0, length);
-            at = to;
+        int blockEnd = at;
+        while (at == blockEnd && at < pauseAt) {
+            int blockStart = at;
+            blockEnd = at + Math.min(end - at, Base64Field.BLOCK_CHARS);
+            reserve(blockEnd - at + Base64Field.SPARE_BYTES);
+            at = Base64Field.decode(line, blockStart, blockEnd, end, bytes, size);
+            size += Base64Field.decodedLength(line, blockStart, at);
         }
         return at;
     }
 
     private int decodeChunk(byte[] line, int from, int chunkEnd, int end) {
-        int at = from;
+        long ends = LetterEscapes.removeFromAscii(line, from, chunkEnd, bytes, size);
+        size = LetterEscapes.outputEnd(ends);
+        int at = LetterEscapes.inputEnd(ends);
         int stop = at;
         while (at >= stop && at < chunkEnd) {
             int runEnd = TextRuns.endOfEscaped(line, at, chunkEnd);

@@ -12,8 +12,11 @@ final class FieldEncoder {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final GrowingBytes target;
-    private final byte[] chunk = new byte[CHUNK_BYTES * Escapes.TEXT_BYTES_MAX + Long.BYTES];
-    private int chunkSize;
+
+    /** The array of the target while a chunk is written, and the end of the text in that array. */
+    private byte[] text;
+
+    private int textEnd;
     private int escapedFlags;
 
     FieldEncoder(GrowingBytes target) {
@@ -53,20 +56,22 @@ final class FieldEncoder {
 
     /** Returns the position in {@code source} after the last byte that was escaped. */
     private int appendChunk(byte[] source, int from, int chunkEnd, int end) {
-        chunkSize = 0;
-        int at = from;
+        text = target.reserve((chunkEnd - from) * Escapes.TEXT_BYTES_MAX + LetterEscapes.SPARE_BYTES);
+        long ends = LetterEscapes.addToAscii(source, from, chunkEnd, text, target.size());
+        textEnd = LetterEscapes.outputEnd(ends);
+        int at = LetterEscapes.inputEnd(ends);
         while (at < chunkEnd) {
             int runEnd = TextRuns.endOfRaw(source, at, chunkEnd);
-            chunkSize = LetterEscapes.add(source, at, runEnd, chunk, chunkSize);
+            textEnd = LetterEscapes.add(source, at, runEnd, text, textEnd);
             at = escapeEach(source, runEnd, TextRuns.nextStart(at, runEnd, chunkEnd), end);
         }
-        target.write(chunk, 0, chunkSize);
+        target.resize(textEnd);
         return at;
     }
 
-    /** The general path, for any bytes: escapes the characters that begin before {@code stop} into the chunk. */
+    /** The general path, for any bytes: escapes the characters that begin before {@code stop}. */
     private int escapeEach(byte[] source, int from, int stop, int end) {
-        int size = chunkSize;
+        int size = textEnd;
         int flags = 0;
         int at = from;
         while (at < stop) {
@@ -77,7 +82,7 @@ final class FieldEncoder {
                     : LineFormat.INVALID;
             if (codePoint == LineFormat.INVALID) {
                 // Writes eight bytes; the next write overwrites those beyond the text.
-                LONGS.set(chunk, size, form);
+                LONGS.set(text, size, form);
                 size += Escapes.length(form);
                 flags |= Escapes.flags(form);
                 at++;
@@ -87,26 +92,26 @@ final class FieldEncoder {
             }
         }
         escapedFlags |= flags;
-        chunkSize = size;
+        textEnd = size;
         return at;
     }
 
-    /** Puts a multi-byte character into the chunk, and returns the new size of the chunk. */
+    /** Appends a multi-byte character, and returns the new end of the text. */
     private int putCharacter(int codePoint, byte[] source, int at, int sizeBefore) {
         int size = sizeBefore;
         if (LineFormat.needsHex(codePoint)) {
-            chunk[size++] = '\\';
-            chunk[size++] = 'u';
+            text[size++] = '\\';
+            text[size++] = 'u';
             for (int shift = 12; shift >= 0; shift -= 4) {
-                chunk[size++] = LineFormat.HEX[codePoint >> shift & 0xf];
+                text[size++] = LineFormat.HEX[codePoint >> shift & 0xf];
             }
             return size;
         }
         int length = LineFormat.utf8Length(codePoint);
-        chunk[size] = source[at];
-        chunk[size + 1] = source[at + 1];
-        chunk[size + length - 2] = source[at + length - 2];
-        chunk[size + length - 1] = source[at + length - 1];
+        text[size] = source[at];
+        text[size + 1] = source[at + 1];
+        text[size + length - 2] = source[at + length - 2];
+        text[size + length - 1] = source[at + length - 1];
         return size + length;
     }
 }

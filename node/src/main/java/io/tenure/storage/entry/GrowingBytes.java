@@ -15,7 +15,11 @@ abstract class GrowingBytes {
 
     abstract int size();
 
-    abstract void truncate(int size);
+    /** Drops bytes from the end, or includes those that the caller has written after {@link #reserve}. */
+    abstract void resize(int size);
+
+    /** Makes room for this many more bytes, and returns the array, which the next write may replace. */
+    abstract byte[] reserve(int extraBytes);
 
     abstract void write(byte[] source, int start, int length);
 

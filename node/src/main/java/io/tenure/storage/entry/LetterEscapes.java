@@ -5,7 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Adds and removes the one-letter escapes in a run that {@link TextRuns} has validated. Spaces follow no pattern that a processor could
+ * Adds and removes the one-letter escapes in ASCII text, or in a run that {@link TextRuns} has validated. Spaces follow no pattern that a processor could
  * predict, so the loops do not branch on them. They convert eight bytes of input in registers and store whole words, because a store for
  * each byte is several times as slow. Every target therefore needs {@link #SPARE_BYTES} after the output.
  *
@@ -18,17 +18,84 @@ final class LetterEscapes {
     private static final long EACH = 0x0101010101010101L;
     private static final long LOW_BITS = 0x7f * EACH;
 
-    /** For each byte: the length of its escaped form in bits, and that form from bit 8 on. */
+    /** Marks the form of a byte that is not ASCII or needs a hex escape. */
+    private static final long UNUSUAL = 0x80;
+
+    /** For each byte: the length of its escaped form in bits, {@link #UNUSUAL}, and that form from bit 8 on. */
     private static final long[] FORMS = new long[256];
 
     static {
         for (int unit = 0; unit < FORMS.length; unit++) {
             long letter = LineFormat.escapeLetter(unit);
             FORMS[unit] = letter == 0 ? (long) unit << 8 | Byte.SIZE : letter << 16 | '\\' << 8 | Short.SIZE;
+            FORMS[unit] |= unit >= 0x80 || LineFormat.needsHex(unit) ? UNUSUAL : 0;
         }
     }
 
     private LetterEscapes() {}
+
+    /**
+     * Validates and escapes ASCII in one pass. It stops before the first word that is incomplete or has an unusual byte.
+     *
+     * @return the {@link #inputEnd} and the {@link #outputEnd}
+     */
+    static long addToAscii(byte[] source, int from, int to, byte[] target, int targetStart) {
+        int written = targetStart;
+        int at = from;
+        for (; at < to - 3; at += 4) {
+            long first = FORMS[source[at] & 0xff];
+            long second = FORMS[source[at + 1] & 0xff];
+            long third = FORMS[source[at + 2] & 0xff];
+            long fourth = FORMS[source[at + 3] & 0xff];
+            if (((first | second | third | fourth) & UNUSUAL) != 0) {
+                break;
+            }
+            long text = prepend(first, prepend(second, prepend(third, fourth >>> 8)));
+            LONGS.set(target, written, text);
+            written += length(text);
+        }
+        return ends(at, written);
+    }
+
+    /**
+     * Validates and unescapes ASCII in one pass. It stops before the first word that is incomplete or has anything but plain bytes, escaped spaces and escaped line feeds.
+     *
+     * @return the {@link #inputEnd} and the {@link #outputEnd}
+     */
+    static long removeFromAscii(byte[] line, int from, int to, byte[] target, int targetStart) {
+        int written = targetStart;
+        long firstIsLetter = 0;
+        int at = from;
+        for (; at < to - 7; at += Long.BYTES) {
+            long word = (long) LONGS.get(line, at);
+            long starts = backslashes(word);
+            long letters = starts << 8 | firstIsLetter;
+            // The lowest bit is set in an s, and not in an n.
+            long spaces = letters & word;
+            long expected = letters * 'n' + spaces * ('s' - 'n');
+            long unprintable = ((word + EACH) | (word - '!' * EACH)) & ~LOW_BITS;
+            if ((unprintable | ((word & letters * 0xff) ^ expected)) != 0) {
+                break;
+            }
+            long translated = word - expected + letters * '\n' + spaces * (' ' - '\n');
+            LONGS.set(target, written, without(translated, starts));
+            written += Long.BYTES - Long.bitCount(starts);
+            firstIsLetter = starts >>> 56;
+        }
+        return ends(at - (int) firstIsLetter, written);
+    }
+
+    private static long ends(int inputEnd, int outputEnd) {
+        return (long) inputEnd << Integer.SIZE | outputEnd;
+    }
+
+    static int inputEnd(long ends) {
+        return (int) (ends >>> Integer.SIZE);
+    }
+
+    static int outputEnd(long ends) {
+        return (int) ends;
+    }
 
     /** Escapes a run, and returns where the output ends. */
     static int add(byte[] source, int from, int to, byte[] target, int targetStart) {

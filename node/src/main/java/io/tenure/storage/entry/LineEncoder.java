@@ -96,7 +96,7 @@ public final class LineEncoder {
 
     /** Starts a new batch, and discards any unfinished one. */
     public void begin() {
-        text.truncate(0);
+        text.resize(0);
         count = 0;
     }
 
@@ -133,7 +133,7 @@ public final class LineEncoder {
                 appendText(value, false);
             }
         } catch (IllegalArgumentException e) {
-            text.truncate(start);
+            text.resize(start);
             throw e;
         }
         endLine(keyHash, session, number, term);

@@ -21,7 +21,7 @@ final class PlainBytes extends GrowingBytes {
     }
 
     @Override
-    void truncate(int newSize) {
+    void resize(int newSize) {
         size = newSize;
     }
 
@@ -72,10 +72,12 @@ final class PlainBytes extends GrowingBytes {
         return Arrays.copyOf(bytes, size);
     }
 
-    private void reserve(int capacity) {
-        int needed = Math.addExact(size, capacity);
+    @Override
+    byte[] reserve(int extraBytes) {
+        int needed = Math.addExact(size, extraBytes);
         if (needed > bytes.length) {
             bytes = Arrays.copyOf(bytes, (int) Math.max(needed, Math.min(2L * bytes.length, Integer.MAX_VALUE - 8)));
         }
+        return bytes;
     }
 }

@@ -13,7 +13,6 @@ final class ValueEncoder {
 
     private final GrowingBytes target;
     private final FieldEncoder fields;
-    private final Base64Field base64 = new Base64Field();
 
     private int start;
     private int end;
@@ -53,12 +52,14 @@ final class ValueEncoder {
         while (at < end && done < bytes) {
             int from = at;
             int part = Math.min(Math.min(end - at, bytes - done), at == start ? FIRST_PART_BYTES : PART_BYTES);
-            at = isBase64 ? base64.encodeBlock(source, at, end, target) : fields.appendPart(source, at, at + part, end);
+            at = isBase64
+                    ? Base64Field.encodeBlock(source, at, end, target)
+                    : fields.appendPart(source, at, at + part, end);
             done += at - from;
             if (allowsBase64 && !isBase64 && fields.isBinary() && areEscapesLonger(source)) {
                 isBase64 = true;
                 at = start;
-                target.truncate(targetStart);
+                target.resize(targetStart);
                 target.write((byte) '\\').write((byte) 'b');
             }
         }
