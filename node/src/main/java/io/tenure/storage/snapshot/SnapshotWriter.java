@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
  * Writes {@code snapshot.tmp}, which the journal later makes the current snapshot. It holds a header, the sessions, least recently used
  * first, then the values in key order. The writer runs on any one thread, and shares no state or open file with the journal.
  *
- * <p>It syncs about every {@value #CHUNK_BYTES} bytes, so that the log's fsync never waits behind much snapshot data. A disk error
+ * <p>It syncs about every 256 KiB, or every MiB if the values are large, so that the log's fsync never waits behind much snapshot data. A disk error
  * is fatal only for this file: close the writer and start a new snapshot later.
  */
 public final class SnapshotWriter implements AutoCloseable {
@@ -42,6 +42,11 @@ public final class SnapshotWriter implements AutoCloseable {
     private static final int PART_BYTES = 64 << 10;
     private static final int CHUNK_BYTES = 256 << 10;
 
+    /** Large values make the log's own fsyncs long, so a snapshot of them may sync less often. */
+    private static final int LARGE_VALUE_BYTES = 2 << 10;
+
+    private static final int UNSYNCED_BYTES_MAX = 1 << 20;
+
     private final Disk disk;
     private final String path;
     private final DiskFile file;
@@ -56,6 +61,7 @@ public final class SnapshotWriter implements AutoCloseable {
     private int partStart;
     private int wholeStart;
     private long written;
+    private long syncedBytes;
     private long values;
     private byte[] lastValue;
 
@@ -183,8 +189,10 @@ public final class SnapshotWriter implements AutoCloseable {
             int length = Math.min(CHUNK_BYTES, bytes - at);
             file.write(written, ByteBuffer.wrap(buffer, at, length));
             written += length;
-            if (length == CHUNK_BYTES) {
+            boolean hasLargeValues = values > 0 && written / values >= LARGE_VALUE_BYTES;
+            if (written - syncedBytes >= (hasLargeValues ? UNSYNCED_BYTES_MAX : CHUNK_BYTES)) {
                 file.sync();
+                syncedBytes = written;
             }
         }
         size = 0;

@@ -13,6 +13,7 @@ import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.CrashDisk;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.disk.ForwardingDisk;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.wal.JournalFixture;
@@ -28,6 +29,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The format of a snapshot: what is written comes back, and nothing else is accepted. */
@@ -80,6 +82,35 @@ public final class SnapshotFileTest {
                 writer.value(KeyValue.of(value.getKey(), value.getValue()));
             }
             writer.finish();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 256", "100000, 1024"})
+    void theBytesBetweenTwoFsyncsDependOnTheSizeOfTheValues(int valueBytes, long kibibytes) throws IOException {
+        List<Long> syncedSizes = new ArrayList<>(List.of(0L));
+        Disk recording = new ForwardingDisk(disk) {
+            @Override
+            public DiskFile open(String path) throws IOException {
+                return new ForwardingFile(super.open(path)) {
+                    @Override
+                    public void sync() throws IOException {
+                        syncedSizes.add(size());
+                        super.sync();
+                    }
+                };
+            }
+        };
+        Map<String, String> values = new TreeMap<>();
+        for (int key = 0; key < 3 * (kibibytes << 10) / valueBytes; key++) {
+            values.put("k" + key, "v".repeat(valueBytes));
+        }
+
+        write(recording, HEADER, List.of(), values);
+
+        assertThat(syncedSizes).hasSizeGreaterThan(3);
+        for (int i = 1; i < syncedSizes.size() - 1; i++) {
+            assertThat((syncedSizes.get(i) - syncedSizes.get(i - 1)) >> 10).isBetween(kibibytes, kibibytes * 5 / 4);
         }
     }
 
