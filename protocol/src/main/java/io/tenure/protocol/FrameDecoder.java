@@ -16,6 +16,12 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     private Parser<? extends MessageLite> parser;
     private int bytesMax;
     private boolean readsWrites;
+    private boolean allocatesAhead;
+
+    /** The final array of a message that has arrived in part, or null. */
+    private byte[] partial;
+
+    private int partialBytes;
 
     /** Null unless somebody wants to know of GETs before they come out. */
     private GetsAhead gets;
@@ -50,6 +56,13 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         readsWrites = true;
     }
 
+    /**
+     * From now on, a long message is collected in its final array, which saves copying it from buffer to buffer. Four bytes can then allocate 1.5 MiB, so use it only for trusted senders.
+     */
+    public void allocateAhead() {
+        allocatesAhead = true;
+    }
+
     /** From now on the listener hears of short GETs that wait, before the first of them comes out. */
     public void announceGets(GetsAhead.Listener listener) {
         gets = new GetsAhead(listener);
@@ -57,12 +70,12 @@ public final class FrameDecoder extends ByteToMessageDecoder {
 
     /** The size of the buffer for bytes that make no whole frame yet, or are held back. */
     public int bufferBytes() {
-        return internalBuffer().capacity();
+        return internalBuffer().capacity() + (partial == null ? 0 : partial.length);
     }
 
     /** Returns how many bytes have arrived that were not decoded yet. */
     public int pendingBytes() {
-        return actualReadableBytes();
+        return actualReadableBytes() + (partial == null ? 0 : Frames.HEADER_BYTES + partialBytes);
     }
 
     /** Nothing more comes out until {@link #resume}, of what was read already either. */
@@ -107,6 +120,10 @@ public final class FrameDecoder extends ByteToMessageDecoder {
             return;
         }
         try {
+            if (partial != null) {
+                continuePartial(in, out);
+                return;
+            }
             SetFrame set = readsWrites ? Frames.decodeSet(in, bytesMax) : null;
             if (set == null && gets != null) {
                 announced = Math.max(0, (announced == 0 ? gets.announce(in) : announced) - 1);
@@ -114,11 +131,34 @@ public final class FrameDecoder extends ByteToMessageDecoder {
             Object message = set != null ? set : Frames.decode(in, parser, bytesMax);
             if (message != null) {
                 out.add(message);
+            } else if (allocatesAhead && in.readableBytes() >= Frames.HEADER_BYTES) {
+                beginPartial(in);
             }
         } catch (FrameException e) {
             failed = true;
             in.skipBytes(in.readableBytes());
             throw e;
+        }
+    }
+
+    /** The length has been checked against {@link #bytesMax} already. */
+    private void beginPartial(ByteBuf in) {
+        int size = in.getInt(in.readerIndex());
+        if (size > Frames.SCRATCH_BYTES && size <= LargeFrames.BYTES_MIN) {
+            in.skipBytes(Frames.HEADER_BYTES);
+            partial = new byte[size];
+            partialBytes = 0;
+        }
+    }
+
+    private void continuePartial(ByteBuf in, List<Object> out) {
+        byte[] message = partial;
+        int count = Math.min(in.readableBytes(), message.length - partialBytes);
+        in.readBytes(message, partialBytes, count);
+        partialBytes += count;
+        if (partialBytes == message.length) {
+            partial = null;
+            out.add(Frames.parse(message, parser));
         }
     }
 }

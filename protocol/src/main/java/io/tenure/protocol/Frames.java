@@ -21,7 +21,7 @@ public final class Frames {
     public static final int HEADER_BYTES = 4;
 
     /** Messages up to this size pass through an array of their thread, which costs a copy and saves several objects. */
-    private static final int SCRATCH_BYTES = 16 << 10;
+    static final int SCRATCH_BYTES = 16 << 10;
 
     private static final FastThreadLocal<byte[]> SCRATCH = new FastThreadLocal<>() {
         @Override
@@ -96,8 +96,16 @@ public final class Frames {
             return null;
         }
         buffer.skipBytes(HEADER_BYTES);
+        return parse(input(buffer, size), parser);
+    }
+
+    /** Parses a whole message, whose byte strings then refer to {@code own}. */
+    static <M extends MessageLite> M parse(byte[] own, Parser<M> parser) {
+        return parse(aliasing(own), parser);
+    }
+
+    private static <M extends MessageLite> M parse(CodedInputStream input, Parser<M> parser) {
         try {
-            CodedInputStream input = input(buffer, size);
             M message = parser.parseFrom(input);
             input.checkLastTagWas(0);
             return message;
@@ -152,6 +160,10 @@ public final class Frames {
         }
         byte[] own = new byte[size];
         buffer.readBytes(own);
+        return aliasing(own);
+    }
+
+    private static CodedInputStream aliasing(byte[] own) {
         CodedInputStream input = UnsafeByteOperations.unsafeWrap(own).newCodedInput();
         input.enableAliasing(true);
         return input;

@@ -1,6 +1,7 @@
 package io.tenure.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
@@ -10,22 +11,26 @@ import io.tenure.protocol.proto.ClientReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class LargeFramesTest {
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
-    void largeAndSmallFramesArriveWholeHoweverTheyAreReadAndNoBufferIsLeft(int seed) {
+    @CsvSource({"1, false", "2, false", "3, false", "1, true", "2, true", "3, true"})
+    void largeAndSmallFramesArriveWholeHoweverTheyAreReadAndNoBufferIsLeft(int seed, boolean allocatesAhead) {
         Random random = new Random(seed);
-        EmbeddedChannel channel =
-                new EmbeddedChannel(new FrameDecoder(ClientReply.parser(), Limits.PEER_FRAME_BYTES_MAX));
+        FrameDecoder decoder = new FrameDecoder(ClientReply.parser(), Limits.PEER_FRAME_BYTES_MAX);
+        if (allocatesAhead) {
+            decoder.allocateAhead();
+        }
+        EmbeddedChannel channel = new EmbeddedChannel(decoder);
         channel.config().setAllocator(allocator);
         List<ClientReply> sent = new ArrayList<>();
         ByteBuf stream = allocator.buffer();
-        for (int bytes : new int[] {10, 2 << 20, 100, 30_000, 3 << 20, (2 << 20) - 8, 0, 70_000}) {
+        for (int bytes : new int[] {10, 2 << 20, 100, 30_000, 3 << 20, (2 << 20) - 8, 0, 70_000, 1 << 20, 17_000, 5}) {
             byte[] value = new byte[bytes];
             random.nextBytes(value);
             sent.add(ClientReply.newBuilder()
@@ -39,11 +44,31 @@ final class LargeFramesTest {
         while (stream.isReadable()) {
             int bytes = Math.min(stream.readableBytes(), 1 + random.nextInt(random.nextBoolean() ? 100 : 65_536));
             channel.writeInbound(allocator.buffer(bytes + random.nextInt(100)).writeBytes(stream, bytes));
+            int decodedBytes = sent.stream()
+                    .limit(channel.inboundMessages().size())
+                    .mapToInt(Frames::sizeBytes)
+                    .sum();
+            assertThat(decoder.pendingBytes()).isEqualTo(stream.readerIndex() - decodedBytes);
         }
         stream.release();
 
         assertThat(List.copyOf(channel.inboundMessages()).equals(sent)).isTrue();
         assertThat(allocator.metric().usedDirectMemory() + allocator.metric().usedHeapMemory())
                 .isZero();
+    }
+
+    @Test
+    void aFrameIsAllocatedAheadOnlyIfItsLengthIsAllowed() {
+        for (int bytes : new int[] {100_000, 100_001}) {
+            FrameDecoder decoder = new FrameDecoder(ClientReply.parser(), 100_000);
+            decoder.allocateAhead();
+            EmbeddedChannel channel = new EmbeddedChannel(decoder);
+
+            Throwable refusal =
+                    catchThrowable(() -> channel.writeInbound(allocator.buffer().writeInt(bytes)));
+
+            assertThat(refusal != null).isEqualTo(bytes > 100_000);
+            assertThat(decoder.bufferBytes()).isEqualTo(refusal == null ? bytes : 0);
+        }
     }
 }

@@ -150,6 +150,8 @@ public final class PeerServer {
     /** Puts in place what handles a new connection. */
     void accept(Channel channel) {
         FrameDecoder decoder = AcceptHandshake.newDecoder();
+        // Until the handshake has succeeded, the decoder accepts only short frames.
+        decoder.allocateAhead();
         FrameInflater inflater = new FrameInflater(decoder);
         Inbound inbound = new Inbound(channel, inflater);
         channel.pipeline()
