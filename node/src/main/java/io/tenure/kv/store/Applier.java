@@ -111,11 +111,13 @@ public final class Applier implements Stage {
     private int compact() {
         boolean isUrgent = store.isShortOfMemory();
         if (isUrgent || compactAtNanos == NEVER || clock.nanoTime() - compactAtNanos >= 0) {
-            int steps = 0;
-            while (steps < COMPACTION_STEPS && store.compactSome()) {
-                steps++;
+            boolean hasMore = store.compactSome();
+            // With large values, one step can move most of a slab.
+            for (int steps = 1; hasMore && steps < COMPACTION_STEPS && !budget.isSpent(); steps++) {
+                budget.spend(TurnBudget.STEP_BYTES);
+                hasMore = store.compactSome();
             }
-            compactAtNanos = steps < COMPACTION_STEPS ? NEVER : clock.nanoTime() + COMPACTION_PAUSE_NANOS;
+            compactAtNanos = hasMore ? clock.nanoTime() + COMPACTION_PAUSE_NANOS : NEVER;
         }
         store.countMemory();
         return isUrgent && compactAtNanos != NEVER ? 1 : 0;
@@ -234,11 +236,8 @@ public final class Applier implements Stage {
     }
 
     private boolean continueEntry(long index, EntryRange range) {
-        if (!store.isInTransaction()) {
-            if (budget.isSpent() || !continueParsing(range)) {
-                return false;
-            }
-            budget.spend(TurnBudget.ITEM_BYTES + store.apply(index, range.keyHash(position), parser));
+        if (!store.isInTransaction() && (budget.isSpent() || !applyFirstChange(index, range))) {
+            return false;
         }
         while (store.isInTransaction() && !budget.isSpent()) {
             budget.spend(TurnBudget.ITEM_BYTES + store.applyNextChange(parser));
@@ -247,6 +246,23 @@ public final class Applier implements Stage {
             return false;
         }
         beginHashIfDue(index);
+        return true;
+    }
+
+    /** Returns false if the entry is long, and the budget ran out before it was parsed. */
+    private boolean applyFirstChange(long index, EntryRange range) {
+        byte[] proposed = range.length(position) > LineParser.STEP_BYTES
+                ? store.proposed().find(index, range.entry(position))
+                : null;
+        if (proposed != null) {
+            store.applySet(index, range.keyHash(position), proposed);
+            budget.spend(proposed.length);
+            return true;
+        }
+        if (!continueParsing(range)) {
+            return false;
+        }
+        budget.spend(TurnBudget.ITEM_BYTES + store.apply(index, range.keyHash(position), parser));
         return true;
     }
 

@@ -138,7 +138,7 @@ final class KeyTable {
         directory = new Bucket[] {first};
         // The old buckets never change again, so images need no copies of them.
         unread.clear();
-        slabs = new Slabs(bounds.regionBytes());
+        slabs = new Slabs(bounds);
         slabsAreInImage = false;
         size = 0;
         slotCount = first.size();

@@ -70,6 +70,9 @@ final class Slabs {
     /** The largest slab size, with the array header. It fills a G1 region if possible, because G1 never copies such an array. */
     private final int slabBytesMax;
 
+    /** Whether {@link #FREE_SLABS} whole regions are a negligible part of the memory for data. */
+    private final boolean hasRegionsToSpare;
+
     private final int offsetBits;
     /** Larger records have slabs of their own. */
     private final int sharingBytesMax;
@@ -105,10 +108,11 @@ final class Slabs {
 
     private boolean isImageHeld;
 
-    Slabs(int regionBytes) {
-        this.regionBytes = regionBytes;
+    Slabs(MemoryBounds bounds) {
+        this.regionBytes = bounds.regionBytes();
         boolean fits = regionBytes > 0 && regionBytes <= REGION_BYTES_MAX;
         this.slabBytesMax = fits ? regionBytes : SLAB_BYTES_USUAL;
+        this.hasRegionsToSpare = fits && bounds.dataBytesMax() / CANDIDATES >= regionBytes;
         this.sharingBytesMax = Math.min(slabBytesMax / 4, VALUE_LENGTH);
         this.offsetBits = Integer.numberOfTrailingZeros(slabBytesMax / UNIT_BYTES);
     }
@@ -293,8 +297,10 @@ final class Slabs {
             // The slab size is proportional to the live data, so that a small table also has slabs to compact.
             long wanted = Math.max(liveBytes / CANDIDATES, 4L * length);
             long size = Math.max(SLAB_BYTES_MIN, Math.min(Long.highestOneBit(wanted) * 2, slabBytesMax));
+            // G1 would copy a smaller slab twice, and then keep it until the old generation is collected.
+            boolean fillsRegion = hasRegionsToSpare && liveBytes >= regionBytes;
             closeHead();
-            head = open((int) size - ARRAY_HEADER_BYTES);
+            head = open((fillsRegion ? regionBytes : (int) size) - ARRAY_HEADER_BYTES);
         }
         return head;
     }

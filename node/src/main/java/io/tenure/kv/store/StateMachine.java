@@ -32,6 +32,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
 
     private final MemoryBounds bounds;
     private final KeyTable values;
+    private final ProposedValues proposed;
     private KeyTree keys = new KeyTree();
     private final ExpiryIndex deadlines = new ExpiryIndex();
     private final EscapeSample escapes = new EscapeSample();
@@ -74,6 +75,11 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     public StateMachine(MemoryBounds bounds) {
         this.bounds = bounds;
         this.values = new KeyTable(bounds, KeyHash::of);
+        this.proposed = new ProposedValues(bounds);
+    }
+
+    public ProposedValues proposed() {
+        return proposed;
     }
 
     @Override
@@ -170,7 +176,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         dataBytes = values.dataBytes() + treeBytes;
         recordBytes = values.dataBytes();
         overheadBytes = values.overheadBytes();
-        heldBytes = countHeldBytes();
+        heldBytes = countHeldBytes() + proposed.heldBytes();
     }
 
     @Override
@@ -278,8 +284,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
      * {@link #advanceTo}. For a TXN this applies only the first change, so call {@link #applyNextChange} while {@link #isInTransaction}.
      */
     int apply(long index, long keyHash, LineParser line) {
-        // Snapshots of the first format have no revisions, and all nodes must report the same revision.
-        revision = switchIndex == 0 ? 0 : index;
+        beginEntry(index);
         return switch (line.operation()) {
             case SET, DEL, EXPIRE -> change(keyHash, line);
             case TXN -> {
@@ -292,6 +297,18 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
             }
             case NO_OP -> 0;
         };
+    }
+
+    /** Applies an entry that sets this {@link KeyValue}, whose own revision is ignored. */
+    void applySet(long index, long keyHash, byte[] keyValue) {
+        beginEntry(index);
+        int keyEnd = KeyValue.valueStart(keyValue);
+        set(keyHash, keyValue, KeyValue.keyStart(), keyEnd, keyEnd, keyValue.length, KeyValue.deadlineMillis(keyValue));
+    }
+
+    private void beginEntry(long index) {
+        // Snapshots of the first format have no revisions, and all nodes must report the same revision.
+        revision = switchIndex == 0 ? 0 : index;
     }
 
     private void administer(long index, LineParser line) {
@@ -412,6 +429,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         if (index < appliedIndex) {
             throw new IllegalStateException("applied index " + index + " after " + appliedIndex);
         }
+        proposed.forgetUpTo(index);
         countMemory();
         appliedIndex = index;
     }

@@ -57,7 +57,7 @@ public final class ClientRequests implements ClientRing.Handler {
         this.pending = pending;
         budget = new TurnBudget(clock);
         offered = new OfferedWrites(raft, budget);
-        proposals = new Proposals(raft, step, pending, budget, state.store()::format);
+        proposals = new Proposals(raft, step, pending, budget, state.store());
         expiry = new Expiry(raft, store.deadlines(), clock, proposals, step);
         transactions = new ClientTransactions(state, valueBytesMax, pending, proposals, expiry, budget, step);
     }

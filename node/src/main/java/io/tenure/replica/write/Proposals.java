@@ -1,19 +1,21 @@
 package io.tenure.replica.write;
 
 import io.tenure.gateway.Write;
+import io.tenure.kv.store.StateMachine;
 import io.tenure.raft.Entry;
+import io.tenure.raft.EntryRange;
 import io.tenure.raft.Input;
 import io.tenure.raft.MemoryUse;
 import io.tenure.raft.Outcome;
 import io.tenure.raft.Raft;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.Change;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.entry.SessionTag;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongArrayList;
 import org.agrona.collections.LongHashSet;
@@ -34,6 +36,7 @@ final class Proposals {
     private static final int KEYS_MAX = 256;
 
     private final Raft raft;
+    private final StateMachine store;
     private final Consumer<Input> step;
     private final PendingRequests pending;
     private final TurnBudget budget;
@@ -57,10 +60,11 @@ final class Proposals {
     /** A large write that is being encoded, over several turns if need be; null if there is none. */
     private LargeWrite large;
 
-    private record LargeWrite(long ticket, long term, LineEncoder.OpenLine line) {}
+    private record LargeWrite(long ticket, long term, List<Change> changes, LineEncoder.OpenLine line) {}
 
-    Proposals(Raft raft, Consumer<Input> step, PendingRequests pending, TurnBudget budget, IntSupplier appliedFormat) {
-        encoder = new LineEncoder(appliedFormat);
+    Proposals(Raft raft, Consumer<Input> step, PendingRequests pending, TurnBudget budget, StateMachine store) {
+        this.store = store;
+        encoder = new LineEncoder(store::format);
         this.pending = pending;
         this.budget = budget;
         this.raft = raft;
@@ -88,24 +92,38 @@ final class Proposals {
             large = null;
             tickets.addLong(write.ticket());
             budget.spend(encoder.bytes());
-            propose();
+            proposeLarge(write.changes());
+        }
+    }
+
+    private void proposeLarge(List<Change> changes) {
+        long index = raft.log().lastIndex() + 1;
+        EntryRange encoded = encoder.finish().range(0);
+        propose(encoded);
+        // Before format 4, the applier must parse a value that may be binary, to learn whether an upgrade would pay.
+        boolean needsParsing = store.format() < Format.FOURTH && SessionTag.isTransactional(encoded.session(0));
+        if (raft.log().lastIndex() >= index && changes.size() == 1 && !needsParsing) {
+            store.proposed().offer(index, encoded.entry(0), changes.get(0));
         }
     }
 
     private void addLarge(long ticket, List<Change> changes, long sessionTag, long number) {
         propose();
         long term = raft.currentTerm();
-        large = new LargeWrite(ticket, term, encoder.beginLine(changes, sessionTag, number, term));
+        large = new LargeWrite(ticket, term, changes, encoder.beginLine(changes, sessionTag, number, term));
         continueEncoding();
     }
 
     /** Passes the encoded batch to the core. */
     void propose() {
-        if (encoder.count() == 0) {
-            return;
+        if (encoder.count() > 0) {
+            propose(encoder.finish().range(0));
         }
+    }
+
+    private void propose(EntryRange encoded) {
         long firstIndex = raft.log().lastIndex() + 1;
-        step.accept(new Input.Propose(tickets.toLongArray(), encoder.finish().range(0)));
+        step.accept(new Input.Propose(tickets.toLongArray(), encoded));
         provisional.onProposed(tickets, firstIndex);
         tickets.clear();
         highestNumbers.clear();

@@ -13,6 +13,7 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.Outcome;
 import io.tenure.raft.Output;
 import io.tenure.stage.Inbox;
+import io.tenure.stage.Stage;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineParser;
 import java.util.ArrayList;
@@ -103,6 +104,26 @@ final class ApplierTurnsTest {
             finish();
             assertThat(((Reply) takeReplies().get(0)).outcome()).isEqualTo(Outcome.DONE);
         }
+    }
+
+    @Test
+    void idleCompactionPausesWhenTheTurnIsOver() {
+        String value = "v".repeat(50_000);
+        IntStream.range(0, 200).forEach(key -> StoreWrites.set(store, KeyValue.of("k" + key, value)));
+        store.beginCatchingUp();
+        IntStream.range(0, 200)
+                .filter(key -> key % 4 != 0)
+                .forEach(key -> StoreWrites.set(store, KeyValue.of("k" + key, "")));
+        store.endCatchingUp();
+        store.countMemory();
+        long before = store.heldBytes();
+
+        applier.doWork();
+
+        assertThat(before - store.heldBytes())
+                .as("at most four slabs of 256 KiB")
+                .isBetween(1L, 1L << 20);
+        assertThat(applier.wakeAtNanos()).isNotEqualTo(Stage.NEVER);
     }
 
     private void commit(String line) {

@@ -7,6 +7,8 @@ import io.tenure.storage.entry.KeyValue;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class MemoryCountTest {
     private static final int MIB = 1 << 20;
@@ -117,5 +119,18 @@ final class MemoryCountTest {
         store.expect(Long.MAX_VALUE);
         store.finishLoad(1);
         assertThat(store.heldBytes()).isLessThan(13L * MIB);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"15, 30, false", "128, 5, false", "128, 30, true"})
+    void slabsFillGcRegionsOnlyWithEnoughMemoryAndData(long limitMebibytes, int records, boolean fillsRegion) {
+        Slabs slabs = new Slabs(new MemoryBounds(limitMebibytes * MIB, Long.MAX_VALUE, 2 * MIB));
+        byte[] bytes = new byte[100_000];
+        for (int i = 0; i < records; i++) {
+            slabs.append(bytes, 0, 1, 0, bytes.length, 1, 0);
+        }
+
+        assertThat(slabs.headBytes() > MIB).isEqualTo(fillsRegion);
+        assertThat(slabs.unusableBytes()).isZero();
     }
 }
