@@ -5,6 +5,7 @@ import io.tenure.cli.cluster.ClusterCommands;
 import io.tenure.cli.cluster.UpgradeFormatCommand;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.history.HistoryCommand;
+import io.tenure.cli.history.PurgeCommand;
 import io.tenure.cli.history.RevertCommand;
 import io.tenure.cli.keys.GetCommand;
 import io.tenure.cli.keys.LockCommand;
@@ -53,7 +54,10 @@ final class Commands {
                     List.of(new Entry("txn", WriteCommands.Transact.class), new Entry("lock", LockCommand.class))),
             new Group(
                     "Find and undo changes",
-                    List.of(new Entry("history", HistoryCommand.class), new Entry("revert", RevertCommand.class))),
+                    List.of(
+                            new Entry("history", HistoryCommand.class),
+                            new Entry("revert", RevertCommand.class),
+                            new Entry("purge-history", PurgeCommand.class))),
             new Group(
                     "Move data in and out",
                     List.of(

@@ -93,6 +93,19 @@ public final class KeyChange {
         return wire.getUndo();
     }
 
+    /**
+     * Returns the user who made the change. It is empty unless {@link #showsUser} is true and the log names the user. The
+     * log names none for root, for writes through the Redis and HTTP ports, and for expiry.
+     */
+    public Optional<String> user() {
+        return Optional.of(wire.getUser()).filter(name -> !name.isEmpty());
+    }
+
+    /** Returns whether the node reports users to this caller, who must be root or an admin of a secured cluster. */
+    public boolean showsUser() {
+        return wire.hasUser();
+    }
+
     /** Returns a description that omits the value, which may be long. */
     @Override
     public String toString() {

@@ -119,6 +119,27 @@ final class HistoryCommandTest {
         }
     }
 
+    @Test
+    void changesOfDifferentUsersNeverShareARow() {
+        List<String> users = List.of("alice", "bob", "");
+        for (int revision = 0; revision < 6; revision++) {
+            for (int key = 0; key < (revision < 3 ? 1 : 10); key++) {
+                log(revision + 1, Kind.WRITTEN, "k" + key, "v");
+                newestFirst.push(newestFirst.pop().toBuilder()
+                        .setUser(users.get(revision % 3))
+                        .build());
+            }
+        }
+        assertThat(rows(0, "history"))
+                .containsExactly(
+                        "5 6 set (unknown) 10 keys from k0 to k9",
+                        "4 5 set bob 10 keys from k0 to k9",
+                        "3 4 set alice 10 keys from k0 to k9",
+                        "2 3 set (unknown) k0 = v",
+                        "1 2 set bob k0 = v",
+                        "0 1 set alice k0 = v");
+    }
+
     private void log(long revision, Kind kind, String key, String value) {
         ByteString bytes = ByteString.copyFromUtf8(value);
         newestFirst.push(PastChange.newBuilder()

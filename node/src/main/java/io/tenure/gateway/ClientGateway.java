@@ -440,7 +440,7 @@ public final class ClientGateway implements Stage {
         }
         Slot slot = takeTicket(client, id, Kind.HISTORY);
         if (slot != null) {
-            afterOffer(client, slot, queues.pastReads().offer(new HistoryCall(slot.ticket, request)));
+            afterOffer(client, slot, queues.pastReads().offer(new HistoryCall(slot.ticket, request, gate.userNames())));
         }
     }
 

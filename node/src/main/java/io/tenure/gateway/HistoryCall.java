@@ -1,6 +1,11 @@
 package io.tenure.gateway;
 
 import io.tenure.protocol.proto.HistoryRequest;
+import java.util.function.IntFunction;
 
-/** A validated and authorized read of the past, on its way to the history stage. */
-public record HistoryCall(long ticket, HistoryRequest request) {}
+/**
+ * A validated and authorized history request, on its way to the history stage.
+ *
+ * @param userNames returns the name of the user with a number, or an empty string; null if the caller may not see users
+ */
+public record HistoryCall(long ticket, HistoryRequest request, IntFunction<String> userNames) {}

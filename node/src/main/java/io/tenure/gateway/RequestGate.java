@@ -17,6 +17,7 @@ import io.tenure.security.SessionIds;
 import io.tenure.security.User;
 import io.tenure.security.UserText;
 import io.tenure.security.Users;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -99,6 +100,16 @@ final class RequestGate {
         return access.refusal(caller.identity(), Needs.of(Privilege.MONITOR)) == null;
     }
 
+    /**
+     * Returns the names of users by number, or null if the caller of the last check may not list users. The admin
+     * privilege is not enough, because a node that forwards without TLS has it for all its callers.
+     */
+    IntFunction<String> userNames() {
+        return access.refusal(caller.identity(), Needs.of(Privilege.USERS)) == null
+                ? number -> access.users().nameOf(number)
+                : null;
+    }
+
     /** The owner of the sessions that this connection opens. A forwarder uses its node's session for all its callers. */
     int sessionOwner(Caller connection) {
         User user = connection.identity().kind() == Identity.Kind.USER
@@ -140,6 +151,10 @@ final class RequestGate {
                         : null;
             case MEMBERS -> Needs.isChange(request.getMembers()) ? describe(request.getMembers()) : null;
             case CHECK -> "CHECK";
+            case HISTORY ->
+                request.getHistory().hasPurgeRevision()
+                        ? "PURGE-HISTORY up to revision " + request.getHistory().getPurgeRevision()
+                        : null;
             case USERS -> describe(request.getUsers());
             default -> null;
         };

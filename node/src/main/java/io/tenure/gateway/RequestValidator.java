@@ -220,7 +220,12 @@ final class RequestValidator {
                 history.getOrigins().getSessionsCount() > Limits.ORIGIN_SESSIONS_MAX
                         ? "a history request may name at most " + Limits.ORIGIN_SESSIONS_MAX + " sessions"
                         : wrongWith(history.getOrigins().getChanges());
-            case QUERY_NOT_SET -> FixedReasons.NO_HISTORY_QUERY + ": time_millis, scan, changes or origins";
+            case PURGE_REVISION ->
+                history.getPurgeRevision() < 1
+                        ? "purge_revision " + history.getPurgeRevision() + " is not a revision, which is at least 1"
+                        : null;
+            case QUERY_NOT_SET ->
+                FixedReasons.NO_HISTORY_QUERY + ": time_millis, scan, changes, origins or purge_revision";
         };
     }
 

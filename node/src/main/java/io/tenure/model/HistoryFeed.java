@@ -35,6 +35,7 @@ public final class HistoryFeed {
     private long waitingBytes;
     private long nextIndex;
     private volatile boolean isWanted;
+    private final AtomicLong purgedIndex = new AtomicLong();
 
     /** Makes one in which about {@code keptBytesMax} wait at most. */
     public HistoryFeed(long keptBytesMax, Wakeable watches, Wakeable logStage) {
@@ -91,6 +92,16 @@ public final class HistoryFeed {
     public void ask(long firstIndex) {
         question.set(firstIndex);
         logStage.wake();
+    }
+
+    /** From now on, watches treat the changes up to this index as compacted, even those that they have in memory. */
+    public void purgeUpTo(long index) {
+        purgedIndex.accumulateAndGet(index, Math::max);
+        watches.wake();
+    }
+
+    public long purgedIndex() {
+        return purgedIndex.get();
     }
 
     public long takeQuestion() {

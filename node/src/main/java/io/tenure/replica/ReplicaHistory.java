@@ -4,6 +4,7 @@ import io.tenure.config.Settings;
 import io.tenure.gateway.HistoryCall;
 import io.tenure.model.request.Response;
 import io.tenure.replica.history.HistoryStage;
+import io.tenure.replica.history.Purge;
 import io.tenure.stage.Inbox;
 import io.tenure.storage.history.HistoryDirectory;
 import io.tenure.storage.history.Retention;
@@ -22,6 +23,7 @@ final class ReplicaHistory {
             Wakeups wakeups,
             Journal journal,
             HistoryStage.Present present,
+            Purge.Stages purgeStages,
             Inbox<Response> responses) {
         SharedFiles files = new SharedFiles(
                 new HistoryDirectory(
@@ -34,6 +36,6 @@ final class ReplicaHistory {
         retention = journal.keepHistory(files, settings.snapshots().everyLogBytes());
         requests = new Inbox<>(HistoryStage.REQUESTS_MAX, wakeups.history);
         stage = new HistoryStage(
-                files, present, dependencies.clock(), dependencies.history(), requests, responses::add);
+                files, present, dependencies.clock(), dependencies.history(), purgeStages, requests, responses::add);
     }
 }

@@ -26,6 +26,7 @@ import io.tenure.replica.dump.AuditLog;
 import io.tenure.replica.dump.DumpStatements;
 import io.tenure.replica.dump.DumpWriter;
 import io.tenure.replica.history.HistoryStage;
+import io.tenure.replica.history.Purge;
 import io.tenure.replica.members.StoredMembers;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
@@ -46,6 +47,7 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -78,6 +80,7 @@ final class ReplicaStorage {
     private final Quarantine quarantine;
     private final LogAgent logAgent;
     private final AtomicLong abandonedSnapshots = new AtomicLong();
+    private final AtomicLong reportedIndex = new AtomicLong();
     private final Inbox<WrittenSnapshot> writtenSnapshots;
     private final AtomicReference<List<KnownPeer>> seenPeers = new AtomicReference<>();
     private final AtomicReference<List<KnownPeer>> storedPeers = new AtomicReference<>();
@@ -142,6 +145,7 @@ final class ReplicaStorage {
         founding = new FoundingMark(dependencies.disk(), settings.nodeFolder(), settings.dataFormat() >= Format.FOURTH);
         journal = replay.openJournal(settings, dependencies);
         founding.markIfNew();
+        reportedIndex.set(store.appliedIndex());
         if (files.configuration().exists()) {
             files.members().learn(members.founding().founders());
         }
@@ -197,6 +201,7 @@ final class ReplicaStorage {
     private void onApplied(long firstIndex, List<Entry> entries, boolean leader) {
         history.onApplied(firstIndex, entries);
         dump.applied(firstIndex, entries, leader);
+        reportedIndex.lazySet(firstIndex + entries.size() - 1);
         ClusterState cluster = store.cluster();
         if (cluster != lastAppliedCluster) {
             lastAppliedCluster = cluster;
@@ -223,7 +228,41 @@ final class ReplicaStorage {
     private ReplicaHistory newHistory(Inbox<Response> responses) {
         HistoryStage.Present present = new HistoryStage.Present(
                 store::appliedIndex, store::switchIndex, queues.time::latestMillis, published::freshness);
-        return new ReplicaHistory(settings, dependencies, wakeups, journal, present, responses);
+        return new ReplicaHistory(settings, dependencies, wakeups, journal, present, new PurgeStages(), responses);
+    }
+
+    private final class PurgeStages implements Purge.Stages {
+        @Override
+        public long reportedIndex() {
+            return reportedIndex.get();
+        }
+
+        @Override
+        public void purgeWatches(long revision) {
+            history.purgeUpTo(revision);
+        }
+
+        @Override
+        public CompletableFuture<Void> purgeDump() {
+            return dump.purge();
+        }
+
+        @Override
+        public CompletableFuture<Boolean> purgeLog(long revision) {
+            CompletableFuture<Boolean> step = logAgent.purge(revision, ReplicaStorage.this::wantSnapshot);
+            wakeups.log.wake();
+            return step;
+        }
+
+        @Override
+        public long abandonedSnapshots() {
+            return abandonedSnapshots.get();
+        }
+
+        @Override
+        public long writtenSnapshotBytes() {
+            return snapshots.writtenBytes();
+        }
     }
 
     private AuditLog newAudit() {
@@ -301,12 +340,16 @@ final class ReplicaStorage {
         writtenSnapshots.add(written);
     }
 
+    private void wantSnapshot(long index) {
+        queues.wantedSnapshot.accumulateAndGet(index, Math::max);
+        wakeups.raft.wake();
+    }
+
     private BackupStage newBackupStage(Inbox<Response> responses) {
         String path = new LogDirectory(dependencies.disk(), settings.nodeFolder()).snapshot();
         LongConsumer want = index -> {
             snapshots.onWantedForBackup(index);
-            queues.wantedSnapshot.accumulateAndGet(index, Math::max);
-            wakeups.raft.wake();
+            wantSnapshot(index);
         };
         return new BackupStage(
                 new BackupStage.Source(

@@ -83,6 +83,7 @@ public interface Needs {
             case CHANGES -> visitor -> visitor.readsRange(history.getChanges().getSpan());
             case ORIGINS ->
                 visitor -> visitor.readsRange(history.getOrigins().getChanges().getSpan());
+            case PURGE_REVISION -> of(Privilege.ADMIN);
             case TIME_MILLIS, QUERY_NOT_SET -> of(Privilege.IDENTITY);
         };
     }

@@ -19,6 +19,7 @@ public final class Users {
 
     private final Map<String, User> byName = new HashMap<>();
     private final Map<ByteString, User> byTokenHash = new HashMap<>();
+    private final Map<Integer, String> namesByNumber = new HashMap<>();
     private long version;
     private int lastNumber;
 
@@ -38,6 +39,7 @@ public final class Users {
     private void add(User user) {
         version = Math.max(version, user.version());
         lastNumber = Math.max(lastNumber, user.number());
+        namesByNumber.put(user.number(), user.name());
         if (!user.isRemoved()) {
             byName.put(user.name(), user);
             user.record().getTokenHashesList().forEach(hash -> byTokenHash.put(hash, user));
@@ -71,6 +73,11 @@ public final class Users {
                 && (identity.tokenHash().isEmpty()
                         || user.record().getTokenHashesList().contains(identity.tokenHash()));
         return isValid ? user : null;
+    }
+
+    /** Returns a user's name, or an empty string if it is unknown. A removed user is known until its name is reused. */
+    public String nameOf(int number) {
+        return namesByNumber.getOrDefault(number, "");
     }
 
     public int count() {

@@ -191,6 +191,11 @@ final class ClusterInMemory {
         });
     }
 
+    /** Removes a node without letting it close its files. */
+    void kill(int id) {
+        running.remove(id);
+    }
+
     Clock clock() {
         return () -> now;
     }

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -52,6 +53,9 @@ final class PastFixture {
     int node;
 
     String bytesMax = "1 MiB";
+    String snapshots = "everyLogBytes: 8 KiB, keepLogBytes: 0";
+    String dump = "enabled: false";
+    UnaryOperator<Disk> disks = WatchedDisk::new;
     long clockOffsetMillis = 1_000_000_000;
     long memoryBytes;
     long memoryBytesPeak;
@@ -60,7 +64,7 @@ final class PastFixture {
 
     boolean hasHardLinks = true;
     int openFiles;
-    private int nodes;
+    int nodes;
     private SessionOpened session;
     private long writes;
 
@@ -100,12 +104,10 @@ final class PastFixture {
 
     void start(int count) {
         nodes = count;
-        cluster.equip(
-                WatchedDisk::new,
-                new HistoryStage.Resources(() -> Instant.ofEpochMilli(nowMillis()), SLICE_BYTES, bytes -> {
-                    memoryBytes += bytes;
-                    memoryBytesPeak = Math.max(memoryBytesPeak, memoryBytes);
-                }));
+        cluster.equip(disks, new HistoryStage.Resources(() -> Instant.ofEpochMilli(nowMillis()), SLICE_BYTES, bytes -> {
+            memoryBytes += bytes;
+            memoryBytesPeak = Math.max(memoryBytesPeak, memoryBytes);
+        }));
         IntStream.range(0, count).forEach(id -> cluster.start(settings(id)));
         cluster.shakeHands();
         node = (cluster.leader() + 1) % count;
@@ -124,10 +126,10 @@ final class PastFixture {
                 dataDir: data
                 members: [%s]
                 limits: {segmentBytes: 4 KiB, diskReserveBytes: %d, clientRingBytes: 1 MiB, valueBytesMax: 4 KiB}
-                snapshots: {everyLogBytes: 8 KiB, keepLogBytes: 0}
-                dump: {enabled: false}
+                snapshots: {%s}
+                dump: {%s}
                 history: {bytesMax: %s}
-                """.formatted(id, members, RESERVE_BYTES, bytesMax));
+                """.formatted(id, members, RESERVE_BYTES, snapshots, dump, bytesMax));
     }
 
     void startAgain() {

@@ -9,12 +9,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.Spans;
+import io.tenure.protocol.proto.ChangesRequest;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetRequest;
+import io.tenure.protocol.proto.HistoryRequest;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.PastChange;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.SetRequest;
@@ -232,6 +235,64 @@ final class RevocationTest {
 
     private Users users(int node) {
         return cluster.node(node).gateway().access().users();
+    }
+
+    @Test
+    void onlyAdminsSeeWhoMadeAChangeAndAReusedNameIsNotBlamed() {
+        SessionOpened session = open(identityOf(WRITER));
+        ask(leader, identityOf(WRITER), set(session, 1, "1"));
+        ask(leader, identityOf(WRITER), add(session, 2));
+        ask(leader, Identity.NODE, forwarded(set(open(Identity.NODE), 1, "forwarded")));
+        ask(leader, Identity.ROOT, set(open(Identity.ROOT), 1, "root"));
+
+        assertThat(changes(identityOf(ADMIN)))
+                .allMatch(PastChange::hasUser)
+                .map(PastChange::getUser)
+                .containsExactly("", "", "writer", "writer");
+        assertThat(changes(identityOf(WRITER))).hasSize(4).noneMatch(PastChange::hasUser);
+        assertThat(changes(Identity.PLAINTEXT)).hasSize(4).noneMatch(PastChange::hasUser);
+        change(REMOVE_WRITER);
+        put(OTHER);
+        assertThat(changes(Identity.ROOT)).map(PastChange::getUser).containsExactly("", "", "writer", "writer");
+        put(WRITER);
+        assertThat(changes(Identity.ROOT)).map(PastChange::getUser).containsExactly("", "", "", "");
+    }
+
+    @Test
+    void anExpiryHasNoUser() {
+        ClientRequest.Builder write = add(open(identityOf(WRITER)), 1);
+        write.getTransactionBuilder()
+                .setSteps(
+                        0,
+                        KeyStep.newBuilder().setKind(StepKind.SET).setKey(KEY).setMillisFromNow(100));
+        ask(leader, identityOf(WRITER), write);
+        assertThat(changes(Identity.ROOT)).map(PastChange::getUser).containsExactly("", "writer");
+    }
+
+    @Test
+    void onlyAdminsMayPurgeTheHistory() {
+        ClientRequest.Builder purge = ClientRequest.newBuilder()
+                .setHistory(HistoryRequest.newBuilder().setPurgeRevision(1));
+        for (Identity caller : List.of(identityOf(WRITER), Identity.MONITOR, Identity.NODE)) {
+            assertThat(ask(leader, caller, purge).getOutcome()).isEqualTo(Outcome.DENIED);
+        }
+        assertThat(ask(leader, identityOf(ADMIN), purge).getOutcome()).isEqualTo(Outcome.DONE);
+    }
+
+    private List<PastChange> changes(Identity caller) {
+        cluster.passMillis(3_000);
+        ChangesRequest.Builder query = ChangesRequest.newBuilder()
+                .setSpan(Spans.ofPrefix(KEY))
+                .setUntilRevision(cluster.node(follower).store().appliedIndex())
+                .setLimit(10);
+        return ask(
+                        follower,
+                        caller,
+                        ClientRequest.newBuilder()
+                                .setHistory(HistoryRequest.newBuilder().setChanges(query)))
+                .getHistory()
+                .getChanges()
+                .getChangesList();
     }
 
     private void put(UserRecord user) {

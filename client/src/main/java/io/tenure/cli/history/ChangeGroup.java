@@ -82,7 +82,9 @@ final class ChangeGroup {
 
     /** Whether this group can be the rest of the command that wrote an older transaction. */
     boolean continues(ChangeGroup transaction) {
-        if (transaction.kind() != kind() || beganAfter(transaction.newest)) {
+        if (transaction.kind() != kind()
+                || !transaction.newest.user().equals(newest.user())
+                || beganAfter(transaction.newest)) {
             return false;
         }
         if (kind() != KeyChange.Kind.DELETED) {

@@ -30,6 +30,7 @@ final class HistoryTable {
     private String rowFormat;
     private KeyChange previous;
     private boolean hasSharedTime;
+    private boolean showsUsers;
 
     HistoryTable(Invocation kv, Spelling spelling) {
         this.kv = kv;
@@ -47,11 +48,16 @@ final class HistoryTable {
                 && previous.time().isPresent()
                 && previous.time().equals(row.newest.time());
         previous = row.newest;
+        if (row.newest.showsUser() && !showsUsers) {
+            showsUsers = true;
+            rowFormat = null; // Earlier rows came from an older node, so the new column needs a new heading.
+        }
         printRow(
                 row.newest.time().map(TIME::format).orElse("-"),
                 Long.toString(row.oldest.revision() - 1),
                 row.newest.revision(),
                 nameOf(row.kind()),
+                row.newest.user().orElse(row.kind() == KeyChange.Kind.EXPIRED ? "-" : "(unknown)"),
                 describe(row) + (row.times > 1 ? String.format(Locale.ROOT, " (%,d times)", row.times) : ""));
     }
 
@@ -64,7 +70,7 @@ final class HistoryTable {
     void printEarlier(long revision, KeyEntry entry) {
         if (kv.format() == Format.TEXT) {
             String value = previews.of(entry.keyBytes(), entry.valueBytes()) + (entry.hasTimeToLive() ? WITH_TTL : "");
-            printRow("-", "-", revision, EARLIER, spelling.field(entry.keyBytes()) + " = " + value);
+            printRow("-", "-", revision, EARLIER, "-", spelling.field(entry.keyBytes()) + " = " + value);
             return;
         }
         Answers.printJson(kv.out(), json -> {
@@ -78,14 +84,14 @@ final class HistoryTable {
     }
 
     /** Rows are printed during the search, so the first sets the widths. A restored cluster has long revisions. */
-    private void printRow(String time, String before, long revision, String change, String description) {
+    private void printRow(String time, String before, long revision, String change, String user, String description) {
         if (rowFormat == null) {
             String number =
                     "%-" + Math.max(REVISION_CHARS_MIN, Long.toString(revision).length()) + "s";
-            rowFormat = String.join("  ", "%-24s", number, number, "%-7s", "%s");
-            kv.out().println(String.format(rowFormat, "TIME", "BEFORE", "REVISION", "CHANGE", "KEY"));
+            rowFormat = String.join("  ", "%-24s", number, number, "%-7s", showsUsers ? "%-12s  %s" : "%6$s");
+            kv.out().println(String.format(rowFormat, "TIME", "BEFORE", "REVISION", "CHANGE", "USER", "KEY"));
         }
-        kv.out().println(String.format(rowFormat, time, before, revision, change, description));
+        kv.out().println(String.format(rowFormat, time, before, revision, change, user, description));
         kv.out().flush();
     }
 
@@ -111,6 +117,9 @@ final class HistoryTable {
             KeyAnswers.writeTextOrBase64(json, spelling, "value", change.valueBytes());
         }
         json.writeBooleanField("hasTtl", change.hasTimeToLive());
+        if (change.showsUser()) {
+            json.writeStringField("user", change.user().orElse(null));
+        }
     }
 
     private static String nameOf(KeyChange.Kind kind) {

@@ -57,6 +57,7 @@ final class Repeats {
     /** Values of which only the start is known may differ. */
     private static boolean areEqual(KeyChange newer, KeyChange older) {
         return newer.kind() == older.kind()
+                && newer.user().equals(older.user())
                 && newer.hasTimeToLive() == older.hasTimeToLive()
                 && newer.valueLength() == older.valueLength()
                 && newer.valueLength() == newer.valueBytes().length

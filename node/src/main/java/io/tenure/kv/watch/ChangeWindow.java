@@ -156,6 +156,17 @@ final class ChangeWindow {
         return from -> prefixes.next(span.start(), length, from, changes.size());
     }
 
+    /** Drops the changes up to and including this index. */
+    void dropUpTo(long index) {
+        if (baseIndex < Math.min(index, lastIndex)) {
+            baseIndex = Math.min(index, lastIndex);
+            List<KeyChange> dropped = changes.subList(0, firstAfter(baseIndex));
+            bytes -= dropped.stream().mapToLong(KeyChange::bytes).sum();
+            dropped.clear();
+            prefixes.clear();
+        }
+    }
+
     int countAfter(long index) {
         return changes.size() - firstAfter(index);
     }

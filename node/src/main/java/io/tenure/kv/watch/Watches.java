@@ -197,6 +197,8 @@ public final class Watches {
     }
 
     private void takeApplied() {
+        recent.dropUpTo(feed.purgedIndex());
+        fromFiles.dropUpTo(feed.purgedIndex());
         recent.trim(feed.keptBytesMax());
         parsing.beginTurn();
         while (work < WORK_PER_TURN) {
@@ -318,6 +320,9 @@ public final class Watches {
 
     /** Returns the window that has the poll's next entry, or null if that entry is not in memory. */
     private ChangeWindow windowOf(Poll poll) {
+        if (poll.searchedIndex < feed.purgedIndex()) {
+            return null;
+        }
         if (poll.searchedIndex >= recent.baseIndex()) {
             return recent;
         }
@@ -340,6 +345,7 @@ public final class Watches {
                 return;
             }
         }
+        compactedIndex = Math.max(compactedIndex, feed.purgedIndex());
         if (poll.searchedIndex < compactedIndex) {
             end(poll)
                     .onChanges(

@@ -14,8 +14,10 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -76,6 +78,7 @@ public final class DumpWriter implements NodeListener, Stage {
     private final WakeupFlag wakeupFlag = new WakeupFlag();
 
     private final AtomicLong errors = new AtomicLong();
+    private final AtomicReference<CompletableFuture<Void>> purge = new AtomicReference<>();
 
     private final ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
     private final ControlledMessageHandler toChunk = (type, buffer, offset, length) -> {
@@ -191,8 +194,33 @@ public final class DumpWriter implements NodeListener, Stage {
         return errors.get();
     }
 
+    /** Schedules the deletion of all dump files and buffered lines. Any thread may call it, for one purge at a time. */
+    public CompletableFuture<Void> purge() {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        purge.set(result);
+        wakeup.wake();
+        return result;
+    }
+
+    private void deleteAll(CompletableFuture<Void> result) {
+        long end = ring.producerPosition();
+        while (ring.consumerPosition() < end) {
+            ring.read((type, buffer, offset, length) -> {});
+        }
+        chunk.clear();
+        try {
+            file.deleteAll();
+            result.complete(null);
+        } catch (IOException e) {
+            result.completeExceptionally(new IOException("its dump files cannot be deleted: " + e, e));
+        }
+    }
+
     @Override
     public int doWork() {
+        if (purge.get() != null) {
+            deleteAll(purge.getAndSet(null));
+        }
         long now = clock.nanoTime();
         if (isEarly(now)) {
             return 0;

@@ -68,6 +68,17 @@ final class RotatedFile implements AutoCloseable {
         }
     }
 
+    /** Deletes the file and all rotated ones. The next append begins a new file. */
+    void deleteAll() throws IOException {
+        close();
+        size = UNKNOWN;
+        for (String name : disk.list(directory)) {
+            if (name.equals(baseName + ".txt") || olderName.matcher(name).matches()) {
+                disk.delete(path(name));
+            }
+        }
+    }
+
     private void open() throws IOException {
         file = disk.open(path(baseName + ".txt"));
         long found = file.size();

@@ -1,11 +1,13 @@
 package io.tenure.replica.history;
 
 import com.google.protobuf.ByteString;
+import io.tenure.gateway.HistoryCall;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ChangesReply;
 import io.tenure.protocol.proto.ChangesRequest;
 import io.tenure.protocol.proto.HistoryRequest;
 import io.tenure.protocol.proto.PastChange;
+import io.tenure.security.SessionIds;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineParser;
 import io.tenure.storage.entry.SessionTag;
@@ -15,6 +17,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;
+import java.util.function.IntFunction;
 
 /** Collects one page of changes. It reads the log backwards in short windows, and can stop after any of them. */
 final class ChangeSearch {
@@ -24,6 +27,7 @@ final class ChangeSearch {
     private final ChangesRequest request;
     private final KeyFilter range;
     private final Times times;
+    private final IntFunction<String> userNames;
     private final ChangesReply.Builder page = ChangesReply.newBuilder();
     private long pageBytes;
     private boolean isFull;
@@ -38,7 +42,9 @@ final class ChangeSearch {
     private boolean lacksSession;
 
     /** The request's last revision must be settled. */
-    ChangeSearch(ReadableFiles files, Times times, HistoryRequest query) {
+    ChangeSearch(ReadableFiles files, Times times, HistoryCall call) {
+        HistoryRequest query = call.request();
+        this.userNames = call.userNames();
         this.cursor = new FileCursor(files);
         this.request = changesOf(query);
         this.sessions = query.hasOrigins() ? Set.copyOf(query.getOrigins().getSessionsList()) : null;
@@ -114,6 +120,9 @@ final class ChangeSearch {
     }
 
     private PastChange.Builder withOrigin(PastChange.Builder change, long tag, OpenedFile file) {
+        if (userNames != null) {
+            change.setUser(userNames.apply(SessionIds.ownerOf(SessionTag.session(tag))));
+        }
         if (sessions == null) {
             return change;
         }

@@ -73,6 +73,7 @@ public final class HistoryStage implements Stage {
             Present present,
             Clock clock,
             Resources resources,
+            Purge.Stages purgeStages,
             Inbox<HistoryCall> requests,
             Consumer<Response> responses) {
         this.files = new ReadableFiles(shared, clock);
@@ -83,7 +84,7 @@ public final class HistoryStage implements Stage {
         marks = new MarkFiles(shared);
         times = new Times(marks);
         sampler = new Sampler(present, clock, resources.wallClock(), marks);
-        reads = new PastReads(files, present, resources, times, sampler);
+        reads = new PastReads(files, present, resources, times, sampler, purgeStages);
         publishReach();
     }
 

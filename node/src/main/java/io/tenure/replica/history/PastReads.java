@@ -10,6 +10,7 @@ import io.tenure.protocol.proto.HistoryRequest;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.PastScanReply;
 import io.tenure.protocol.proto.PastScanRequest;
+import io.tenure.protocol.proto.PurgeReply;
 import io.tenure.storage.history.Catalog;
 import io.tenure.storage.history.HistoryFile;
 import io.tenure.storage.history.Times;
@@ -40,6 +41,7 @@ final class PastReads {
     private final Sampler sampler;
     private final Moments moments;
     private final Slices slices;
+    private final Purge purge;
     private final List<Waiting> waiting = new ArrayList<>();
     private final AtomicInteger queuedPages = new AtomicInteger();
     /** One search runs at a time. It is null if there is none. */
@@ -52,7 +54,8 @@ final class PastReads {
             HistoryStage.Present present,
             HistoryStage.Resources resources,
             Times times,
-            Sampler sampler) {
+            Sampler sampler,
+            Purge.Stages stages) {
         this.files = files;
         this.present = present;
         this.wallClock = resources.wallClock();
@@ -60,6 +63,7 @@ final class PastReads {
         this.sampler = sampler;
         this.moments = new Moments(times);
         this.slices = new Slices(files, resources);
+        this.purge = new Purge(files.shared, stages, this::close);
     }
 
     int size() {
@@ -92,6 +96,12 @@ final class PastReads {
     /** Returns null if the request must wait. */
     private Response serve(HistoryCall call, boolean isDue, long now) {
         HistoryRequest request = call.request();
+        if (request.hasPurgeRevision()) {
+            PurgeReply reply = purge.advance(request.getPurgeRevision(), now);
+            return isDue || Purge.hasEnded(reply)
+                    ? done(call, HistoryReply.newBuilder().setPurge(reply).build())
+                    : null;
+        }
         if (request.hasTimeMillis()) {
             long nowMillis = wallClock.millis();
             long aheadMillis = request.getTimeMillis() - nowMillis;
@@ -207,7 +217,7 @@ final class PastReads {
         if (search != null || sampler.willDate(until)) {
             return progress(call, isDue, 0);
         }
-        search = new ChangeSearch(files, times, call.request());
+        search = new ChangeSearch(files, times, call);
         searchTicket = call.ticket();
         return null;
     }

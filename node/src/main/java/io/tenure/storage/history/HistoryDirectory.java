@@ -129,6 +129,29 @@ public final class HistoryDirectory {
         return Optional.empty();
     }
 
+    /** Returns all files except marks, and except those whose names show that they have no value from before a revision. */
+    List<String> listUpTo(long revision) throws IOException {
+        return (disk.exists(path) ? disk.list(path) : List.<String>of())
+                .stream()
+                        .map(name -> path + '/' + name)
+                        .filter(file -> marksNumber(file) == 0 && !isAfter(file, revision))
+                        .toList();
+    }
+
+    private boolean isAfter(String file, long revision) {
+        Matcher snapshot = SNAPSHOT.matcher(ownName(file));
+        Matcher logs = SEGMENT.matcher(ownName(file).replace(".idx", ".txt"));
+        return (snapshot.matches() && Long.parseLong(snapshot.group(1)) >= revision)
+                || (logs.matches() && Long.parseLong(logs.group(1)) > revision);
+    }
+
+    /** Fsyncs the directory, so that a power failure cannot bring deleted files back. */
+    public void sync() throws IOException {
+        if (disk.exists(path)) {
+            disk.syncDirectory(path);
+        }
+    }
+
     private String ownName(String file) {
         return file.startsWith(prefix) ? file.substring(prefix.length()) : "";
     }

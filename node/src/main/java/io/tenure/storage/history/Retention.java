@@ -125,6 +125,14 @@ public final class Retention {
         }
     }
 
+    /** Discards all old segments and snapshots. No reader can open them afterwards. */
+    public void discardAll() {
+        while (!kept.isEmpty()) {
+            discardOldest();
+        }
+        publish();
+    }
+
     private long discardOldest() {
         HistoryFile oldest = kept.pollFirst();
         shared.keptBytes.addAndGet(-oldest.bytes());

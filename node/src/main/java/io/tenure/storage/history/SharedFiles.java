@@ -41,6 +41,15 @@ public final class SharedFiles {
         this.historyStage = historyStage;
     }
 
+    public HistoryDirectory directory() {
+        return directory;
+    }
+
+    /** Whether discarded files still wait for {@link #deleteDiscarded}. */
+    public boolean hasDiscarded() {
+        return !discarded.isEmpty();
+    }
+
     public Catalog catalog() {
         return catalog;
     }

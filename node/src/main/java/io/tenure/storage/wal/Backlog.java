@@ -23,7 +23,8 @@ final class Backlog {
     /** With less free disk space than this, a full segment keeps growing instead of being rolled. {@link #rollEarly} ignores this limit. */
     private static final long ROLL_BYTES_MIN = 64 << 10;
 
-    private static final long EARLY_ROLL_BYTES_MIN = 16 << 10;
+    /** A smaller segment is not worth rolling to free disk space. */
+    static final long EARLY_ROLL_BYTES_MIN = 16 << 10;
 
     /** A callback to the journal, which installs a snapshot, truncates the log or records a format upgrade. */
     @FunctionalInterface
@@ -89,12 +90,12 @@ final class Backlog {
         return hardState;
     }
 
-    /** Rolls the active segment before it is full, unless it is very small or writes are pending. */
-    void rollEarly() throws IOException {
+    /** Rolls the active segment before it is full, unless it has less than {@code bytesMin} or writes are pending. */
+    void rollEarly(long bytesMin) throws IOException {
         if (waiting.isEmpty()
                 && batch.count() == 0
                 && log.lastIndex() == log.syncedIndex()
-                && log.active().textBytes() >= EARLY_ROLL_BYTES_MIN) {
+                && log.active().textBytes() >= bytesMin) {
             log.roll();
         }
     }

@@ -344,8 +344,29 @@ public final class Journal implements AutoCloseable {
 
     /** Rolls the active segment so that the next snapshot can free it, because only rolled segments can be deleted. */
     void rollEarly() {
+        rollIfAtLeast(Backlog.EARLY_ROLL_BYTES_MIN);
+    }
+
+    /** Rolls the segment with this entry if it is active. Returns its last index, or 0 if a full disk prevents the roll. */
+    long closeSegmentOf(long index) {
+        if (index >= log.active().firstIndex()) {
+            rollIfAtLeast(1);
+        }
+        return index >= log.active().firstIndex() ? 0 : log.segmentOf(index).lastIndex();
+    }
+
+    /** Discards the history, ends the transfers of snapshots from before a revision, and fsyncs the data directory. */
+    void finishPurge(long revision) {
+        run("purge the history", () -> {
+            history.ifPresent(Retention::discardAll);
+            snapshots.purgeBefore(revision);
+            return null;
+        });
+    }
+
+    private void rollIfAtLeast(long bytes) {
         writeUnlessFull("roll the log", () -> {
-            backlog.rollEarly();
+            backlog.rollEarly(bytes);
             return metadata;
         });
     }

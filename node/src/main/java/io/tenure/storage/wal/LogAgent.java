@@ -17,6 +17,7 @@ import io.tenure.raft.TimeReading;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
+import io.tenure.storage.disk.DiskFullException;
 import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.FormatsFile;
 import io.tenure.storage.format.FoundingMark;
@@ -24,6 +25,7 @@ import io.tenure.storage.format.StateFiles;
 import io.tenure.storage.format.TimeFile;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -76,6 +78,7 @@ public final class LogAgent implements Stage {
     private final List<Persist> group = new ArrayList<>();
     private volatile boolean metadataIsBad;
     private final AtomicReference<StateFiles> corruptStateFiles = new AtomicReference<>();
+    private final AtomicReference<Runnable> purgeStep = new AtomicReference<>();
 
     /** Up to this index, the entries on disk are committed, and no pending write will replace them. */
     private long settledIndex;
@@ -159,6 +162,22 @@ public final class LogAgent implements Stage {
         corruptStateFiles.set(stateFiles);
     }
 
+    /** Schedules one step of a purge, whose result is whether it was the last. Any thread may call it, for one step at a time. */
+    public CompletableFuture<Boolean> purge(long revision, LongConsumer wantSnapshot) {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        purgeStep.set(() -> {
+            try {
+                if (!group.isEmpty()) {
+                    throw new DiskFullException("its disk is full");
+                }
+                result.complete(snapshots.purge(revision, settledIndex, wantSnapshot));
+            } catch (DiskFullException e) {
+                result.completeExceptionally(e);
+            }
+        });
+        return result;
+    }
+
     @Override
     public String roleName() {
         return "journal";
@@ -187,6 +206,9 @@ public final class LogAgent implements Stage {
         boolean allTaken = !waited && taken < TURN_COUNT_MAX && group.isEmpty();
         settledIndex =
                 Math.max(settledIndex, allTaken ? Math.min(commit, journal.lastIndex()) : journal.storedCommit());
+        if (purgeStep.get() != null) {
+            purgeStep.getAndSet(null).run();
+        }
         journal.shareUpTo(settledIndex);
         readHistory();
         return taken + read + workInBackground(allTaken ? commit : 0);

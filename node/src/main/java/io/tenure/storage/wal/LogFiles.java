@@ -314,7 +314,7 @@ public final class LogFiles implements AutoCloseable {
         index = disk.open(directory.index());
     }
 
-    private Segment segmentOf(long entryIndex) {
+    Segment segmentOf(long entryIndex) {
         if (entryIndex >= active.firstIndex()) {
             return active;
         }

@@ -54,6 +54,10 @@ public final class SnapshotFiles implements AutoCloseable {
     private final Set<Integer> sentTo = new HashSet<>();
 
     private EntryId current;
+
+    /** Snapshots from before this revision hold purged values, so late chunks of them are not stored. */
+    private long purgedRevision;
+
     private EntryId incomingLast;
     private long incomingTotalBytes;
     private long incomingBytes;
@@ -97,7 +101,7 @@ public final class SnapshotFiles implements AutoCloseable {
     /** See {@link Journal#receive}. */
     public long receive(EntryId last, long totalBytes, long offset, byte[] bytes) throws IOException {
         boolean known = last.equals(incomingLast) && totalBytes == incomingTotalBytes;
-        if (!known && offset != 0) {
+        if ((!known && offset != 0) || last.index() < purgedRevision) {
             return 0;
         }
         try {
@@ -230,6 +234,20 @@ public final class SnapshotFiles implements AutoCloseable {
             }
         }
         sentTo.clear();
+    }
+
+    /** Stops sending and receiving snapshots from before a revision, which the current snapshot must include. */
+    void purgeBefore(long revision) throws IOException {
+        purgedRevision = Math.max(purgedRevision, revision);
+        for (Integer peer : List.copyOf(transfers.keySet())) {
+            if (transfers.get(peer).last.index() < revision) {
+                endTransfer(peer);
+            }
+        }
+        if (incomingLast != null && incomingLast.index() < revision) {
+            dropIncoming();
+        }
+        disk.syncDirectory(directory.path());
     }
 
     void endTransfer(int peer) throws IOException {

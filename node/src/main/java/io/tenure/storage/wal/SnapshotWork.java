@@ -3,13 +3,16 @@ package io.tenure.storage.wal;
 import io.tenure.model.snapshot.ReceivedSnapshot;
 import io.tenure.model.snapshot.WrittenSnapshot;
 import io.tenure.raft.Configuration;
+import io.tenure.raft.EntryId;
 import io.tenure.raft.Input;
 import io.tenure.raft.Output;
 import io.tenure.raft.SnapshotChunk;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
+import io.tenure.storage.disk.DiskFullException;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * The log stage's work on snapshots. It makes each snapshot that this node writes the current one, compacts the log, reads chunks for
@@ -89,6 +92,35 @@ final class SnapshotWork {
         finished = null;
         adopted = false;
         return 1;
+    }
+
+    /**
+     * Takes one step towards a log and a snapshot without any value that was deleted up to a revision, and returns whether
+     * that is reached. Each step looks at the files again, because a truncation can undo the roll.
+     */
+    boolean purge(long revision, long settledIndex, LongConsumer wantSnapshot) throws DiskFullException {
+        if (settledIndex < revision || isFreeing()) {
+            return false;
+        }
+        if (journal.base().index() >= revision) {
+            journal.finishPurge(revision);
+            return true;
+        }
+        long segmentEnd = journal.closeSegmentOf(revision);
+        if (segmentEnd > journal.snapshot().index()) {
+            // A request for an entry that is truncated later would block other requests for a snapshot.
+            if (segmentEnd <= settledIndex) {
+                wantSnapshot.accept(segmentEnd);
+            }
+            return false;
+        }
+        long stepTo = Math.min(segmentEnd + 1, journal.firstIndexDropping(DROPPED_BYTES_PER_TURN));
+        if (segmentEnd == 0 || journal.compact(stepTo) == null) {
+            throw new DiskFullException("its disk is full");
+        }
+        // The core must learn the log's new base, although no snapshot has ended.
+        completions.accept(new Input.SnapshotWritten(EntryId.NONE, 0, journal.base()));
+        return false;
     }
 
     boolean isFreeing() {

@@ -25,6 +25,7 @@ final class HistoryStageTest {
                 new HistoryStage.Present(() -> 0, () -> 0, () -> 0, () -> null),
                 () -> now,
                 new HistoryStage.Resources(() -> Instant.EPOCH, 0, bytes -> {}),
+                null,
                 requests,
                 response -> {
                     responses++;
@@ -32,7 +33,7 @@ final class HistoryStageTest {
                 });
         for (int ticket = 1; ticket <= 2; ticket++) {
             requests.add(new HistoryCall(
-                    ticket, HistoryRequest.newBuilder().setTimeMillis(0).build()));
+                    ticket, HistoryRequest.newBuilder().setTimeMillis(0).build(), null));
             stage.doWork();
         }
         assertThat(responses).isOne();

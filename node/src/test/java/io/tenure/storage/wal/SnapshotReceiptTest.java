@@ -33,6 +33,17 @@ class SnapshotReceiptTest {
     private final SnapshotWork work =
             new SnapshotWork(journal, () -> 0, 0, new Inbox<>(4, () -> {}), received::add, completions::add);
 
+    @Test
+    void aPurgeDeletesAPartialOlderSnapshotAndIgnoresItsLateChunks() throws IOException {
+        SnapshotChunk first = new SnapshotChunk(LAST, 1 << 20, 0, snapshot(7));
+        work.store(first);
+        assertThat(disk.exists(DIRECTORY + "/snapshot.in")).isTrue();
+        journal.finishPurge(LAST.index() + 1);
+        work.store(first);
+        assertThat(disk.exists(DIRECTORY + "/snapshot.in")).isFalse();
+        journal.close();
+    }
+
     /** Two leaders' snapshots of the same index may differ, because they evict sessions at different times. */
     @Test
     void theSameSnapshotOfAnotherLeaderIsVerifiedToo() throws IOException {

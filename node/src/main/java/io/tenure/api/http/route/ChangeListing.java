@@ -199,6 +199,11 @@ public final class ChangeListing {
             json.writeStringField(
                     "time", Instant.ofEpochMilli(change.getTimeMillis()).toString());
         }
+        if (!change.getUser().isEmpty()) {
+            json.writeStringField("user", change.getUser());
+        } else {
+            writeIfTrue(json, "userUnknown", change.hasUser() && change.getKind() != PastChange.Kind.EXPIRED);
+        }
         if (change.getKind() == PastChange.Kind.WRITTEN) {
             Json.writeBytes(json, "value", change.getValue());
             json.writeNumberField("valueBytes", change.getValueBytes());

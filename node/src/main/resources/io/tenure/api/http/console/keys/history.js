@@ -52,7 +52,7 @@ export function KeyHistory({ name, before, newer = [], onRestore }) {
  *   `all` has the newest first. An earlier value was written before the history begins.
  */
 function Version({ name, change, isEarlier, all, onRestore }) {
-  const { revision, time, deleted, expired, value, valueBase64, valueBytes, truncated } = change;
+  const { revision, time, user, userUnknown, deleted, expired, value, valueBase64, valueBytes, truncated } = change;
   const [otherRevision, setOtherRevision] = useState(0);
   const others = all.filter((each) => each !== change);
   const other = others.find((each) => each.revision === otherRevision);
@@ -62,6 +62,7 @@ function Version({ name, change, isEarlier, all, onRestore }) {
       <header>
         <strong>${isEarlier ? "Earlier value, as of revision" : "Revision"} ${revision}</strong>
         ${time && html`<time class="hint" datetime=${time}>${exactTime(Date.parse(time))}</time>`}
+        ${(user || userUnknown) && html`<span class="hint">${user ? `by ${user}` : "User unknown"}</span>`}
         ${deleted ? html`<${Badge} tone="warn">${expired ? "Expired" : "Deleted"}<//>` : html`<span class="hint">${truncated && !other && "The start of "}${size(valueBytes)}</span>`}
         <span class="actions">
           ${neighbor && html`<button class="small" onClick=${() => setOtherRevision(other ? 0 : neighbor.revision)}>${other ? "Stop comparing" : "Compare"}</button>`}
