@@ -167,10 +167,13 @@ describe("an open cluster", () => {
     const { changes: [bad, first] } = await cluster.call(0, "GET", "/history?key=undo/old");
     const earlier = { ...first, revision: bad.revision - 1, time: undefined };
     await atKeys({ key: "undo/old" }, async (page) => {
-      const json = { changes: [{ ...bad, revision: 1234567 }], earlier, searchedFrom: bad.revision, compacted: true };
+      const changes = [{ ...bad, revision: 1234567, user: "alice" }, { ...bad, userUnknown: true }];
+      const json = { changes, earlier, searchedFrom: bad.revision, compacted: true };
       await page.route(/\/history\?/, (route) => route.fulfill({ json }));
       await click(page, "History");
       await sees(details(page), "Revision 1234567");
+      await sees(details(page), "by alice");
+      await sees(details(page), "User unknown");
       await click(details(page).getByRole("article").filter({ hasText: "Earlier value" }), "Restore");
       await confirm(page, "Restore");
       assert.equal(await valueOf("undo/old"), good);

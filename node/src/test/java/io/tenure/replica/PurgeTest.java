@@ -141,6 +141,7 @@ final class PurgeTest {
     }
 
     @Test
+    @Tag("full")
     void aLaggingMemberIsNotSentTheRestOfAnOldSnapshot() throws IOException {
         long revision = interruptTransfer();
         assertThat(poll(past.node, revision).getState()).isEqualTo(PurgeReply.State.BEHIND);

@@ -85,7 +85,7 @@ public final class PurgeCommand extends Subcommand {
         kv.err().println(REMAINS);
     }
 
-    /** Returns whether every member was tried. A member that joins meanwhile may receive old values, so it counts too. */
+    /** Returns whether every member was tried. Members that join meanwhile count, as they may get old values. */
     private boolean purgeAll(long revision) {
         List<Member> members = untriedMembers();
         InterruptNotice notice = new InterruptNotice(kv.err(), "the purge is incomplete; repeat the command");

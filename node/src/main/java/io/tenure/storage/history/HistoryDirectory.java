@@ -129,7 +129,7 @@ public final class HistoryDirectory {
         return Optional.empty();
     }
 
-    /** Returns all files except marks, and except those whose names show that they have no value from before a revision. */
+    /** Returns the files that, judging by their names, may have a value from before a revision. */
     List<String> listUpTo(long revision) throws IOException {
         return (disk.exists(path) ? disk.list(path) : List.<String>of())
                 .stream()

@@ -347,7 +347,7 @@ public final class Journal implements AutoCloseable {
         rollIfAtLeast(Backlog.EARLY_ROLL_BYTES_MIN);
     }
 
-    /** Rolls the segment with this entry if it is active. Returns its last index, or 0 if a full disk prevents the roll. */
+    /** Rolls the segment with this entry if it is active. Returns its last index, or 0 if the disk is too full. */
     long closeSegmentOf(long index) {
         if (index >= log.active().firstIndex()) {
             rollIfAtLeast(1);

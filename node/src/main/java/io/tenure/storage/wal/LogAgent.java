@@ -162,7 +162,7 @@ public final class LogAgent implements Stage {
         corruptStateFiles.set(stateFiles);
     }
 
-    /** Schedules one step of a purge, whose result is whether it was the last. Any thread may call it, for one step at a time. */
+    /** Schedules a step of {@link SnapshotWork#purge}. Any thread may call it, for one step at a time. */
     public CompletableFuture<Boolean> purge(long revision, LongConsumer wantSnapshot) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         purgeStep.set(() -> {
