@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  * @param clockDriftMax the largest error of a clock's rate, as a fraction (docs/internals/lease.md, 1.1)
  * @param formatMax the highest format of log and snapshots to which the cluster may upgrade
  * @param dataFormat the format of a cluster that this node founds; 1 if the file asks for none
+ * @param ioThreads how many threads serve the sockets of the client and Redis ports; with 0, the network thread does
  * @param security empty if the node has no TLS and no users
  * @param declinesSecurity whether the file says {@code security: none}, so that the node need not warn
  * @param dumpsValues whether {@code dump.txt} shows values ({@code dump.values})
@@ -54,6 +55,7 @@ public record Settings(
         int formatMax,
         int dataFormat,
         Threading threading,
+        int ioThreads,
         SettingsLimits limits,
         SettingsSnapshots snapshots,
         SettingsScrub scrub,
@@ -313,7 +315,7 @@ public record Settings(
         }
         security.ifPresent(tls -> text.append(tls.summary()).append('\n'));
         text.append(timingSummary()).append("\n");
-        text.append("threading " + lower(threading) + ", log level " + lower(logLevel)
+        text.append("threading " + lower(threading) + ", ioThreads " + ioThreads + ", log level " + lower(logLevel)
                 + (dataFormat > Format.FIRST ? ", format " + dataFormat + " for a new cluster" : "")
                 + (earlyCommit ? ", earlyCommit" : "")
                 + (formatMax < Format.LATEST ? ", no upgrade beyond format " + formatMax : "") + "\n");

@@ -26,6 +26,7 @@ public final class SettingsKeys {
             "formatMax",
             "dataFormat",
             "threading",
+            "ioThreads",
             "limits",
             "snapshots",
             "scrub",

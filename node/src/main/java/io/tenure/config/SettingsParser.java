@@ -125,6 +125,7 @@ final class SettingsParser {
                 formatMax,
                 dataFormat(formatMax, members),
                 top.choice("threading", Threading.SHARED),
+                SettingsIoThreads.read(top),
                 SettingsLimits.read(top.section("limits", SettingsKeys.LIMITS)),
                 SettingsSnapshots.read(top.section("snapshots", SettingsKeys.SNAPSHOTS)),
                 SettingsScrub.read(top.section("scrub", SettingsKeys.SCRUB)),

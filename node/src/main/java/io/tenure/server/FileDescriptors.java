@@ -6,6 +6,7 @@ import io.tenure.config.Settings;
 import io.tenure.raft.Configuration;
 import io.tenure.replica.backup.BackupStage;
 import io.tenure.replica.history.HistoryStage;
+import io.tenure.transport.IoThreads;
 import io.tenure.transport.client.ClientServerLimits;
 import io.tenure.transport.peer.PeerServer;
 import java.lang.management.ManagementFactory;
@@ -37,6 +38,8 @@ final class FileDescriptors {
         long taken = unix.getOpenFileDescriptorCount() + (listeners - 1L) * (ClientServerLimits.REFUSALS_MAX + members);
         taken += settings.http().bind().isPresent() ? HttpPort.SPARE_CONNECTIONS - ClientServerLimits.REFUSALS_MAX : 0;
         taken += settings.security().isPresent() ? PeerServer.TLS_HANDSHAKES_MAX : 0;
+        // The I/O threads start after this count.
+        taken += (long) settings.ioThreads() * IoThreads.DESCRIPTORS_PER_THREAD;
         long most = Math.max(
                 1, connectionsMax(wanted * listeners, members, unix.getMaxFileDescriptorCount(), taken) / listeners);
         if (most < wanted && tells) {

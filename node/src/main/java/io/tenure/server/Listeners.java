@@ -27,6 +27,7 @@ import io.tenure.protocol.proto.RedisDatabase;
 import io.tenure.raft.Input;
 import io.tenure.replica.Replica;
 import io.tenure.storage.format.StorageException;
+import io.tenure.transport.IoThreads;
 import io.tenure.transport.Network;
 import io.tenure.transport.client.ClientServer;
 import io.tenure.transport.client.ClientServerLimits;
@@ -72,6 +73,7 @@ final class Listeners {
     private PeerLinks links;
     private PeerServer peers;
     private ClusterPubSub pubSub;
+    private IoThreads ioThreads;
 
     /** Null unless the node compresses what it sends to other regions. */
     private ExecutorService compressor;
@@ -82,7 +84,7 @@ final class Listeners {
     /** Null until it listens. Any thread may read it. */
     private volatile ClientServer clients;
 
-    /** {@code onFailure} is called on the event loop if a peer shows that this node must stop. */
+    /** {@code onFailure} is called on any thread if an I/O thread fails, or a peer shows that this node must stop. */
     Listeners(Settings settings, Network network, Consumer<Throwable> onFailure) {
         this.onFailure = onFailure;
         this.settings = settings;
@@ -116,6 +118,7 @@ final class Listeners {
     /** Opens all ports, or throws a {@code SettingsException} that names the one that failed. */
     void open(Replica replica, Forwarder forwarder) {
         ClientServerLimits limits = clientLimits(settings, true);
+        ioThreads = new IoThreads(network, settings.ioThreads(), task -> new Thread(task, "tenure-io"), onFailure);
         SettingsRedis redis = settings.redis();
         RedisLimits redisLimits = new RedisLimits(limits, redis.timeoutMillis(), redis.readOnlyStalenessMillis());
         Databases databases = new Databases(redis.databases());
@@ -130,7 +133,7 @@ final class Listeners {
         pubSub.serve(replica.gateway());
         links.publications().deliverTo(pubSub);
         RedisNode node = new RedisNode(
-                network,
+                network.with(ioThreads),
                 replica.gateway(),
                 replica.access(),
                 forwarder,
@@ -158,7 +161,7 @@ final class Listeners {
             redisPorts.get(0).acceptScriptsOfOtherNodes(replica.gatewayStage().wakeup());
         }
         openPeerPort();
-        ClientServer server = new ClientServer(network, replica.identity(), replica.gateway(), limits);
+        ClientServer server = new ClientServer(network.with(ioThreads), replica.identity(), replica.gateway(), limits);
         server.announce(databases.all().stream()
                 .map(database -> RedisDatabase.newBuilder()
                         .setNumber(database.number())
@@ -277,6 +280,9 @@ final class Listeners {
         luaEngines.forEach(LuaEngine::close);
         if (clients != null) {
             clients.close();
+        }
+        if (ioThreads != null) {
+            ioThreads.close();
         }
         if (peers != null) {
             peers.close();

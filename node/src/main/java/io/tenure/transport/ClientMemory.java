@@ -71,7 +71,8 @@ public final class ClientMemory {
         synchronized (this) {
             accounts.add(account);
         }
-        channel.closeFuture().addListener(closed -> remove(account));
+        channel.attr(ACCOUNT).set(account);
+        RelayedChannel.socketCloseFuture(channel).addListener(closed -> remove(account));
         return account;
     }
 
@@ -79,7 +80,6 @@ public final class ClientMemory {
     Account openForStranger(Channel channel) {
         Account account = open(channel, "unauthenticated");
         account.isStranger = true;
-        channel.attr(ACCOUNT).set(account);
         return account;
     }
 
@@ -129,6 +129,9 @@ public final class ClientMemory {
                 bytesMax >> 20,
                 bytes >> 10);
         remove(account);
+        if (account.channel instanceof RelayedChannel relayed) {
+            relayed.discardQueued();
+        }
         // On the channel's own event loop this frees the buffers at once; its handlers hear of it in a later task.
         account.channel.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
@@ -170,25 +173,31 @@ public final class ClientMemory {
 
         /** Whether the connection is closed or about to be. Nothing more may be allocated for it then, as that is not counted. */
         public boolean isClosed() {
-            return isClosed;
+            return isClosed || !channel.isOpen();
         }
 
         void onAuthenticated() {
             isStranger = false;
         }
 
-        private void enforce() {
+        /** Counts the connection again. Any thread may call it. It may close this connection or others. */
+        void enforce() {
             recount();
             if (usedBytes.get() > bytesMax) {
                 closeLargest();
             }
         }
 
-        private long recount() {
+        private long queuedBytes() {
+            if (channel instanceof RelayedChannel relayed) {
+                return relayed.queuedBytes();
+            }
             ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
-            long bytes = isClosed
-                    ? 0
-                    : heldBytes + addedBytes.get() + (unsent == null ? 0 : unsent.totalPendingWriteBytes());
+            return unsent == null ? 0 : unsent.totalPendingWriteBytes();
+        }
+
+        private long recount() {
+            long bytes = isClosed ? 0 : heldBytes + addedBytes.get() + queuedBytes();
             if (bytes != countedBytes.get()) {
                 usedBytes.addAndGet(bytes - countedBytes.getAndSet(bytes));
                 if (isClosed) {

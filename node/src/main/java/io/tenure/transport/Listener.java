@@ -28,37 +28,27 @@ public final class Listener {
      *
      * @throws BindException whose message names host and port, and why not
      */
-    public static Listener open(Network network, HostPort bind, PortRules rules, Consumer<SocketChannel> setUp)
+    public static Listener open(Network network, HostPort bind, PortRules rules, Consumer<Channel> setUp)
             throws BindException {
         String who = rules.who();
-        int openMax = rules.openMax();
         InetSocketAddress address = bind.resolve();
         if (address.isUnresolved()) {
             throw new BindException("can't listen on " + bind + " for " + who + ": unknown host " + bind.host());
         }
-        Consumer<SocketChannel> accept =
+        Consumer<Channel> accept =
                 network.tls().map(tls -> secured(network, tls, rules, setUp)).orElse(setUp);
-        ChannelGroup accepted = new DefaultChannelGroup(network.loop(), true);
-        ChannelFuture bound = network.channels()
-                .listen(address, channel -> {
-                    channel.config().setRecvByteBufAllocator(rules.readSizes().get());
-                    accepted.add(channel);
-                    channel.closeFuture().addListener(closed -> acceptWhileBelow(openMax, channel.parent(), accepted));
-                    accept.accept(channel);
-                    acceptWhileBelow(openMax, channel.parent(), accepted);
-                })
-                .awaitUninterruptibly();
+        Connections accepted = new Connections(network, rules, accept);
+        ChannelFuture bound = accepted.listen(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             BindException failed = new BindException(
                     "can't listen on " + bind + " for " + who + ": " + SocketErrors.inWords(bound.cause()));
             failed.initCause(bound.cause());
             throw failed;
         }
-        return new Listener(accepted, bound.channel());
+        return new Listener(accepted.channels, bound.channel());
     }
 
-    private static Consumer<SocketChannel> secured(
-            Network network, NodeTls tls, PortRules rules, Consumer<SocketChannel> setUp) {
+    private static Consumer<Channel> secured(Network network, NodeTls tls, PortRules rules, Consumer<Channel> setUp) {
         RateLimitedLog log = new RateLimitedLog(LoggerFactory.getLogger(Listener.class), network.clock());
         // A flood of strangers must not hide why a handshake has failed.
         RateLimitedLog evictions = new RateLimitedLog(LoggerFactory.getLogger(Strangers.class), network.clock());
@@ -67,21 +57,73 @@ public final class Listener {
         return channel -> channel.pipeline().addLast(new SecuredConnection(port, channel));
     }
 
-    private static void acceptWhileBelow(int openMax, Channel server, ChannelGroup accepted) {
-        boolean accepts = accepted.size() < openMax;
-        if (server.config().isAutoRead() != accepts) {
-            server.config().setAutoRead(accepts);
-        }
-    }
-
     /** Where it listens; tells the port chosen if 0 was asked for. */
     public InetSocketAddress address() {
         return (InetSocketAddress) server.localAddress();
     }
 
-    /** Stops listening and closes what came in; returns when that is done. */
+    /** Stops listening and closes the connections. An I/O thread may close their sockets just after this returns. */
     public void close() {
         server.close().awaitUninterruptibly();
         accepted.close().awaitUninterruptibly();
+    }
+
+    /** Sets up new connections, and stops accepting while too many sockets are open. */
+    private static final class Connections {
+        private final Network network;
+        private final PortRules rules;
+        private final Consumer<Channel> setUp;
+        private final ChannelGroup channels;
+        private int openSockets;
+
+        Connections(Network network, PortRules rules, Consumer<Channel> setUp) {
+            this.network = network;
+            this.rules = rules;
+            this.setUp = setUp;
+            channels = new DefaultChannelGroup(network.loop(), true);
+        }
+
+        ChannelFuture listen(InetSocketAddress address) {
+            if (network.ioThreads().isPresent() && rules.kind() == PortRules.Kind.CLIENTS) {
+                return network.channels().listenWithoutRegistering(address, this::relay);
+            }
+            return network.channels().listen(address, socket -> {
+                setUpSocket(socket);
+                setUpHandlers(socket);
+            });
+        }
+
+        private void relay(SocketChannel socket) {
+            RelayedChannel channel = network.ioThreads().orElseThrow().assign(socket);
+            if (network.tls().isPresent()) {
+                channel.setReadAheadBytes(SecuredConnection.STRANGER_BYTES_MAX);
+            }
+            channel.start(this::setUpSocket, this::setUpHandlers);
+        }
+
+        /** Runs on the thread that owns the socket. */
+        private void setUpSocket(Channel socket) {
+            socket.config().setRecvByteBufAllocator(rules.readSizes().get());
+            boolean isPeerPort = rules.kind() == PortRules.Kind.PEERS;
+            network.tls().ifPresent(tls -> socket.pipeline().addFirst(new TlsDetector(tls, isPeerPort)));
+        }
+
+        private void setUpHandlers(Channel channel) {
+            channels.add(channel);
+            openSockets++;
+            RelayedChannel.socketCloseFuture(channel).addListener(closed -> {
+                openSockets--;
+                acceptWhileBelowLimit(channel.parent());
+            });
+            setUp.accept(channel);
+            acceptWhileBelowLimit(channel.parent());
+        }
+
+        private void acceptWhileBelowLimit(Channel server) {
+            boolean accepts = openSockets < rules.openMax();
+            if (server.config().isAutoRead() != accepts) {
+                server.config().setAutoRead(accepts);
+            }
+        }
     }
 }

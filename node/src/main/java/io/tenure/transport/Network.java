@@ -22,6 +22,7 @@ import java.util.function.Consumer;
  * @param traffic counts the bytes of client connections
  * @param tls empty unless the node has the {@code security} setting
  * @param onConnected sets the options of each outgoing connection
+ * @param ioThreads the threads that own the sockets of the client and Redis ports; empty if {@code loop} owns them
  */
 public record Network(
         EventLoop loop,
@@ -32,7 +33,8 @@ public record Network(
         ClientMemory memory,
         Traffic traffic,
         Optional<NodeTls> tls,
-        Consumer<Channel> onConnected) {
+        Consumer<Channel> onConnected,
+        Optional<IoThreads> ioThreads) {
     /** Uses a running event loop. */
     public Network(EventLoop loop, Transport transport, Clock clock, Executor resolver, ClientMemory memory) {
         this(
@@ -44,7 +46,8 @@ public record Network(
                 memory,
                 new Traffic(),
                 Optional.empty(),
-                channel -> {});
+                channel -> {},
+                Optional.empty());
     }
 
     /** Uses a running event loop, without a memory budget. */
@@ -65,12 +68,18 @@ public record Network(
 
     /** The same event loop and budgets, for a node whose ports and outgoing connections use {@code nodeTls}. */
     public Network with(Optional<NodeTls> nodeTls) {
-        return new Network(loop, transport, clock, resolver, turns, memory, traffic, nodeTls, onConnected);
+        return new Network(loop, transport, clock, resolver, turns, memory, traffic, nodeTls, onConnected, ioThreads);
     }
 
     /** Returns the same network, whose outgoing connections use this congestion control. */
     public Network with(CongestionControl algorithm) {
-        return new Network(loop, transport, clock, resolver, turns, memory, traffic, tls, algorithm);
+        return new Network(loop, transport, clock, resolver, turns, memory, traffic, tls, algorithm, ioThreads);
+    }
+
+    /** Returns the same network, whose client and Redis ports use these threads, if there are any. */
+    public Network with(IoThreads threads) {
+        Optional<IoThreads> used = threads.isEmpty() ? Optional.empty() : Optional.of(threads);
+        return new Network(loop, transport, clock, resolver, turns, memory, traffic, tls, onConnected, used);
     }
 
     /** Why others refuse the node's certificate by now. It is empty without TLS. Any thread may call it. */

@@ -1,11 +1,12 @@
 package io.tenure.transport;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -20,7 +21,7 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
 /**
- * An accepted connection of a node that has the {@code security} setting. It recognizes TLS by the first byte, adds the port's handlers
+ * An accepted connection of a node that has the {@code security} setting. It adds the port's handlers
  * once the identity is known, and limits time and bytes until the connection has authenticated. Confined to the event loop.
  */
 final class SecuredConnection extends ChannelInboundHandlerAdapter implements ChannelSecurity {
@@ -30,9 +31,6 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     /** A client may send requests right after its token. They wait this long for the port to get to the token. */
     private static final long EXCESS_MILLIS_MAX = 2_000;
 
-    /** The type of a TLS handshake record. No frame, Redis command or HTTP request begins with it. */
-    private static final byte TLS_FIRST_BYTE = 0x16;
-
     /** What the connections of a port share. */
     record Port(
             Network network,
@@ -40,7 +38,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
             PortRules rules,
             Strangers strangers,
             RateLimitedLog log,
-            Consumer<SocketChannel> setUp) {}
+            Consumer<Channel> setUp) {}
 
     private enum State {
         AWAITING_FIRST_BYTE,
@@ -51,7 +49,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     }
 
     private final Port port;
-    private final SocketChannel channel;
+    private final Channel channel;
 
     /** Null on the peer port, whose connections the budget for clients must never close. */
     private final ClientMemory.Account memory;
@@ -72,7 +70,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     private boolean hasInputEnded;
     private boolean isInputEndReported;
 
-    SecuredConnection(Port port, SocketChannel channel) {
+    SecuredConnection(Port port, Channel channel) {
         this.port = port;
         this.channel = channel;
         PortRules.Kind kind = port.rules().kind();
@@ -92,6 +90,9 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
         }
         isAuthenticated = true;
         allowedBytes = Long.MAX_VALUE;
+        if (channel instanceof RelayedChannel relayed) {
+            relayed.setReadAheadBytes(RelayedChannel.READ_AHEAD_BYTES);
+        }
         port.strangers().remove(channel);
         cancelDeadline();
         if (memory != null) {
@@ -116,7 +117,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
         context = ctx;
         channel.attr(KEY).set(this);
         // A client may close its side before the port has said whether it allows that.
-        channel.config().setAllowHalfClosure(true);
+        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         port.strangers().add(channel);
         // While plaintext is accepted, an idle connection in a client's pool stays open, as it did before.
         if (!port.tls().rules().acceptsPlaintext()) {
@@ -136,8 +137,6 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
             ctx.fireChannelRead(bytes);
         } else if (!bytes.isReadable() || !channel.isOpen()) {
             bytes.release();
-        } else if (state == State.AWAITING_FIRST_BYTE && bytes.getByte(bytes.readerIndex()) == TLS_FIRST_BYTE) {
-            beginHandshake(bytes);
         } else {
             if (state == State.AWAITING_FIRST_BYTE) {
                 identify(port.tls().rules().acceptsPlaintext() ? Identity.PLAINTEXT : Identity.NEEDS_TLS);
@@ -165,7 +164,9 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event instanceof TlsBegun) {
+        if (event instanceof TlsDetector.Detected) {
+            onTlsDetected();
+        } else if (event instanceof TlsBegun) {
             setDeadline(leftMillis);
         } else if (event instanceof TlsEstablished established) {
             identify(established.name().map(Identity::of).orElse(Identity.NOBODY));
@@ -214,15 +215,12 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
         held.clear();
     }
 
-    private void beginHandshake(ByteBuf bytes) {
+    private void onTlsDetected() {
         state = State.IN_HANDSHAKE;
         // The wait for a handshake thread is not held against the client, or a burst on a slow machine would shut out
         // all of them.
         leftMillis = deadline == null ? STRANGER_MILLIS_MAX : deadline.getDelay(TimeUnit.MILLISECONDS) + 1;
         cancelDeadline();
-        channel.pipeline()
-                .addFirst(port.tls().accept(channel, port.rules().kind() == PortRules.Kind.PEERS))
-                .fireChannelRead(bytes);
     }
 
     private void identify(Identity found) {
@@ -255,7 +253,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
         }
         state = State.SERVED;
         try {
-            channel.config().setAllowHalfClosure(false);
+            channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
             port.setUp().accept(channel);
         } catch (RuntimeException | Error e) {
             close();
@@ -316,7 +314,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     }
 
     private void reportInputEnd() {
-        if (channel.config().isAllowHalfClosure()) {
+        if (channel.config().getOption(ChannelOption.ALLOW_HALF_CLOSURE)) {
             context.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
         } else {
             close();
@@ -325,7 +323,8 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
 
     private void count() {
         if (memory != null) {
-            long bytes = heldBytes + NodeTls.heldBytes(channel);
+            // An I/O thread counts the TLS of its own sockets.
+            long bytes = heldBytes + (channel instanceof RelayedChannel ? 0 : NodeTls.heldBytes(channel));
             if (bytes != countedBytes) {
                 long addedBytes = bytes - countedBytes;
                 countedBytes = bytes;

@@ -9,6 +9,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.tenure.protocol.HostPort;
@@ -79,7 +80,7 @@ public final class EchoPort implements AutoCloseable {
         PortRules rules = new PortRules(
                 "a test", kind, connectionsMax, 2, () -> new FixedRecvByteBufAllocator(16 << 10).maxMessagesPerRead(1));
         listener = Listener.open(network, new HostPort("127.0.0.1", 0), rules, channel -> {
-            channel.config().setAllowHalfClosure(true);
+            channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             channel.pipeline().addLast(new Echo());
             served.add(channel);
         });

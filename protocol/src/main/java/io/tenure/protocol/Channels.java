@@ -5,6 +5,8 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -23,7 +25,9 @@ import java.util.function.Consumer;
  */
 public record Channels(EventLoop loop, Transport transport, Dialer dialer, Consumer<Channel> onConnected) {
     private static final int BACKLOG = 1024;
-    private static final WriteBufferWaterMark ACCEPTED_WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
+
+    /** An accepted connection is unwritable from the high mark of unsent bytes until it is below the low mark. */
+    public static final WriteBufferWaterMark ACCEPTED_WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
     /** Sets no further options. */
     public Channels(EventLoop loop, Transport transport, Dialer dialer) {
@@ -57,18 +61,39 @@ public record Channels(EventLoop loop, Transport transport, Dialer dialer, Consu
 
     /** Starts to listen. */
     public ChannelFuture listen(SocketAddress address, Consumer<SocketChannel> setUp) {
+        return server(setUp).bind(address);
+    }
+
+    /** Starts to listen. {@code adopt} must register each connection with an event loop, and {@linkplain #setAcceptedOptions set its options}. */
+    public ChannelFuture listenWithoutRegistering(SocketAddress address, Consumer<SocketChannel> adopt) {
+        return server(unused -> {})
+                .handler(new ChannelInboundHandlerAdapter() {
+                    @Override
+                    public void channelRead(ChannelHandlerContext ctx, Object accepted) {
+                        adopt.accept((SocketChannel) accepted);
+                    }
+                })
+                .bind(address);
+    }
+
+    /** Sets the options that every accepted connection has. */
+    public static void setAcceptedOptions(SocketChannel channel) {
+        channel.config().setTcpNoDelay(true).setKeepAlive(true).setWriteBufferWaterMark(ACCEPTED_WATER_MARK);
+    }
+
+    private ServerBootstrap server(Consumer<SocketChannel> setUp) {
         return new ServerBootstrap()
                 .group(loop, loop)
                 .channel(transport.serverChannel())
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.SO_KEEPALIVE, true)
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, ACCEPTED_WATER_MARK)
-                .childHandler(initializer(setUp))
-                .bind(address);
+                .childHandler(initializer(channel -> {
+                    setAcceptedOptions(channel);
+                    setUp.accept(channel);
+                }));
     }
 
-    private static ChannelInitializer<SocketChannel> initializer(Consumer<SocketChannel> setUp) {
+    /** Returns a handler that runs {@code setUp} once its socket is registered, and closes the socket if that fails. */
+    public static ChannelInitializer<SocketChannel> initializer(Consumer<SocketChannel> setUp) {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(SocketChannel channel) {

@@ -1,6 +1,8 @@
 package io.tenure.api.http;
 
+import io.netty.channel.ChannelOption;
 import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.tenure.api.http.connection.Quotas;
@@ -82,13 +84,13 @@ public final class HttpPort {
                 SPARE_CONNECTIONS,
                 () -> new FixedRecvByteBufAllocator(READ_BYTES_MAX));
         listener = Listener.open(network, bind, rules, channel -> {
-            channel.config().setAllowHalfClosure(true);
+            channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             port.limit().add(channel);
             channel.pipeline()
                     .addLast(
                             new IdleStateHandler(0, IDLE_SECONDS_MAX, 0),
                             new HttpResponseEncoder(),
-                            new HttpConnection(port, channel));
+                            new HttpConnection(port, (SocketChannel) channel));
         });
     }
 

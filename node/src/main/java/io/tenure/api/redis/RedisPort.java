@@ -1,6 +1,7 @@
 package io.tenure.api.redis;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
 import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.Session;
 import io.tenure.protocol.HostPort;
@@ -10,6 +11,7 @@ import io.tenure.transport.Network;
 import io.tenure.transport.RateLimitedLog;
 import io.tenure.transport.client.ClientServer;
 import java.net.BindException;
+import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -47,11 +49,9 @@ public final class RedisPort {
         listener =
                 Listener.open(network, bind, ClientServer.portRules("Redis clients", state.clientLimits()), channel -> {
                     // A client that pipes commands in closes its side and then waits for the replies.
-                    channel.config().setAllowHalfClosure(true);
-                    accept(
-                            channel,
-                            channel.remoteAddress().getHostString() + ":"
-                                    + channel.remoteAddress().getPort());
+                    channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+                    InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
+                    accept(channel, remote.getHostString() + ":" + remote.getPort());
                 });
     }
 

@@ -45,7 +45,8 @@ final class RedisConnectionTest {
                     new ClientMemory(BUDGET_BYTES, clock),
                     new Traffic(),
                     Optional.empty(),
-                    channel -> {}),
+                    channel -> {},
+                    Optional.empty()),
             false,
             0);
     private final List<EmbeddedChannel> channels = new ArrayList<>();

@@ -1,0 +1,39 @@
+package io.tenure.transport;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.tenure.transport.tls.NodeTls;
+
+/** Starts a TLS handshake if the first byte of an accepted socket asks for one, and then leaves the pipeline. */
+final class TlsDetector extends ChannelInboundHandlerAdapter {
+    /** The type of a TLS handshake record. No frame, Redis command or HTTP request begins with it. */
+    private static final byte TLS_FIRST_BYTE = 0x16;
+
+    /** The event that precedes all events of the handshake. */
+    enum Detected {
+        INSTANCE
+    }
+
+    private final NodeTls tls;
+    private final boolean isPeerPort;
+
+    TlsDetector(NodeTls tls, boolean isPeerPort) {
+        this.tls = tls;
+        this.isPeerPort = isPeerPort;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        if (!bytes.isReadable() || !ctx.channel().isOpen()) {
+            bytes.release();
+            return;
+        }
+        if (bytes.getByte(bytes.readerIndex()) == TLS_FIRST_BYTE) {
+            ctx.fireUserEventTriggered(Detected.INSTANCE);
+            ctx.pipeline().addAfter(ctx.name(), null, tls.accept(ctx.channel(), isPeerPort));
+        }
+        ctx.pipeline().remove(this).fireChannelRead(bytes);
+    }
+}

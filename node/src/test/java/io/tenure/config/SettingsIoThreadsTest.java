@@ -1,0 +1,24 @@
+package io.tenure.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class SettingsIoThreadsTest {
+    @ParameterizedTest
+    @CsvSource({"'', 2, 0", "'', 3, 0", "'', 4, 2", "'', 8, 4", "'', 96, 8", "0, 8, 0", "64, 2, 64"})
+    void theDefaultFollowsTheCoresUnlessTheVariableIsSet(String variable, int cores, int expected) {
+        assertThat(SettingsIoThreads.defaultCount(variable, cores)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-1", "65", "many", "99999999999"})
+    void anInvalidVariableIsRefused(String variable) {
+        assertThatThrownBy(() -> SettingsIoThreads.defaultCount(variable, 8))
+                .isInstanceOf(SettingsException.class)
+                .hasMessage("TENURE_IO_THREADS must be a number from 0 to 64, not '" + variable + "'");
+    }
+}
