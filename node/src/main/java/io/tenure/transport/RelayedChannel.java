@@ -37,12 +37,13 @@ final class RelayedChannel extends AbstractChannel {
 
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);
 
+    final SocketChannel socket;
     final RelayQueue input = new RelayQueue();
     final RelayQueue output = new RelayQueue();
     final ClientMemory.Account memory;
 
     private final Options options = new Options();
-    private final SocketChannel socket;
+
     private final SocketAddress remoteAddress;
     private final IoThreads.Lane lane;
     private final SocketRelay relay;
@@ -58,7 +59,7 @@ final class RelayedChannel extends AbstractChannel {
         this.socket = socket;
         this.lane = lane;
         remoteAddress = socket.remoteAddress();
-        relay = new SocketRelay(socket, this, lane);
+        relay = new SocketRelay(this, lane);
         socketClosed = network.loop().newPromise();
         memory = network.memory().open(this, "new");
     }

@@ -31,8 +31,8 @@ final class SocketRelay extends ChannelInboundHandlerAdapter {
     /** Whether the socket has reached the end of its input, failed or closed. The network thread reads it. */
     volatile boolean hasInputEnded;
 
-    SocketRelay(SocketChannel socket, RelayedChannel channel, IoThreads.Lane lane) {
-        this.socket = socket;
+    SocketRelay(RelayedChannel channel, IoThreads.Lane lane) {
+        socket = channel.socket;
         this.channel = channel;
         this.lane = lane;
         deliver = channel::deliver;

@@ -120,7 +120,7 @@ public final class BadSettings {
         added(
                 "xyzzy: 1",
                 ":7: xyzzy is not a setting; allowed: nodeId, clusterId, members, bindAddress, dataDir, profile, "
-                        + "heartbeatMillis, leaseMillis, electionTimeoutMillis, adaptiveTiming, strictLease, earlyCommit, clockDriftMax, formatMax, dataFormat, threading, "
+                        + "heartbeatMillis, leaseMillis, electionTimeoutMillis, adaptiveTiming, strictLease, earlyCommit, clockDriftMax, formatMax, dataFormat, threading, ioThreads, "
                         + "limits, snapshots, scrub, check, history, links, placement, redis, http, security, dump, logLevel");
         added("\"\": 1", ":7: \"\" is not a setting; allowed: " + String.join(", ", SettingsKeys.TOP));
         replaced(
@@ -313,6 +313,7 @@ public final class BadSettings {
                 "profile: [lan]",
                 ":7: profile: a list is not allowed: not a single value; allowed: lan, geo, assignment");
         added("threading: many", ":7: threading: many is not allowed; allowed: shared, dedicated");
+        added("ioThreads: 65", ":7: ioThreads: 65 is not allowed; allowed: 0..64");
         added("logLevel: verbose", ":7: logLevel: verbose is not allowed; allowed: error, warn, info, debug, trace");
         added(
                 "earlyCommit: true\nstrictLease: true",

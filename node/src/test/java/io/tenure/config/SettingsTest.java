@@ -88,6 +88,7 @@ final class SettingsTest {
                 strictLease: true
                 clockDriftMax: 1e-1
                 threading: dedicated
+                ioThreads: 3
                 limits:
                   keyBytesMax: 1 KiB
                   valueBytesMax: 1024
@@ -123,6 +124,7 @@ final class SettingsTest {
         assertThat(settings.dump()).isEqualTo(new Settings.Dump(false, 0, 4096, 0));
         assertThat(settings.logLevel()).isEqualTo(Settings.LogLevel.DEBUG);
         assertThat(settings.threading()).isEqualTo(Settings.Threading.DEDICATED);
+        assertThat(settings.ioThreads()).isEqualTo(3);
         assertThat(settings.toParameters())
                 .isEqualTo(new Parameters(
                         7,
@@ -165,7 +167,7 @@ final class SettingsTest {
                         "listens on 127.0.0.1:7100 and 127.0.0.1:7200, keeps its data in assignment/logs_node_0",
                         "profile lan: heartbeat 50 ms, lease 350 ms, election timeout 400..700 ms, "
                                 + "clock drift up to 0.1, no strictLease",
-                        "threading shared, log level info",
+                        "threading shared, ioThreads " + SettingsIoThreads.defaultCount() + ", log level info",
                         "leadership is not moved automatically",
                         "dump.txt with up to 2000 lines per second about entries and"
                                 + " requests, rotated at 64 MiB, 2 older files kept",

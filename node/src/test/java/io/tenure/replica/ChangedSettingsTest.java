@@ -55,6 +55,7 @@ final class ChangedSettingsTest {
             Map.entry("members[].readLeasePrefixes", List.of("[na]", "[k, large]")),
             Map.entry("formatMax", List.of("1", "2")),
             Map.entry("threading", List.of("shared", "dedicated")),
+            Map.entry("ioThreads", List.of("0", "2")),
             Map.entry("logLevel", List.of("error", "info")),
             Map.entry("limits.keyBytesMax", List.of("10", "4096")),
             Map.entry("limits.valueBytesMax", List.of("100", "8 MiB")),

@@ -60,6 +60,7 @@ public final class EchoPort implements AutoCloseable {
     private final ScheduledExecutorService reloads = Executors.newSingleThreadScheduledExecutor();
     private final ExecutorService workers = Executors.newCachedThreadPool();
     private final List<Socket> sockets = new ArrayList<>();
+    private final IoThreads ioThreads;
     private final Listener listener;
 
     /** No handshake makes progress before {@link #runHandshakes}. */
@@ -79,7 +80,8 @@ public final class EchoPort implements AutoCloseable {
                 .with(Optional.of(tls));
         PortRules rules = new PortRules(
                 "a test", kind, connectionsMax, 2, () -> new FixedRecvByteBufAllocator(16 << 10).maxMessagesPerRead(1));
-        listener = Listener.open(network, new HostPort("127.0.0.1", 0), rules, channel -> {
+        ioThreads = DefaultIoThreads.start(network);
+        listener = Listener.open(network.with(ioThreads), new HostPort("127.0.0.1", 0), rules, channel -> {
             channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             channel.pipeline().addLast(new Echo());
             served.add(channel);
@@ -158,6 +160,7 @@ public final class EchoPort implements AutoCloseable {
     @Override
     public void close() throws IOException {
         listener.close();
+        ioThreads.close();
         for (Socket socket : sockets) {
             socket.close();
         }

@@ -9,7 +9,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.ChannelOption;
 import io.tenure.protocol.tls.TestCertificates;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.server.SecuredCluster;
@@ -377,7 +377,8 @@ final class SecuredListenerTest {
         int bufferBytes = 128 << 10;
         socket.setSendBufferSize(bufferBytes);
         socket.setReceiveBufferSize(bufferBytes);
-        ((SocketChannel) channel).config().setSendBufferSize(bufferBytes).setReceiveBufferSize(bufferBytes);
+        channel.config().setOption(ChannelOption.SO_SNDBUF, bufferBytes);
+        channel.config().setOption(ChannelOption.SO_RCVBUF, bufferBytes);
         byte[] sent = new byte[4 << 20];
         new Random(1).nextBytes(sent);
 
@@ -405,7 +406,8 @@ final class SecuredListenerTest {
     void aLargeWriteIsEncryptedInSlicesAndCountedAndDroppedAtOnce() throws Exception {
         port = EchoPort.start(folder);
         EchoPort.greet(port.connect(port.certificates.root()));
-        Channel channel = port.served.take();
+        Channel served = port.served.take();
+        Channel channel = served instanceof RelayedChannel relayed ? relayed.socket : served;
         ByteBuf large = Unpooled.wrappedBuffer(new byte[32 << 20]);
 
         channel.eventLoop()

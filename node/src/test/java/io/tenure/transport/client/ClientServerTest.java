@@ -26,6 +26,8 @@ import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.transport.Await;
+import io.tenure.transport.DefaultIoThreads;
+import io.tenure.transport.IoThreads;
 import io.tenure.transport.NettyStageRunner;
 import io.tenure.transport.Network;
 import io.tenure.transport.RawConnection;
@@ -68,6 +70,7 @@ class ClientServerTest {
     });
     private final GatewayFixture node = new GatewayFixture(
             new GatewayLimits(KEY_BYTES_MAX, VALUE_BYTES_MAX, TICKETS_MAX, TICKETS_MAX, 1000), runner);
+    private final IoThreads ioThreads = DefaultIoThreads.start(network);
     private ClientServer server;
 
     @BeforeEach
@@ -84,7 +87,7 @@ class ClientServerTest {
     }
 
     private ClientServer server(ClientServerLimits limits) throws BindException {
-        ClientServer opened = new ClientServer(network, SELF, node.gateway, limits);
+        ClientServer opened = new ClientServer(network.with(ioThreads), SELF, node.gateway, limits);
         opened.open(PeerNode.ANY_PORT);
         return opened;
     }
@@ -93,6 +96,7 @@ class ClientServerTest {
     void close() throws Exception {
         server.close();
         runner.stop().get(10, TimeUnit.SECONDS);
+        ioThreads.close();
         group.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 

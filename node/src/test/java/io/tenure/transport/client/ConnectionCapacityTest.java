@@ -14,6 +14,8 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.transport.Await;
 import io.tenure.transport.ClientMemory;
+import io.tenure.transport.DefaultIoThreads;
+import io.tenure.transport.IoThreads;
 import io.tenure.transport.Listener;
 import io.tenure.transport.NettyStageRunner;
 import io.tenure.transport.Network;
@@ -42,8 +44,11 @@ final class ConnectionCapacityTest {
             Runnable::run,
             new ClientMemory(4L * HALF_BYTES, System::nanoTime));
 
+    private final IoThreads ioThreads = DefaultIoThreads.start(network);
+
     @AfterEach
     void close() {
+        ioThreads.close();
         group.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
@@ -53,11 +58,12 @@ final class ConnectionCapacityTest {
         AtomicInteger open = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
         AtomicInteger accepted = new AtomicInteger();
-        Listener listener = Listener.open(network, PeerNode.ANY_PORT, new PortRules("a test", openMax), channel -> {
-            accepted.incrementAndGet();
-            most.accumulateAndGet(open.incrementAndGet(), Math::max);
-            channel.closeFuture().addListener(closed -> open.decrementAndGet());
-        });
+        Listener listener =
+                Listener.open(network.with(ioThreads), PeerNode.ANY_PORT, new PortRules("a test", openMax), channel -> {
+                    accepted.incrementAndGet();
+                    most.accumulateAndGet(open.incrementAndGet(), Math::max);
+                    channel.closeFuture().addListener(closed -> open.decrementAndGet());
+                });
         List<RawConnection> all = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             all.add(new RawConnection(listener.address()));
@@ -79,7 +85,7 @@ final class ConnectionCapacityTest {
         });
         GatewayFixture node = new GatewayFixture(new GatewayLimits(100, VALUE_BYTES_MAX, 16, 16, 1000), runner);
         ClientServer server = new ClientServer(
-                network,
+                network.with(ioThreads),
                 SELF,
                 node.gateway,
                 new ClientServerLimits(100, 100, VALUE_BYTES_MAX, 8L * VALUE_BYTES_MAX, 5_000));
