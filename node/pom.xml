@@ -155,6 +155,37 @@
           </execution>
         </executions>
       </plugin>
+      <!-- A small machine has no I/O threads by default, so -Pfull repeats the tests of the ports with them. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>io-threads</id>
+            <phase>integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skip>${full.skip}</skip>
+              <reportNameSuffix>io-threads</reportNameSuffix>
+              <environmentVariables>
+                <TENURE_IO_THREADS>2</TENURE_IO_THREADS>
+              </environmentVariables>
+              <includes>
+                <include>CertificateReloadTest</include>
+                <include>ClientServerTest</include>
+                <include>ConnectionCapacityTest</include>
+                <include>PubSubTest</include>
+                <include>RedisPortTest</include>
+                <include>SecuredListenerTest</include>
+                <include>SecuredPortsTest</include>
+                <include>SecuredUsersTest</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Only the files that the console loads go into the jar, each library with its license. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

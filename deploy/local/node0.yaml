@@ -110,8 +110,8 @@ profile: lan
 # threading: shared
 
 # The threads that read, write and encrypt for the client and Redis ports. With 0, the network thread does that work.
-# The default is half of the cores and at most 8, or 0 with fewer than four cores. To set the number, write:
-#   > ioThreads: 2
+# `auto` is half of the cores and at most 8, or 0 with fewer than four cores.
+# ioThreads: auto
 
 # dump.txt is a trace of elections, votes, leases, requests and commits.
 # dump:

@@ -1,9 +1,12 @@
 package io.tenure.config;
 
+import java.util.regex.Pattern;
+
 /** Reads the setting {@code ioThreads}, whose default depends on the machine. */
 public final class SettingsIoThreads {
     private static final String VARIABLE = "TENURE_IO_THREADS";
-    private static final int COUNT_MAX = 64;
+    private static final Pattern VALUE = Pattern.compile("(?i)auto|[1-5]?[0-9]|6[0-4]");
+    private static final String ALLOWED = "auto, 0..64";
     /** With fewer cores, I/O threads would only compete with the network thread and the log writer. */
     private static final int CORES_MIN = 4;
     /** The network thread cannot keep more threads busy. */
@@ -12,11 +15,12 @@ public final class SettingsIoThreads {
     private SettingsIoThreads() {}
 
     static int read(SettingsSection top) {
-        return top.has("ioThreads") ? top.whole("ioThreads", 0, COUNT_MAX) : defaultCount();
+        String value = top.matching("ioThreads", false, VALUE, ALLOWED);
+        return value == null || value.equalsIgnoreCase("auto") ? defaultCount() : Integer.parseInt(value);
     }
 
     /**
-     * Returns the count for a file that sets none.
+     * Returns the count that {@code auto} stands for.
      *
      * @throws SettingsException if the environment variable {@code TENURE_IO_THREADS} has an invalid value
      */
@@ -26,12 +30,11 @@ public final class SettingsIoThreads {
     }
 
     static int defaultCount(String variable, int cores) {
-        if (variable.isEmpty()) {
+        if (variable.isEmpty() || variable.equalsIgnoreCase("auto")) {
             return cores < CORES_MIN ? 0 : Math.min(cores / 2, DEFAULT_MAX);
         }
-        if (!variable.matches("[0-9]{1,2}") || Integer.parseInt(variable) > COUNT_MAX) {
-            throw new SettingsException(
-                    VARIABLE + " must be a number from 0 to " + COUNT_MAX + ", not '" + variable + "'");
+        if (!VALUE.matcher(variable).matches()) {
+            throw new SettingsException(VARIABLE + ": " + variable + " is not allowed; allowed: " + ALLOWED);
         }
         return Integer.parseInt(variable);
     }

@@ -313,7 +313,7 @@ public final class BadSettings {
                 "profile: [lan]",
                 ":7: profile: a list is not allowed: not a single value; allowed: lan, geo, assignment");
         added("threading: many", ":7: threading: many is not allowed; allowed: shared, dedicated");
-        added("ioThreads: 65", ":7: ioThreads: 65 is not allowed; allowed: 0..64");
+        added("ioThreads: 65", ":7: ioThreads: 65 is not allowed; allowed: auto, 0..64");
         added("logLevel: verbose", ":7: logLevel: verbose is not allowed; allowed: error, warn, info, debug, trace");
         added(
                 "earlyCommit: true\nstrictLease: true",

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class SettingsIoThreadsTest {
     @ParameterizedTest
-    @CsvSource({"'', 2, 0", "'', 3, 0", "'', 4, 2", "'', 8, 4", "'', 96, 8", "0, 8, 0", "64, 2, 64"})
+    @CsvSource({"'', 2, 0", "'', 3, 0", "'', 4, 2", "auto, 8, 4", "'', 96, 8", "0, 8, 0", "64, 2, 64"})
     void theDefaultFollowsTheCoresUnlessTheVariableIsSet(String variable, int cores, int expected) {
         assertThat(SettingsIoThreads.defaultCount(variable, cores)).isEqualTo(expected);
     }
@@ -19,6 +19,6 @@ final class SettingsIoThreadsTest {
     void anInvalidVariableIsRefused(String variable) {
         assertThatThrownBy(() -> SettingsIoThreads.defaultCount(variable, 8))
                 .isInstanceOf(SettingsException.class)
-                .hasMessage("TENURE_IO_THREADS must be a number from 0 to 64, not '" + variable + "'");
+                .hasMessage("TENURE_IO_THREADS: " + variable + " is not allowed; allowed: auto, 0..64");
     }
 }

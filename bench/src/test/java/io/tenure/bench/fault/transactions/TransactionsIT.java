@@ -17,6 +17,7 @@ final class TransactionsIT {
     void resultsAreCorrectDespiteLostResponsesAndALeaderCrash(@TempDir Path folder) throws Exception {
         List<String> settings = new ArrayList<>(TransactionsRun.SETTINGS);
         settings.add("profile: lan");
+        settings.add("ioThreads: 2");
         ClusterPlan plan = ClassArchive.plan(3, folder, settings);
         List<String> output = new ArrayList<>();
         assertThat(TransactionsRun.run(plan, new TransactionsRun.Goal(200, 1, Duration.ZERO), output::add))
