@@ -88,7 +88,6 @@ final class SettingsTest {
                 strictLease: true
                 clockDriftMax: 1e-1
                 threading: dedicated
-                ioThreads: 3
                 limits:
                   keyBytesMax: 1 KiB
                   valueBytesMax: 1024
@@ -124,7 +123,6 @@ final class SettingsTest {
         assertThat(settings.dump()).isEqualTo(new Settings.Dump(false, 0, 4096, 0));
         assertThat(settings.logLevel()).isEqualTo(Settings.LogLevel.DEBUG);
         assertThat(settings.threading()).isEqualTo(Settings.Threading.DEDICATED);
-        assertThat(settings.ioThreads()).isEqualTo(3);
         assertThat(settings.toParameters())
                 .isEqualTo(new Parameters(
                         7,
