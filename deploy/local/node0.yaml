@@ -161,7 +161,7 @@ profile: lan
 #   everyMillis: 30000                 # The minimum time between the starts of two passes.
 #   bytesPerSecondMax: 4 MiB           # The rate limit for reading.
 
-# The consistency check compares the data of all members, also after one has started (docs/consistency-check.md).
+# The consistency check compares the data of all members, also after one has started (docs/failures.md).
 # check:
 #   everyMillis: 3600000               # The time between two automatic checks. 0 turns them off.
 

@@ -33,8 +33,9 @@ public final class CheckStatus {
         for (ClusterStatus.Node node : status.nodes()) {
             long index = numbersOf(node).getOrDefault("checkDifferedAtIndex", 0L);
             if (index > 0) {
-                warnings.add("warning: the data of node " + node.id().orElseThrow()
-                        + " differed from the majority at index " + index + "; see docs/consistency-check.md");
+                warnings.add(
+                        "warning: the data of node " + node.id().orElseThrow() + " differed from the majority at index "
+                                + index + "; see docs/failures.md#if-a-member-differs");
             }
         }
         if (warnings.isEmpty() && lastCheck(status).orElse(Map.of()).getOrDefault("checkDifferent", 0L) > 0) {

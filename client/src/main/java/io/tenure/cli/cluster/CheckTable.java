@@ -29,7 +29,7 @@ public final class CheckTable {
     private static String advice(ConsistencyReport report) {
         if (report.isUndecided()) {
             return "no majority of the voters agrees, so it is unknown which group is right."
-                    + " Discard no data yet, and see docs/consistency-check.md";
+                    + " Discard no data yet, and see docs/failures.md#if-a-member-differs";
         }
         List<Integer> different = report.idsOf(State.DIFFERENT);
         String transfer = different.contains(report.leader())
@@ -38,7 +38,7 @@ public final class CheckTable {
                 : "";
         return "the majority disagrees with " + names(different) + ". To recover: " + transfer + "rebuild "
                 + (different.size() == 1 ? "that node" : "one node at a time")
-                + " with 'tenure rejoin', as docs/consistency-check.md describes";
+                + " with 'tenure rejoin', as docs/failures.md#if-a-member-differs describes";
     }
 
     private static String names(List<Integer> ids) {

@@ -171,7 +171,7 @@ final class Problems {
                         node,
                         "has failed a consistency check",
                         "Its data differed from the majority at index " + index + ".",
-                        "If it leads, transfer leadership. Then rebuild it as docs/consistency-check.md describes.");
+                        "If it leads, transfer leadership. Then rebuild it as docs/failures.md#if-a-member-differs describes.");
             }
         }
         if (found.size() == before && cluster.lastCheck().getOrDefault("checkDifferent", 0L) > 0) {
@@ -181,7 +181,7 @@ final class Problems {
                     null,
                     "its members have different data",
                     "The last consistency check found members with different data.",
-                    "Run kv check, and see docs/consistency-check.md."));
+                    "Run kv check, and see docs/failures.md#if-a-member-differs."));
         }
     }
 
