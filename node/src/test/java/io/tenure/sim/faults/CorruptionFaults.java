@@ -161,7 +161,7 @@ public final class CorruptionFaults {
         }
         node = id;
         corruptions++;
-        world.trace("on node " + id + " rots " + corruption);
+        world.trace("on node " + id + " a fault corrupts " + corruption);
         return true;
     }
 

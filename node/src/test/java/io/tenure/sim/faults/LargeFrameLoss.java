@@ -52,7 +52,7 @@ public final class LargeFrameLoss {
         int bytesMax = 60 + random.nextInt(random.nextBoolean() ? 60 : 1000);
         long nanos = MILLI * scenario.electionMillisMax * (1 + random.nextInt(10));
         world.trace("frames of more than " + bytesMax + " bytes are lost " + (out ? "from" : "to") + " node " + node
-                + (all ? "" : " on some ways") + " for " + nanos / MILLI + " ms");
+                + (all ? "" : " on some links") + " for " + nanos / MILLI + " ms");
         for (int other = 0; other < scenario.machines; other++) {
             if (other != node && (all || random.nextBoolean())) {
                 int from = out ? node : other;

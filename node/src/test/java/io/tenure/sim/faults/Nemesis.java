@@ -209,7 +209,7 @@ public final class Nemesis {
     }
 
     private void heal() {
-        world.trace("the network is mended");
+        world.trace("the network is healed");
         network.healAll();
     }
 
@@ -221,7 +221,7 @@ public final class Nemesis {
     private void isolateOneWay(int node) {
         network.healAll();
         boolean out = random.nextBoolean();
-        world.trace("node " + node + (out ? " is not heard" : " hears nothing"));
+        world.trace("node " + node + (out ? " cannot send" : " cannot receive"));
         for (int other = 0; other < scenario.machines; other++) {
             if (other != node && random.nextInt(10) > 0) {
                 network.cut(out ? node : other, out ? other : node);
@@ -230,7 +230,7 @@ public final class Nemesis {
     }
 
     private void cutSome() {
-        world.trace("some ways are cut");
+        world.trace("some links are cut");
         for (int from = 0; from < scenario.machines; from++) {
             for (int to = 0; to < scenario.machines; to++) {
                 if (from != to && random.nextInt(10) < 3) {
@@ -277,7 +277,7 @@ public final class Nemesis {
 
     private void failSync(int node) {
         if (random.nextInt(3) == 0) {
-            world.trace("a force of node " + node + " will fail");
+            world.trace("an fsync of node " + node + " will fail");
             world.node(node).disk.failSync(1 + random.nextInt(5));
         }
     }
@@ -323,7 +323,7 @@ public final class Nemesis {
     private void rarely(int target) {
         switch (random.nextInt(10)) {
             case 0 -> {
-                world.trace("everything loses power");
+                world.trace("every node loses power");
                 for (int id = 0; id < scenario.machines; id++) {
                     world.crash(id, true, random.nextLong(100 * MILLI));
                 }

@@ -129,14 +129,19 @@ public final class StateLossFaults {
                 if (id < world.scenario().nodes
                         && !mayLeadAlone(node)
                         && isKnownToAll(node, number(INCARNATION, node), 0)) {
-                    lose(node, null, Stage.UNAWARE, downNanos, "loses its folder, and nobody minds");
+                    lose(
+                            node,
+                            null,
+                            Stage.UNAWARE,
+                            downNanos,
+                            "loses its data directory, and restarts without a rejoin");
                 }
             }
             case 2 -> {
                 if (copy != null
                         && !mayLeadAlone(node)
                         && isKnownToAll(node, number(INCARNATION, copy), number(BOOT_COUNT, copy) + 1)) {
-                    lose(node, copy, Stage.UNAWARE, downNanos, "gets an older copy of its folder back");
+                    lose(node, copy, Stage.UNAWARE, downNanos, "gets an older copy of its data directory back");
                 }
             }
             case 3 -> {
@@ -178,13 +183,13 @@ public final class StateLossFaults {
 
     /** A node loses power and its data directory, and rejoins at once. */
     public void loseDirectory(int id, long downNanos) {
-        lose(world.node(id), null, Stage.IN_REPAIR, downNanos, "loses its folder");
+        lose(world.node(id), null, Stage.IN_REPAIR, downNanos, "loses its data directory");
         world.timeline().in(downNanos, this::rejoin);
     }
 
     /** Cuts a node's power and restores a copy from its latest boot, so its boot count looks normal to its peers. */
     public void putBackUnnoticed(int id, Map<String, byte[]> copy, long downNanos) {
-        lose(world.node(id), copy, Stage.UNAWARE, downNanos, "gets a copy of its folder back");
+        lose(world.node(id), copy, Stage.UNAWARE, downNanos, "gets a copy of its data directory back");
         isUnnoticed = true;
     }
 

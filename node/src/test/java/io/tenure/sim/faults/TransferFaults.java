@@ -63,7 +63,7 @@ public final class TransferFaults {
                 }
             }
             case 5 -> {
-                world.trace("node " + leader + " is told to move leadership twice");
+                world.trace("node " + leader + " is asked to transfer leadership twice");
                 transfer(leader, target);
                 transfer(leader, Input.Transfer.ANY);
             }
@@ -76,14 +76,15 @@ public final class TransferFaults {
     private void hint(int leader) {
         for (int id = 0; id < scenario.machines; id++) {
             if (id != leader && world.process(id) != null && random.nextInt(4) > 0) {
-                world.trace("node " + id + " takes node " + leader + " for dead");
+                world.trace("node " + id + " suspects that node " + leader + " is dead");
                 world.process(id).offer(new Input.PeerGone(leader));
             }
         }
     }
 
     private void transfer(int leader, int target) {
-        world.trace("node " + leader + " is told to move leadership to " + (target < 0 ? "anybody" : "node " + target));
+        world.trace("node " + leader + " is asked to transfer leadership to "
+                + (target < 0 ? "anybody" : "node " + target));
         world.process(leader).offer(new Input.Transfer(Input.NO_TICKET, target, Long.MAX_VALUE));
     }
 

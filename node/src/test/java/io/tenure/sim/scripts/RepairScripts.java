@@ -112,7 +112,7 @@ final class RepairScripts {
         awaitStop(world, node);
         int size = node.disk.durableContent(node.directory + "/snapshot.txt").length;
         world.corruption().flipBit(node, "snapshot.txt", size / 2, 0);
-        world.network().setConditions(new SimNetwork.Weather(200 * MILLI, 200 * MILLI, 0, 0, 0, 0, true));
+        world.network().setConditions(new SimNetwork.Conditions(200 * MILLI, 200 * MILLI, 0, 0, 0, 0, true));
         int pieces = size / (256 << 10) + 1;
         check(pieces >= 2, "the snapshot has only " + size + " bytes");
         int[] requests = new int[1];
@@ -124,7 +124,7 @@ final class RepairScripts {
         long allowed = (pieces + 4L) * 400 * MILLI;
         await(world, "node 2 is back", () -> world.process(2).isServing(), allowed);
         check(requests[0] <= pieces + 4, requests[0] + " requests for " + pieces + " pieces");
-        world.network().setConditions(SimNetwork.Weather.HEALTHY);
+        world.network().setConditions(SimNetwork.Conditions.HEALTHY);
     }
 
     /** A repair on a full disk waits for free space, and then continues. */

@@ -98,7 +98,7 @@ public final class Scenario {
     private int withoutOffers;
 
     boolean sharedThread;
-    SimNetwork.Weather conditions;
+    SimNetwork.Conditions conditions;
     public long syncNanosMedian;
     double slowSyncShare;
     final long thinkNanos;
@@ -137,7 +137,7 @@ public final class Scenario {
     private String limits;
     private String snapshots;
     /** The settings that each node cycles through from boot to boot, or null if they never vary. */
-    private Habits[][] nodeSettings;
+    private NodeSettings[][] nodeSettings;
 
     /** Picks a random scenario. If {@code nodes} is 0, the cluster size is random too. */
     public Scenario(long seed, int nodes, RandomGenerator random) {
@@ -163,10 +163,11 @@ public final class Scenario {
         heartbeatMillis = Math.max(5, electionMillisMin / (4 + random.nextInt(6)));
         leaseMillis = new int[machines];
         boolean mixed = random.nextInt(3) > 0;
-        int common = Habits.drawLease(random, heartbeatMillis, electionMillisMin, clockDrift);
+        int common = NodeSettings.drawLease(random, heartbeatMillis, electionMillisMin, clockDrift);
         for (int i = 0; i < machines; i++) {
             clockRates[i] = drawRate(random, clockDrift);
-            leaseMillis[i] = mixed ? Habits.drawLease(random, heartbeatMillis, electionMillisMin, clockDrift) : common;
+            leaseMillis[i] =
+                    mixed ? NodeSettings.drawLease(random, heartbeatMillis, electionMillisMin, clockDrift) : common;
         }
         strictLease = random.nextInt(6) == 0;
         sharedThread = random.nextInt(2) == 0;
@@ -191,7 +192,7 @@ public final class Scenario {
         priorities = new int[machines];
         transactionsFromNanos = apart.nextInt(5) == 0 ? Timeline.NEVER : MILLI * apart.nextInt(6000);
         lateUpgrade = apart.nextInt(4) == 0 ? apart.nextInt(this.nodes) : -1;
-        limits = Habits.drawLimits(random, clients);
+        limits = NodeSettings.drawLimits(random, clients);
         snapshots = drawSnapshots(random);
         scrubMillis = 50 + random.nextInt(400);
         lateMillis = random.nextInt(3) == 0 ? random.nextInt(10 * electionMillisMax) : 0;
@@ -252,19 +253,19 @@ public final class Scenario {
 
     /** Picks different settings for each node and each boot. */
     private void drawNodeSettings(RandomGenerator random) {
-        Habits[][] drawn = new Habits[machines][];
+        NodeSettings[][] drawn = new NodeSettings[machines][];
         for (int node = 0; node < machines; node++) {
-            drawn[node] = new Habits[1 + random.nextInt(3)];
+            drawn[node] = new NodeSettings[1 + random.nextInt(3)];
             for (int boot = 0; boot < drawn[node].length; boot++) {
-                String ownLimits = Habits.drawLimits(random, clients);
+                String ownLimits = NodeSettings.drawLimits(random, clients);
                 double ownDrift = drawDrift(random);
-                Habits own = nodeSettings(node, 0).changed(random, ownDrift, ownLimits);
+                NodeSettings own = nodeSettings(node, 0).changed(random, ownDrift, ownLimits);
                 drawn[node][boot] = own;
             }
         }
         nodeSettings = drawn;
-        for (Habits[] each : drawn) {
-            for (Habits own : each) {
+        for (NodeSettings[] each : drawn) {
+            for (NodeSettings own : each) {
                 electionMillisMax = Math.max(electionMillisMax, own.electionMillisMax());
                 clockDriftReal = Math.max(clockDriftReal, own.clockDriftMax());
                 clockDrift = clockDriftReal;
@@ -323,7 +324,7 @@ public final class Scenario {
         faultFree.electionMillisMax = 200;
         faultFree.attemptNanos = 200 * MILLI;
         faultFree.strictLease = false;
-        faultFree.conditions = SimNetwork.Weather.HEALTHY;
+        faultFree.conditions = SimNetwork.Conditions.HEALTHY;
         faultFree.syncNanosMedian = 200_000;
         faultFree.slowSyncShare = 0;
         Arrays.fill(faultFree.priorities, 0);
@@ -368,9 +369,9 @@ public final class Scenario {
     /** Sets a node's configured drift bound and its actual clock rate. */
     public Scenario clock(int node, double drift, double rate) {
         if (nodeSettings == null) {
-            Habits[][] plain = new Habits[machines][];
+            NodeSettings[][] plain = new NodeSettings[machines][];
             for (int each = 0; each < machines; each++) {
-                plain[each] = new Habits[] {nodeSettings(each, 0)};
+                plain[each] = new NodeSettings[] {nodeSettings(each, 0)};
             }
             nodeSettings = plain;
         }
@@ -383,10 +384,10 @@ public final class Scenario {
 
     /** Gives all nodes other limits from their second start on. */
     public Scenario withLimitsAfterRestart(String otherLimits) {
-        Habits first = nodeSettings(0, 0);
+        NodeSettings first = nodeSettings(0, 0);
         limits = otherLimits;
-        Habits[] boots = {first, nodeSettings(0, 0)};
-        nodeSettings = new Habits[machines][];
+        NodeSettings[] boots = {first, nodeSettings(0, 0)};
+        nodeSettings = new NodeSettings[machines][];
         Arrays.fill(nodeSettings, boots);
         return this;
     }
@@ -490,10 +491,10 @@ public final class Scenario {
     }
 
     /** Returns the settings for a node that has been started {@code boots} times. */
-    Habits nodeSettings(int node, int boots) {
+    NodeSettings nodeSettings(int node, int boots) {
         return nodeSettings != null
                 ? nodeSettings[node][boots % nodeSettings[node].length]
-                : new Habits(
+                : new NodeSettings(
                         heartbeatMillis,
                         electionMillisMin,
                         electionMillisMax,
@@ -506,7 +507,7 @@ public final class Scenario {
 
     /** Returns the settings for a node that has been started {@code boots} times. */
     public Settings settings(int node, int boots) {
-        Habits own = nodeSettings(node, boots);
+        NodeSettings own = nodeSettings(node, boots);
         boolean isOld = node == oldRelease || (node == lateUpgrade && boots == 0);
         StringBuilder text = new StringBuilder();
         text.append("nodeId: ").append(node).append("\nclusterId: simulated\nmembers:\n");
@@ -546,14 +547,16 @@ public final class Scenario {
                 + (earlyCommit ? ", earlyCommit" : "")
                 + (strictLease ? ", strictLease" : "") + (sharedThread ? ", shared" : ", dedicated") + ", "
                 + conditions + (fillNanosMean > 0 ? ", full disks" : "")
-                + (largeFrameLossNanosMean > 0 ? ", chokes" : "")
+                + (largeFrameLossNanosMean > 0 ? ", loss of large frames" : "")
                 + (memoryBytes[0] > 0 ? ", memory " + Arrays.toString(memoryBytes) : "")
-                + (lateMillis > 0 ? ", one " + lateMillis + " ms late" : "") + ", force " + syncNanosMedian
+                + (lateMillis > 0 ? ", one " + lateMillis + " ms late" : "") + ", fsync " + syncNanosMedian
                 + " ns, limits {"
                 + limits + "}, snapshots {"
-                + snapshots + "}" + (nodeSettings == null ? "" : ", habits " + Arrays.deepToString(nodeSettings)) + ", "
+                + snapshots + "}" + (nodeSettings == null ? "" : ", settings " + Arrays.deepToString(nodeSettings))
+                + ", "
                 + sentMax
-                + " messages remembered, priorities " + Arrays.toString(priorities) + ", placement {" + placement + "}";
+                + " slots for send times, priorities " + Arrays.toString(priorities) + ", placement {" + placement
+                + "}";
     }
 
     /** In a quarter of the seeds, limits each node's memory to a few large values. */
@@ -563,14 +566,14 @@ public final class Scenario {
         }
     }
 
-    private static SimNetwork.Weather drawConditions(RandomGenerator random) {
+    private static SimNetwork.Conditions drawConditions(RandomGenerator random) {
         boolean ordered = random.nextInt(2) == 0;
         long min = 50_000 + random.nextLong(MILLI);
         long max = min + 100_000 + random.nextLong(4 * MILLI);
         double slow = random.nextInt(3) == 0 ? 0 : 0.07 * random.nextDouble();
         double loss = random.nextInt(3) == 0 ? 0 : 0.04 * random.nextDouble();
         double repeat = ordered ? 0 : 0.03 * random.nextDouble();
-        return new SimNetwork.Weather(min, max, slow, 150 * MILLI, loss, repeat, ordered);
+        return new SimNetwork.Conditions(min, max, slow, 150 * MILLI, loss, repeat, ordered);
     }
 
     private static String drawSnapshots(RandomGenerator random) {

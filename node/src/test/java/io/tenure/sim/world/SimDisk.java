@@ -204,7 +204,7 @@ public final class SimDisk {
         if (found instanceof SimDirectory directory) {
             return directory;
         }
-        throw new IOException(path + ": no such folder");
+        throw new IOException(path + ": no such directory");
     }
 
     private SimDirectory parent(String path) throws IOException {
@@ -266,7 +266,7 @@ public final class SimDisk {
             checkAlive();
             Object found = node(path);
             if (found instanceof SimDirectory) {
-                throw new IOException(path + ": is a folder");
+                throw new IOException(path + ": is a directory");
             }
             SimInode inode = found == null ? new SimInode() : (SimInode) found;
             if (found == null) {

@@ -180,8 +180,8 @@ class SimDiskTest {
         timeline.runUntil(disk.endNanos());
         assertThat(disk.durableContent("a/b/c")).isEmpty();
         assertThat(process.list("a")).containsExactly("b");
-        assertThatThrownBy(() -> process.createDirectory("x/y")).hasMessageContaining("x: no such folder");
-        assertThatThrownBy(() -> process.list("x")).hasMessageContaining("x: no such folder");
+        assertThatThrownBy(() -> process.createDirectory("x/y")).hasMessageContaining("x: no such directory");
+        assertThatThrownBy(() -> process.list("x")).hasMessageContaining("x: no such directory");
         assertThatThrownBy(() -> process.delete("x")).hasMessageContaining("x: no such file");
     }
 

@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 
 /**
  * Carries frames between endpoints, which are the nodes followed by the clients. Each direction of a link can be cut,
- * but frames in flight still arrive. Frames are lost, duplicated, delayed and reordered as the {@link Weather}
+ * but frames in flight still arrive. Frames are lost, duplicated, delayed and reordered as the {@link Conditions}
  * specifies.
  *
  * <p>Nodes have two separately ordered lanes. Only the main lane waits for bandwidth, because TCP gives the few bytes
@@ -24,7 +24,7 @@ public final class SimNetwork {
      * @param repeatShare share of frames that arrive twice
      * @param ordered whether frames of one direction keep their order
      */
-    public record Weather(
+    public record Conditions(
             long delayNanosMin,
             long delayNanosMax,
             double slowShare,
@@ -33,7 +33,7 @@ public final class SimNetwork {
             double repeatShare,
             boolean ordered) {
         /** A healthy local network. */
-        public static final Weather HEALTHY = new Weather(100_000, 500_000, 0, 0, 0, 0, true);
+        public static final Conditions HEALTHY = new Conditions(100_000, 500_000, 0, 0, 0, 0, true);
     }
 
     /** The size limit of a link that drops no large frames. */
@@ -55,9 +55,9 @@ public final class SimNetwork {
     /** The machine of each endpoint. Only a client that runs next to a node shares a machine. */
     private final int[] hosts;
 
-    private Weather conditions;
+    private Conditions conditions;
 
-    SimNetwork(Timeline timeline, RandomGenerator random, int endpoints, Weather conditions) {
+    SimNetwork(Timeline timeline, RandomGenerator random, int endpoints, Conditions conditions) {
         this.timeline = timeline;
         this.random = random;
         this.conditions = conditions;
@@ -76,7 +76,7 @@ public final class SimNetwork {
         }
     }
 
-    public void setConditions(Weather changed) {
+    public void setConditions(Conditions changed) {
         conditions = changed;
     }
 

@@ -161,7 +161,7 @@ public final class World {
         network.healAll();
         network.allowAllFrameSizes();
         network.removeBandwidthLimits();
-        network.setConditions(SimNetwork.Weather.HEALTHY);
+        network.setConditions(SimNetwork.Conditions.HEALTHY);
         long healed = timeline.now();
         stateLoss.end();
         operators.end();
@@ -438,7 +438,7 @@ public final class World {
     public void stop(int id, long downNanos) {
         SimProcess process = processes[id];
         if (process != null && process.isServing()) {
-            trace(process.node() + " is told to stop");
+            trace(process.node() + " is asked to stop");
             CompletableFuture<Void> resigned = process.resign(SECOND);
             closeOnce(resigned, timeline.now() + 3 * SECOND, process, downNanos);
         }
