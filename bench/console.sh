@@ -5,6 +5,7 @@
 #   bench/console.sh [--keys N]          the number of keys in the test of a large cluster (default: 50000)
 #                    [--only PATTERN]    runs only the tests whose names match, without the linters
 #                    [--lint]            runs only the linters
+#                    [--lint-example]    runs only the linters, on the JavaScript program in client/examples
 #                    [--screenshots DIR] writes pictures of every view instead, in several states and themes
 #
 # It needs the jars (mvn package -DskipTests), Node.js 20.19 or later with npm, and Chromium: in the PATH, or named by
@@ -27,14 +28,14 @@ while [ $# -gt 0 ]; do
     --help | -h) sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "$0"; exit 0 ;;
     --keys) [[ "${2:-}" =~ ^[1-9][0-9]{3,6}$ ]] || give_up "$1 needs a number from 1000 to 9999999"; export CONSOLE_KEYS="$2"; shift ;;
     --only | --screenshots) [ -n "${2:-}" ] || give_up "$1 needs a value"; job="${1#--}"; argument="$2"; shift ;;
-    --lint) job=lint ;;
+    --lint | --lint-example) job="${1#--}" ;;
     *) give_up "unknown argument: $1; see --help" ;;
   esac
   shift
 done
 
 command -v npm > /dev/null || give_up "npm was not found. Install Node.js 20.19 or later."
-if [ "$job" != lint ]; then
+if [[ "$job" != lint* ]]; then
   CHROMIUM="$(command -v "${CHROMIUM:-chromium}")" || give_up "Chromium was not found. Install it, or set CHROMIUM to the browser's path."
   export CHROMIUM
   [ -f "$root/node/target/node.jar" ] || give_up "the jars are missing. Build them with: mvn package -DskipTests"
@@ -57,6 +58,12 @@ lint() (
   echo "console.sh: the linters found nothing"
 )
 
+lint_example() (
+  cd "$root"
+  "$tools/node_modules/.bin/tsc" --project bench/other-languages || exit 1
+  "$tools/node_modules/.bin/eslint" --max-warnings 0 --config "$checks/eslint.config.js" client/examples/javascript
+)
+
 run_tests() { # OPTION...
   node --test --test-concurrency=1 --test-reporter=spec "$@" "$checks"/*.test.js
 }
@@ -64,6 +71,7 @@ run_tests() { # OPTION...
 case "$job" in
   all) lint; run_tests ;;
   lint) lint ;;
+  lint-example) lint_example ;;
   only) run_tests --test-name-pattern="$argument" ;;
   screenshots) node "$checks/screenshots.js" "$argument" ;;
 esac

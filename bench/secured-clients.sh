@@ -88,21 +88,14 @@ try_prometheus() {
 
 require "$java" keytool curl perl timeout redis-cli prometheus node npm mvn
 provide_jar
-kv="$root/client/target/kv.jar"
-[ -f "$kv" ] || give_up "there is no $kv; build it with mvn package"
 make_work_folder
 mkdir -p "$built"
 for client in jedis lettuce node-redis; do
   fetch "$client" > "$work/fetch.log" 2>&1 || give_up "$client could not be fetched: $(tail -n 20 "$work/fetch.log")"
 done
 
-"$java" "${small_jvm[@]}" -jar "$jar" certs --out "$work/certs" --realm redis --nodes 127.0.0.1 > "$work/certs.log" 2>&1 \
-  || give_up "the certificates could not be created: $(cat "$work/certs.log")"
 node_ids=(0)
-start_cluster geo 4000 \
-  "security: {ca: \"$work/certs/ca.pem\", certificate: \"$work/certs/127.0.0.1.pem\", key: \"$work/certs/127.0.0.1.key\"}"
-cd "$work/certs"
-export no_proxy=127.0.0.1 NO_PROXY=127.0.0.1
+start_secured_cluster
 
 # Prometheus waits five seconds before it looks at its targets, so it starts first.
 read -r prometheus_port <<< "$(free_ports 1)"
@@ -110,9 +103,7 @@ example http.md Prometheus yaml | sed 's/scrape_interval: 15s/scrape_interval: 2
 prometheus --config.file=prometheus.yml --storage.tsdb.path="$work/metrics" --web.listen-address="127.0.0.1:$prometheus_port" \
   > prometheus.out 2>&1 &
 
-TOKEN="$(TENURE_CLUSTER="127.0.0.1:${client_ports[leader]}" TENURE_CA=ca.pem TENURE_CERT=root.pem TENURE_KEY=root.key \
-  "$java" "${small_jvm[@]}" -jar "$kv" user add alice --write app/ --timeout 60s 2> "$work/kv.log" | grep -o 'tenure_[0-9a-f]*')" \
-  || give_up "the user could not be added: $(cat "$work/kv.log")"
+TOKEN="$(add_user)"
 export TOKEN
 
 for client in redis-cli curl node-redis jedis lettuce prometheus; do

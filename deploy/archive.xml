@@ -117,6 +117,17 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <fileSet>
+      <directory>../client/examples</directory>
+      <outputDirectory>client/examples</outputDirectory>
+      <includes>
+        <include>go/*.go</include>
+        <include>javascript/*.mjs</include>
+        <include>python/*.py</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
     <!-- The source and Javadoc jars stay out, because the modes of their entries depend on the umask. -->
     <fileSet>
       <directory>../client/target</directory>

@@ -5,6 +5,7 @@ export default [
   js.configs.recommended,
   { rules: { eqeqeq: ["error", "always", { null: "ignore" }], "no-var": "error", "prefer-const": "error" } },
   { files: ["bench/**"], languageOptions: { globals: { ...globals.node, ...globals.browser } } },
+  { files: ["client/**"], languageOptions: { globals: globals.node } },
   {
     files: ["node/**"],
     languageOptions: { globals: globals.browser },

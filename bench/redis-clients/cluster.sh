@@ -118,3 +118,22 @@ start_cluster() { # PROFILE TIMEOUT-MILLIS [LINE-OF-SETTINGS...]
   done
   await 30 find_leader || give_up "there is no leader after 30 s"
 }
+
+# Changes to the directory of the certificates, and sets `kv` to the command that runs kv.
+start_secured_cluster() {
+  local certs="$work/certs" kv_jar="$root/client/target/kv.jar"
+  [ -f "$kv_jar" ] || give_up "there is no $kv_jar; build it with mvn package"
+  kv=("$java" "${small_jvm[@]}" -jar "$kv_jar")
+  "$java" "${small_jvm[@]}" -jar "$jar" certs --out "$certs" --realm redis --nodes 127.0.0.1 > "$work/certs.log" 2>&1 \
+    || give_up "the certificates could not be created: $(cat "$work/certs.log")"
+  start_cluster geo 4000 \
+    "security: {ca: \"$certs/ca.pem\", certificate: \"$certs/127.0.0.1.pem\", key: \"$certs/127.0.0.1.key\"}"
+  cd "$certs" || exit 2
+  export no_proxy=127.0.0.1 NO_PROXY=127.0.0.1
+}
+
+add_user() { # adds alice, who may write app/, and prints her token
+  TENURE_CLUSTER="127.0.0.1:${client_ports[leader]}" TENURE_CA=ca.pem TENURE_CERT=root.pem TENURE_KEY=root.key \
+    "${kv[@]}" user add alice --write app/ --timeout 60s 2> "$work/kv.log" | grep -o 'tenure_[0-9a-f]*' \
+    || give_up "the user could not be added: $(cat "$work/kv.log")"
+}

@@ -59,6 +59,9 @@ final class ArchiveIT {
                         "monitoring/dashboard.json",
                         "licenses/LICENSE",
                         "docs/getting-started.md",
+                        "client/examples/go/add.go",
+                        "client/examples/javascript/watch.mjs",
+                        "client/examples/python/lock.py",
                         sdk + ".jar"))
                 .allSatisfy(file -> assertThat(home.resolve(file)).isNotEmptyFile());
         assertThat(home.resolve("systemd/tenure@.service"))

@@ -24,6 +24,8 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -229,6 +231,31 @@ final class HttpPortTest {
                     .contains("\"deleted\":true")
                     .doesNotContain("forged", "expired");
         }
+    }
+
+    @Test
+    void onlyTheLastEventOfAListingIsComplete() throws Exception {
+        assertThat(completeFlags("/watch?prefix=listed/&list", 1)).containsExactly("true");
+        String steps = IntStream.range(0, 1000)
+                .mapToObj(i -> "{\"op\":\"set\",\"key\":\"listed/" + i + "\",\"value\":\"\"}")
+                .collect(Collectors.joining(","));
+        assertThat(ask("POST", "/txn", "{\"steps\":[" + steps + "]}", "Content-Type", "application/json"))
+                .startsWith("200 ");
+        cluster.client().set("listed/on-the-second-page", "");
+        assertThat(completeFlags("/watch?prefix=listed/&list", 2)).containsExactly("false", "true");
+    }
+
+    private static List<String> completeFlags(String path, int events) throws Exception {
+        List<String> flags = new ArrayList<>();
+        try (Stream<String> body = HTTP.send(request(0, path).build(), HttpResponse.BodyHandlers.ofLines())
+                .body()) {
+            Iterator<String> lines = body.iterator();
+            while (flags.size() < events) {
+                String data = nextChanges(lines).get(2).substring("data: ".length());
+                flags.add(JSON.readTree(data).path("complete").toString());
+            }
+        }
+        return flags;
     }
 
     @Test

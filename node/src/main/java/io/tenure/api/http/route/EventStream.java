@@ -230,6 +230,7 @@ final class EventStream {
             json.writeStringField("position", position);
             json.writeBooleanField("startsOver", update.startsOver());
             json.writeBooleanField("resync", update.isResync());
+            json.writeBooleanField("complete", update.index() != WatchLogic.UNLISTED);
             writeChanges(json, update.changes());
         });
     }

@@ -1,0 +1,164 @@
+"""Tests the example programs. bench/other-languages.sh runs it in the directory of the cluster's certificates.
+
+The arguments are the examples' directory, the leader's process ID and the command for kv. The leader is the first
+address in TENURE_HTTP, so every program is connected to the node that crashes.
+"""
+import json
+import os
+import signal
+import ssl
+import subprocess
+import sys
+import threading
+import time
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
+from urllib.request import Request, urlopen
+
+from lock import HEADERS, NODES, TLS, Json, lock, txn
+
+EXAMPLES, LEADER_PID, *KV = sys.argv[1:]
+LOCK = [sys.executable, f"{EXAMPLES}/python/lock.py"]
+WATCH = ["node", f"{EXAMPLES}/javascript/watch.mjs", "app/"]
+SURVIVOR = NODES[-1]
+ALWAYS = {"key": "app/absent", "exists": False}
+SEEDED_KEYS = 1200  # A listing of more than 1,000 keys takes several events.
+
+
+def request(path: str, body: bytes | None = None) -> Json:
+    with urlopen(Request(f"https://{SURVIVOR}{path}", body, HEADERS), timeout=30, context=TLS) as response:
+        return dict(json.load(response))
+
+
+def run(*command: str, status: int = 0, **env: str) -> str:
+    result = subprocess.run(command, env=os.environ | env, capture_output=True, text=True, timeout=90)
+    assert result.returncode == status, result
+    return result.stderr if status else result.stdout
+
+
+def wait_until(what: str, condition: Callable[[], object]) -> None:
+    deadline = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < deadline, f"timed out waiting until {what}"
+        time.sleep(0.1)
+
+
+def lines(file: str) -> list[str]:
+    return Path(file).read_text("utf-8").split("\n")[:-1]
+
+
+def check_lost_responses() -> None:
+    """Sends the first request of each program through a proxy that forwards it and drops the response."""
+    dropped: list[Json] = []
+
+    class Proxy(BaseHTTPRequestHandler):
+        def do_POST(self) -> None:
+            dropped.append(request(self.path, self.rfile.read(int(self.headers["Content-Length"]))))
+
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain("127.0.0.1.pem", "127.0.0.1.key")
+    with HTTPServer(("127.0.0.1", 0), Proxy) as proxy:
+        proxy.socket = tls.wrap_socket(proxy.socket, server_side=True)
+        threading.Thread(target=proxy.serve_forever, daemon=True).start()
+        nodes = f"127.0.0.1:{proxy.server_port},{SURVIVOR}"
+        run("./add", "app/once", "5", "id", TENURE_HTTP=nodes)
+        assert dropped[0]["changed"] and request("/keys/app/once")["value"] == "5", "a retry added again"
+        token = int(run(*LOCK, TENURE_HTTP=nodes).split()[-1])
+        assert token == dropped[1]["results"][0]["revision"], "the lock did not recognize its own claim"
+        proxy.shutdown()
+
+
+def check_refusals() -> None:
+    assert "not an integer" in run("./add", "app/report", "1", "id", status=1)
+    Path("invalid").write_text("tenure_0")
+    for command in (LOCK, WATCH, ["./add", "app/once", "1", "other"]):
+        assert "token" in run(*command, status=1, TENURE_TOKEN_FILE="invalid").split("Error: ")[-1]
+    with lock("app/lost") as token:
+        assert txn(ALWAYS, {"op": "set", "key": "app/lost", "value": "next holder"})
+        assert not txn({"key": "app/lost", "revision": token}, {"op": "delete", "key": "app/report"})
+    assert txn({"key": "app/lost", "value": "next holder"}), "a former holder released the lock"
+
+
+def hold_lock(work: Callable[[], object]) -> None:
+    with lock("app/lock") as token, open("holders", "a", buffering=1) as holders:
+        holders.write(f"enter {token}\n")
+        work()
+        assert txn({"key": "app/lock", "revision": token}), "the lock was lost"
+        holders.write(f"leave {token}\n")
+
+
+def add_until(stop: threading.Event) -> int:
+    count = 0
+    while not stop.wait(0.1):
+        count += 1
+        run("./add", "app/count", "1", str(count))
+    return count
+
+
+def check_leader_crash() -> None:
+    """Python holds the lock through the crash and beyond its TTL, while kv and other Python holders wait."""
+    script = 'for event in enter leave; do echo "$event $TENURE_FENCING_TOKEN" >> holders; sleep 0.5; done'
+    stop = threading.Event()
+    with ThreadPoolExecutor(5) as pool:
+        added = pool.submit(add_until, stop)
+        waiters: list[Callable[[], object]] = []
+
+        def crash() -> None:
+            assert txn(ALWAYS, {"op": "set", "key": "app/timer", "value": "", "ttlMillis": 15000})
+            waiters.append(pool.submit(run, *KV, "lock", "--timeout=60s", "app/lock", "--", "sh", "-c", script).result)
+            waiters.extend(pool.submit(hold_lock, lambda: request("/whoami")).result for _ in range(2))
+            wait_until("the counter is in use", lambda: txn({"key": "app/count/applied/5", "exists": True}))
+            os.kill(int(LEADER_PID), signal.SIGKILL)
+            wait_until("one TTL has passed", lambda: txn({"key": "app/timer", "exists": False}))
+
+        try:
+            hold_lock(crash)
+        finally:
+            stop.set()
+        for wait in waiters:
+            wait()
+    assert int(request("/keys/app/count")["value"]) == added.result() > 5, "an addition was lost or repeated"
+    tokens = sorted({int(line.split()[1]) for line in lines("holders")})
+    assert len(tokens) == 4, tokens
+    assert lines("holders") == [f"{event} {token}" for token in tokens for event in ("enter", "leave")], "overlap"
+    print(f"ok Go: {added.result()} additions were applied once each")
+    print(f"ok Python: the holders had the fencing tokens {tokens}")
+
+
+def check_watcher() -> None:
+    def equals_store() -> bool:
+        page = request("/keys?prefix=app/")
+        stored = page["keys"]
+        while page.get("next"):
+            page = request(page["next"])
+            stored += page["keys"]
+        return sorted(json.loads(lines("states")[-1]), key=str) == sorted(stored, key=str)
+
+    wait_until("the watcher's state equals the store", equals_store)
+    for line in lines("states"):
+        state = {entry.get("key", ""): entry.get("value") for entry in json.loads(line)}
+        assert sum(key.startswith("app/seed/") for key in state) == SEEDED_KEYS, "a partial listing"
+        markers = sum(key.startswith("app/count/") for key in state)
+        assert markers == int(state.get("app/count", 0)), "a partial transaction"
+    print(f"ok JavaScript: {len(lines('states'))} states were complete, and the last one equals the store")
+
+
+def main() -> None:
+    seeds = [{"op": "set", "key": f"app/seed/{i}", "value": "é: \n\n\u2028"} for i in range(SEEDED_KEYS)]
+    assert txn(ALWAYS, *seeds[:1000])
+    assert txn(ALWAYS, *seeds[1000:], {"op": "set", "keyBase64": "YXBwL/8=", "valueBase64": "/w=="})
+    with open("states", "w") as states, subprocess.Popen(WATCH, stdout=states) as watcher:
+        try:
+            wait_until("the watcher has listed the keys", lambda: lines("states"))
+            check_lost_responses()
+            check_refusals()
+            check_leader_crash()
+            check_watcher()
+        finally:
+            watcher.kill()
+
+
+if __name__ == "__main__":
+    main()
