@@ -64,7 +64,7 @@ final class DirectoryCommandsTest {
         assertThat(target.resolve("a b/%41#?.bin")).hasBinaryContent(binary);
         assertThat(modeOf("c:empty")).isEqualTo("rw-------");
         assertThat(export().out()).contains("3 files, 0 changed");
-        assertThat(export("--mode", "640").exitCode()).isZero();
+        assertThat(export("--mode", "640").err()).contains("change them with chmod");
         assertThat(List.of(modeOf("c:empty"), modeOf("a b"))).containsExactly("rw-r-----", "rwxr-x---");
         assertThat(kv(List.of("import", "--dir", target.toString(), "--prefix", prefix))
                         .out())
@@ -80,6 +80,9 @@ final class DirectoryCommandsTest {
         write("same", "1");
         assertThat(importFiles("--prune", "--dry-run").out()).contains("delete\t" + prefix + "old");
         assertThat(keys()).hasSize(3);
+        Path inTheWay = write("old/new", "1");
+        assertThat(importFiles("--dry-run").err()).contains("both a file and a directory");
+        Files.delete(inTheWay);
         assertThat(importFiles("--prune").exitCode()).isZero();
         assertThat(keys()).extracting(KeyEntry::key).containsExactly(prefix + "lock", prefix + "same");
         assertThat(keys().get(1).revision()).isEqualTo(revision);

@@ -10,7 +10,6 @@ import java.util.stream.LongStream;
 
 /** The writes of a revert, in temporary files. They are added in key order, and then read once. */
 final class RevertWrites implements AutoCloseable {
-
     private static final int GROUP_BYTES_MAX = Limits.VALUE_BYTES_MAX_HIGHEST;
 
     private final SavedKeys singles;

@@ -22,6 +22,9 @@ record DirectoryExport(Invocation kv, String prefix, FileMode mode, boolean foll
         Watch watch = client.listAndWatch(KeyRange.prefix(prefix));
         try (ExportDirectory directory = new ExportDirectory(FileNames.path(path), mode)) {
             directory.claim(prefix);
+            if (!mode.readersCanEnter(FileNames.path(path))) {
+                warn("the permissions of " + path + " keep out users whom --mode lets read; change them with chmod");
+            }
             KeyFiles files = new KeyFiles(directory, mode, prefix, this::warn);
             ReloadCommand reload = new ReloadCommand(program, directory.state(), this::warn);
             copy(watch, directory, files, reload);

@@ -33,6 +33,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** {@code kv import --dir}: compares files with keys, and writes the differences, in one transaction if they fit. */
 final class DirectoryImport {
@@ -122,6 +125,9 @@ final class DirectoryImport {
     }
 
     private void compare(Map<ByteString, Path> unmatched) throws IOException {
+        NavigableSet<String> names = unmatched.keySet().stream()
+                .map(ByteString::toStringUtf8)
+                .collect(Collectors.toCollection(TreeSet::new));
         for (Iterator<KeyEntry> keys = client.scanAll(Scan.of(KeyRange.prefix(prefix.toByteArray())))
                         .iterator();
                 keys.hasNext(); ) {
@@ -129,6 +135,9 @@ final class DirectoryImport {
             ByteString key = ByteString.copyFrom(stored.keyBytes());
             byte[] value = stored.valueBytes();
             Path file = unmatched.remove(key);
+            if (file == null && !prunes) {
+                warnIfInTheWay(key.toStringUtf8(), names);
+            }
             if (file != null && !stored.hasTimeToLive() && Arrays.equals(value, Files.readAllBytes(file))) {
                 unchanged++;
             } else if (file != null) {
@@ -144,6 +153,15 @@ final class DirectoryImport {
         }
         // In this order, a partial state is least likely to refer to a missing file.
         differences.sort(Comparator.comparing(Difference::kind));
+    }
+
+    private void warnIfInTheWay(String key, NavigableSet<String> names) {
+        if (KeyFiles.isAtOrBelow(names, key) || KeyFiles.firstBelow(names, key) != null) {
+            kv.err()
+                    .println(
+                            "kv: warning: the key " + Entry.quote(key)
+                                    + " has no file, and makes a name both a file and a directory on the hosts; --prune deletes it");
+        }
     }
 
     private boolean fitsOneTransaction(List<Difference> part) {

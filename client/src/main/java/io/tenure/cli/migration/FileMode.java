@@ -15,6 +15,11 @@ record FileMode(int bits) {
         return permissions(bits);
     }
 
+    /** Whether all who may read the files may also enter this directory. */
+    boolean readersCanEnter(Path directory) throws IOException {
+        return Files.getPosixFilePermissions(directory).containsAll(permissions((bits & 0044) >> 2));
+    }
+
     /** Creates a missing directory and its missing parents. */
     void createDirectories(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {

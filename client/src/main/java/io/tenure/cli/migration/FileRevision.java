@@ -1,11 +1,12 @@
 package io.tenure.cli.migration;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,26 +16,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The files of one exported revision. Users can add files to it through the links, so a list beside the directory records which files kv has put there.
  *
  * @param tree the directory
  * @param keys the names of the files that hold values
- * @param carried the names of users' files that were taken over from the revision before
  */
-record FileRevision(FileTree tree, Set<String> keys, Set<String> carried) {
+record FileRevision(FileTree tree, Set<String> keys) {
     static final String PREFIX = "revision-";
 
     static FileRevision read(Path directory) throws IOException {
-        FileRevision revision = new FileRevision(new FileTree(directory), new HashSet<>(), new HashSet<>());
-        for (String entry : new String(Files.readAllBytes(listOf(directory)), UTF_8).split("\0", -1)) {
-            if (!entry.isEmpty()) {
-                (entry.startsWith("k") ? revision.keys : revision.carried).add(entry.substring(1));
-            }
-        }
-        return revision;
+        String list = Files.readString(listOf(directory));
+        return new FileRevision(new FileTree(directory), list.isEmpty() ? Set.of() : Set.of(list.split("\0", -1)));
     }
 
     /** Builds a durable directory of hard links to these files, below {@code state}. */
@@ -49,20 +43,31 @@ record FileRevision(FileTree tree, Set<String> keys, Set<String> carried) {
                 for (Path parent = link.getParent(); directories.add(parent); parent = parent.getParent()) {
                     mode.createDirectories(parent);
                 }
-                Files.createLink(link, file.getValue());
+                if (keys.containsKey(file.getKey())) {
+                    Files.createLink(link, file.getValue());
+                } else {
+                    takeOver(file.getValue(), link);
+                }
             }
         }
-        String list = Stream.concat(
-                        keys.keySet().stream().map(name -> "k" + name),
-                        carried.keySet().stream().map(name -> "c" + name))
-                .collect(Collectors.joining("\0"));
-        Path unfinished = Files.writeString(state.resolve("list"), list);
+        Path unfinished = Files.writeString(state.resolve("list"), String.join("\0", keys.keySet()));
         FileTree.fsync(unfinished);
         Files.move(unfinished, listOf(tree.root()));
         for (Path directory : directories) {
             FileTree.fsync(directory);
         }
-        return new FileRevision(tree, Set.copyOf(keys.keySet()), Set.copyOf(carried.keySet()));
+        return new FileRevision(tree, Set.copyOf(keys.keySet()));
+    }
+
+    /** Linux refuses a hard link to another user's file, and an editor's temporary file may be gone by now. */
+    private static void takeOver(Path file, Path link) throws IOException {
+        try {
+            Files.createLink(link, file);
+        } catch (FileSystemException e) {
+            if (Files.exists(file, NOFOLLOW_LINKS)) {
+                Files.copy(file, link, NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        }
     }
 
     /** Returns the files that users have added, by name. */
@@ -85,10 +90,7 @@ record FileRevision(FileTree tree, Set<String> keys, Set<String> carried) {
         // A revision without a list was never visible.
         Predicate<Path> isOurs = any -> true;
         if (Files.exists(list)) {
-            FileRevision listed = read(directory);
-            isOurs = Stream.concat(listed.keys.stream(), listed.carried.stream())
-                    .map(old::resolve)
-                    .collect(Collectors.toSet())::contains;
+            isOurs = read(directory).keys.stream().map(old::resolve).collect(Collectors.toSet())::contains;
         }
         for (Path file : old.walk()) {
             // A user's file with a second hard link has been taken over by the next revision.

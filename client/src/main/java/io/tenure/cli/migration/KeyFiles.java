@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -140,14 +141,15 @@ final class KeyFiles {
         Map<String, Path> files = new HashMap<>();
         Set<String> problems = new TreeSet<>();
         values.forEach((name, file) -> {
-            String below = firstBelow(values, name);
+            String below = firstBelow(values.navigableKeySet(), name);
             if (below != null) {
                 problems.add(warning(
                         (prefix + name).getBytes(UTF_8),
                         "the key " + Entry.quote(prefix + below) + " needs a directory of that name"));
-            } else if (isAtOrBelow(taken, name) || firstBelow(foreign, name) != null) {
+            } else if (isAtOrBelow(taken, name) || firstBelow(foreign.navigableKeySet(), name) != null) {
                 problems.add(warning(
-                        (prefix + name).getBytes(UTF_8), "a file or directory that kv did not write is in its place"));
+                        (prefix + name).getBytes(UTF_8),
+                        "a file or directory that kv did not write is in its place; move that away"));
             } else {
                 files.put(name, file);
             }
@@ -157,12 +159,12 @@ final class KeyFiles {
         return files;
     }
 
-    private static String firstBelow(NavigableMap<String, Path> names, String parent) {
-        String next = names.ceilingKey(parent + "/");
+    static String firstBelow(NavigableSet<String> names, String parent) {
+        String next = names.ceiling(parent + "/");
         return next != null && next.startsWith(parent + "/") ? next : null;
     }
 
-    private static boolean isAtOrBelow(Set<String> parents, String name) {
+    static boolean isAtOrBelow(Set<String> parents, String name) {
         return parents.contains(name)
                 || (name.contains("/") && isAtOrBelow(parents, name.substring(0, name.lastIndexOf('/'))));
     }
