@@ -18,6 +18,11 @@ public interface Disk {
 
     boolean exists(String path) throws IOException;
 
+    /** Whether both paths lead to the same file or directory, also through symbolic links. */
+    default boolean isSame(String path, String other) throws IOException {
+        return path.equals(other);
+    }
+
     /** Whether the path is a symbolic link, whose target may be missing. */
     default boolean isLink(String path) throws IOException {
         return false;

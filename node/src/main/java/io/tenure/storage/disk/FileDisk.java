@@ -95,6 +95,11 @@ public final class FileDisk implements Disk {
     }
 
     @Override
+    public boolean isSame(String path, String other) throws IOException {
+        return exists(path) && exists(other) && Files.isSameFile(FileNames.path(path), FileNames.path(other));
+    }
+
+    @Override
     public boolean exists(String path) throws IOException {
         try {
             Files.readAttributes(FileNames.path(path), BasicFileAttributes.class);

@@ -19,6 +19,11 @@ public class ForwardingDisk implements Disk {
     }
 
     @Override
+    public boolean isSame(String path, String other) throws IOException {
+        return disk.isSame(path, other);
+    }
+
+    @Override
     public boolean exists(String path) throws IOException {
         return disk.exists(path);
     }

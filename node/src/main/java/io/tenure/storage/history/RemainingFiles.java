@@ -24,7 +24,7 @@ public final class RemainingFiles {
         String data = history.live.path();
         String ownName = data.substring(data.lastIndexOf('/') + 1);
         for (String name : history.disk.list(Disk.parent(data))) {
-            if (name.startsWith(ownName + '.')) {
+            if (name.startsWith(ownName + '.') && !history.disk.isSame(data, Disk.parent(data) + '/' + name)) {
                 found.add(Disk.parent(data) + '/' + name);
             }
         }

@@ -165,4 +165,13 @@ final class FileDiskTest {
             return bytes;
         }
     }
+
+    @Test
+    void aLinkedDataDirectoryIsTheSameAsItsTarget() throws IOException {
+        Path target = Files.createDirectory(temporary.resolve("logs_node_0.ssd"));
+        String link = Files.createSymbolicLink(temporary.resolve("logs_node_0"), target)
+                .toString();
+        assertThat(new FileDisk().isSame(link, target.toString())).isTrue();
+        assertThat(new FileDisk().isSame(link, temporary.toString())).isFalse();
+    }
 }
