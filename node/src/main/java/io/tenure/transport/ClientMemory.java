@@ -197,15 +197,14 @@ public final class ClientMemory {
         }
 
         private long recount() {
-            long bytes = isClosed ? 0 : heldBytes + addedBytes.get() + queuedBytes();
-            if (bytes != countedBytes.get()) {
-                usedBytes.addAndGet(bytes - countedBytes.getAndSet(bytes));
-                if (isClosed) {
-                    // Another thread may have closed the account since it was looked at above.
-                    usedBytes.addAndGet(-countedBytes.getAndSet(0));
+            // Check again after each update, which may have overwritten a newer count or a close by another thread.
+            while (true) {
+                long bytes = isClosed ? 0 : heldBytes + addedBytes.get() + queuedBytes();
+                if (bytes == countedBytes.get()) {
+                    return bytes;
                 }
+                usedBytes.addAndGet(bytes - countedBytes.getAndSet(bytes));
             }
-            return bytes;
         }
     }
 }

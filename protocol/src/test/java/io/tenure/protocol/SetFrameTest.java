@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.ForwardedCaller;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
@@ -246,6 +247,19 @@ class SetFrameTest {
                                 .setBirthIndex(write.getBirthIndex())
                                 .setNumber(write.getNumber()))
                         .build();
+    }
+
+    /** The fast path would check such writes with the rights of the forwarding node. */
+    @Test
+    void aBatchWithForwardedCallersNeverTakesTheFastPath() {
+        ByteString text = ByteString.copyFromUtf8("a");
+        SetBatch.Builder batch = SetBatch.newBuilder()
+                .addKeysAndValues(text)
+                .addKeysAndValues(text)
+                .addCallers(ForwardedCaller.getDefaultInstance());
+        byte[] frame = ClientRequest.newBuilder().setSetBatch(batch).build().toByteArray();
+        assertThat(new SetFrame().read(Unpooled.wrappedBuffer(frame), 0, frame.length))
+                .isFalse();
     }
 
     private ClientRequest request(String key, String value) {

@@ -107,6 +107,7 @@ final class IdleStreams {
         private final long offsetNanos;
         private final List<IdleStream> streams = new ArrayList<>();
         private boolean isRoundRunning;
+        private volatile boolean awaitsNetworkThread;
 
         Group(int number) {
             offsetNanos = number * GROUP_NANOS;
@@ -126,7 +127,7 @@ final class IdleStreams {
         }
 
         private void beginRound() {
-            if (isRoundRunning) {
+            if (awaitsNetworkThread) {
                 streams.forEach(IdleStream::cancel); // Ordinary polls report a network thread that hangs.
             }
             streams.removeIf(IdleStream::hasEnded);
@@ -134,12 +135,17 @@ final class IdleStreams {
                 return;
             }
             scheduleRound();
+            if (isRoundRunning) {
+                return; // This thread is behind, and another round would only add to its work.
+            }
             isRoundRunning = true;
+            awaitsNetworkThread = true;
             List<IdleStream> round = List.copyOf(streams);
             networkThread.execute(() -> {
                 long[] indexes = round.stream()
                         .mapToLong(stream -> stream.poll.progress())
                         .toArray();
+                awaitsNetworkThread = false;
                 http.loop().execute(() -> http.turns().run(() -> report(round, indexes, 0)));
             });
         }
