@@ -200,7 +200,10 @@ ask_host() { # INDEX FUNCTION ARGUMENT...: the function is one of deploy/lib/com
 
 # Gives a host a jar of this build before its node is upgraded, because its own jars may lack an option.
 send_jar() { # INDEX JAR NAME_ON_HOST
-  local line="mkdir -p $dir && cat > $dir/jar.part && mv -f $dir/jar.part $dir/$3"
+  local line bytes=0
+  if [ -f "$root/$2" ]; then bytes=$(($(wc -c < "$root/$2"))); fi
+  # To cat, a broken connection looks like the end of the file.
+  line="mkdir -p $dir && cat > $dir/jar.part && wc -c < $dir/jar.part | grep -qw $bytes && mv -f $dir/jar.part $dir/$3"
   ssh_to "$1"
   if [ "$dry_run" = yes ]; then
     say "$(quoted "${ssh_words[@]}" "$line") < $2"
