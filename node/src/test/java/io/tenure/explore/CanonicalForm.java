@@ -145,7 +145,7 @@ final class CanonicalForm {
             number(Entries.code(entry));
         } else if (value instanceof Configuration configuration) {
             any(configuration.position());
-            any(configuration.isJoint()); // A scope has one change, so that tells which configuration it is.
+            any(configuration.isJoint()); // Enough to identify it: only one membership change is explored.
         } else if (value instanceof RaftLog log) {
             log(log);
         } else if (value instanceof List<?> || value instanceof Queue<?>) {

@@ -7,7 +7,9 @@ import java.util.random.RandomGenerator;
  * start at a given number, so equal runs send equal stamps.
  */
 final class Draw implements RandomGenerator {
-    /** The core draws its first stamp below this bound, which no timeout has. */
+    /**
+     * The bound with which the core draws its first timestamp. No timeout uses this bound, so it identifies that call.
+     */
     private static final long STAMP_BOUND = Long.MAX_VALUE / 2;
 
     private final long firstStamp;

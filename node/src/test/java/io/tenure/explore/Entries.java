@@ -33,7 +33,7 @@ final class Entries {
         return "v" + number;
     }
 
-    /** The number of a value; 0 if the key is absent. */
+    /** Returns the number of the write that stored this value, or 0 if the key is absent. */
     static int numberOf(String value) {
         return value == null ? 0 : Integer.parseInt(value.substring(1));
     }

@@ -48,7 +48,7 @@ sealed interface Event {
         HAND_OVER,
         /** The applier writes the next entry into the map. */
         APPLY_ENTRY,
-        /** The applier makes the index visible, and answers. */
+        /** The applier publishes the applied index, and responds to the client. */
         ADVANCE_AND_ANSWER,
         /** A client asks for the value: a lease read begins. */
         READ_START,

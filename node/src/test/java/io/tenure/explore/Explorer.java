@@ -130,7 +130,7 @@ final class Explorer {
                 System.nanoTime() - begin);
     }
 
-    /** Whether the run has found a node in such a state. */
+    /** Returns whether the search has found a node state that passes the test. */
     boolean hasFound(Predicate<Facts> test) {
         return IntStream.range(0, locals.states()).mapToObj(locals::facts).anyMatch(test);
     }

@@ -42,7 +42,7 @@ class ExplorerTest {
 
     /** Interleaves the steps of a lease read with those of the Raft agent and the applier. */
     @Test
-    void aSteppedReadIsFreshWhateverHappensBetweenItsSteps() {
+    void aLeaseReadIsFreshWhateverHappensBetweenItsSteps() {
         ExplorerResult result = explore("--terms 1 --elections 1 --commands 1 --crashes 0 --ticks 0 --stepped-reads 1");
 
         assertThat(result.violation()).as("%s", result.trace()).isNull();
@@ -50,7 +50,7 @@ class ExplorerTest {
     }
 
     @Test
-    void aHolderHasEveryCommittedEntryAcrossAChangeOfLeader() {
+    void aReadLeaseHolderHasEveryCommittedEntryAcrossAChangeOfLeader() {
         Explorer explorer = new Explorer(scope("--holder 1 --settled 1 --elections 1 --crashes 0 --ticks 0"));
 
         ExplorerResult result = explorer.run(Integer.MAX_VALUE, NANOS_MAX, progress -> {});
@@ -72,7 +72,7 @@ class ExplorerTest {
                 "--terms 1 --stepped-reads 1",
                 "--terms 2 --elections 1"
             })
-    void earlyCommitsAreDurableAndReadsRespectThem(String arguments) {
+    void earlyCommitsAreDurableAndCauseNoStaleReads(String arguments) {
         Explorer explorer = new Explorer(scope("--offers 1 --settled 1 --crashes 0 --ticks 0 " + arguments));
         ExplorerResult result = explorer.run(Integer.MAX_VALUE, NANOS_MAX, progress -> {});
         assertThat(result.violation()).as("%s", result.trace()).isNull();
@@ -123,7 +123,7 @@ class ExplorerTest {
 
     /** Renaming a field of the core would otherwise silently turn off its normalization. */
     @Test
-    void theFieldsThatTheCanonicalFormKnowsExist() throws ClassNotFoundException {
+    void everyFieldThatTheCanonicalFormNormalizesExists() throws ClassNotFoundException {
         for (String name : CanonicalForm.treated()) {
             String type = name.substring(0, name.indexOf('.'));
             String field = name.substring(name.indexOf('.') + 1);

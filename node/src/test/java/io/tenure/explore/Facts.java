@@ -27,7 +27,7 @@ final class Facts {
     final long durableLog;
     final int commit;
 
-    /** In a scope with offers, the last write that a watcher of this follower may have seen; otherwise 0. */
+    /** If early commit is explored, the last write that a watcher of this follower may have seen; otherwise 0. */
     final int watched;
 
     final int writes;
@@ -38,7 +38,7 @@ final class Facts {
     final long leaseTerm;
     /** Whether readers may use a read lease at this moment. */
     final boolean holdsReadLease;
-    /** Number of the value that a read under either kind of lease answers at this moment; -1 if it may not answer. */
+    /** The value that a read under a leader lease or read lease would return now, or -1 if no such read is allowed. */
     final int readable;
     /** Term of the longest lease ever published, if that has not run out; or -1. */
     final long claimTerm;

@@ -6,14 +6,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The one change of members that a scope allows. Nodes that vote in neither half are learners. Sets of nodes are bits, by ID. */
+/**
+ * The one change of members that a scope allows. Nodes that vote in neither the old nor the new configuration are
+ * learners. Sets of nodes are bits, by ID.
+ */
 enum MemberChange {
     NONE(0b111, 0b111),
     /** From node 0 to all three. Nodes 1 and 2 are a new majority without any old voter. */
     GROW(0b001, 0b111),
     /** From all three to node 2. Nodes 0 and 1 are an old majority without any new voter. */
     SHRINK(0b111, 0b100),
-    /** Node 2 replaces node 0, next to node 1. */
+    /** Node 2 replaces node 0, and node 1 remains a voter. */
     REPLACE(0b011, 0b110);
 
     private final int oldVoters;

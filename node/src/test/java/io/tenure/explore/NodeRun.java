@@ -70,7 +70,7 @@ final class NodeRun {
     Phase phase = Phase.IDLE;
     Effects effects = new Effects();
 
-    // The disk.
+    // The state on the model disk.
     HardState hardState = HardState.INITIAL;
     /** The highest cluster time that the node may persist. A lower one is always safe. */
     TimeReading notedTime = TimeReading.ZERO;
@@ -229,7 +229,7 @@ final class NodeRun {
             if (!scope.preVotes && send.message() instanceof Message.RequestVote vote && vote.preVote()) {
                 continue;
             }
-            // A release may overtake anything here, so its urgent copy adds no behavior.
+            // Messages arrive in any order here, so the urgent duplicate of a lease release adds no behavior.
             if ((!scope.pulses && send.message() instanceof Message.Pulse)
                     || (send.message() instanceof Message.LeaseRelease release && release.isUrgent())) {
                 continue;
@@ -322,7 +322,7 @@ final class NodeRun {
                 LineEncoder.FOR_CORE,
                 new Draw(firstStamp),
                 now);
-        // The scope begins after the first election of a cluster, which needs everybody.
+        // Skip the rule that a new cluster's first election must hear from every member, which is not explored.
         scope.parametersOf(id).founding().ids().forEach(peer -> raft.step(now, new Input.KnownEmpty(peer)));
         raft.step(now, new Input.Deadlines(scope.deadlines));
         applied = commitIndex;
@@ -359,11 +359,11 @@ final class NodeRun {
     }
 
     /**
-     * Reports the applied index, which makes the core send stamps. Stamps of nodes other than the holder would only add
-     * states.
+     * Reports the applied index, which makes the core send timestamps for read leases. Timestamps of nodes without a
+     * read lease would only add states.
      */
     private void reportApplied() {
-        // With offers, reads at followers count, so a leader must know when its applier lags.
+        // With early commit, follower reads are checked too, so a leader must know when its applier lags.
         if ((scope.holder && id == Scope.HOLDER) || (scope.offers && scope.steppedReads > 0)) {
             raft.step(now, new Input.Applied(applied));
         }

@@ -27,7 +27,7 @@ final class Scope {
     int elections = ANY;
     /** Crashes with restart. */
     int crashes = 1;
-    /** Messages that arrive and stay in the network, to arrive again; {@link #ANY} for no bound. */
+    /** How many messages may be delivered again; {@link #ANY} for no bound. */
     int duplicates = ANY;
     /** How often time may advance. All other events take no time. */
     int ticks = 2;
@@ -46,7 +46,7 @@ final class Scope {
 
     /** Whether the quorum reads are failed conditions, which are evaluated at the end of the log and then confirmed. */
     boolean conditions;
-    /** Whether cluster time runs, and the first write has a deadline. */
+    /** Whether the clock for key expiry runs, and the first write has a TTL. */
     boolean deadlines;
     /** The number of lease reads whose steps interleave with those of the Raft agent and the applier. */
     int steppedReads;
@@ -59,7 +59,9 @@ final class Scope {
     /** Whether the leader is asked to offer each write, so that followers may commit it first. */
     boolean offers;
 
-    /** Whether pulses travel. Otherwise all are lost, as between versions. */
+    /**
+     * Whether pulses (lease-only heartbeats) are delivered. Otherwise all are lost, as with a peer of an older version.
+     */
     boolean pulses;
 
     /** Whether the scope begins at a {@link SettledStart} instead of the first boot. */
@@ -76,7 +78,10 @@ final class Scope {
 
     private static final long TICK_MILLIS = 100;
 
-    /** A read lease has a fixed length. It outlasts one such step, and after two it has ended at the holder and at the leader. */
+    /**
+     * The tick length when read leases are explored. A read lease outlasts one tick, and after two it has expired at
+     * both the holder and the leader.
+     */
     private static final long HOLDER_TICK_MILLIS = 600;
 
     long tickMillis() {

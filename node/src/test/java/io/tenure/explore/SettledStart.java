@@ -25,7 +25,10 @@ final class SettledStart {
         this.states = states;
     }
 
-    /** Returns the history that leads to the settled states. It uses up nothing of the scope. */
+    /**
+     * Runs the nodes until the cluster is stable, and returns the resulting history. These steps do not count against
+     * the bounds of the exploration.
+     */
     History settle() {
         take(LEADER, locals.idOf(new Event.Timeout()));
         deliverAll();

@@ -181,7 +181,7 @@ final class StateSet {
         return queues.get(queues.size() - 1).poll();
     }
 
-    /** A state, as long as it waits or is being expanded. */
+    /** Returns a state that is queued or being expanded. */
     int[] row(int id) {
         return steps.row(id);
     }

@@ -40,7 +40,7 @@ public class ClientGatewayTest {
     private final GatewayClient client = node.gateway.connect(GatewayFixture.CALLER, connection);
 
     @Test
-    void aClientReportsNoMoreFailuresThanItCanHaveRequestsInFlight() {
+    void theFailureCountThatAClientReportsIsCappedAtItsInFlightLimit() {
         ClientRequest.Builder report = ClientRequest.newBuilder();
         report.getStatusBuilder().setFailedRequests(-1);
         node.gateway.onRequest(client, report.build());
@@ -48,7 +48,7 @@ public class ClientGatewayTest {
     }
 
     @Test
-    void aLeaseReadIsServedWithoutTheCore() {
+    void aLeaseReadIsServedWithoutTheRaftCore() {
         node.lead(4);
         node.lease();
         node.map.put("name1", "Sam");
@@ -104,7 +104,7 @@ public class ClientGatewayTest {
     }
 
     @Test
-    void withoutALeaseAReadGoesToTheCore() {
+    void withoutALeaseAReadGoesToTheRaftCore() {
         node.lead(4);
         node.map.put("name1", "Sam");
 
@@ -123,7 +123,7 @@ public class ClientGatewayTest {
     }
 
     @Test
-    void aQuorumReadGoesToTheCoreThoughThereIsALease() {
+    void aQuorumReadGoesToTheRaftCoreThoughThereIsALease() {
         node.lead(4);
         node.lease();
 
@@ -138,7 +138,7 @@ public class ClientGatewayTest {
     }
 
     @Test
-    void aWriteGoesToTheCoreAndItsResponseComesBack() {
+    void aWriteGoesToTheRaftCoreAndItsResponseComesBack() {
         node.lead(4);
 
         node.gateway.onRequest(client, set(7, "name1", "Sam", 5));
@@ -204,7 +204,7 @@ public class ClientGatewayTest {
     }
 
     @Test
-    void statusWorksBeforeTheCoreHasPublishedOne() {
+    void aStatusRequestWorksBeforeTheRaftCoreHasPublishedItsStatus() {
         node.gateway.onRequest(client, status(1));
 
         assertThat(connection.sent.get(0).getStatus().getRole()).isEqualTo("FOLLOWER");
@@ -239,7 +239,7 @@ public class ClientGatewayTest {
             mode = EnumSource.Mode.MATCH_NONE,
             names = "(TARGET|TRANSFER)_.*|LEADER_SILENT|BEHIND|OFFER_UNCOMMITTED|MEMORY_FULL") // These have other
     // tests.
-    void eachOutcomeOfTheCoreHasItsNameOnTheWire(io.tenure.raft.Outcome outcome) {
+    void eachRaftOutcomeMapsToTheProtocolOutcomeOfTheSameName(io.tenure.raft.Outcome outcome) {
         node.gateway.onRequest(client, set(1, "k", "v", 1));
         node.drainRing();
 
@@ -278,7 +278,7 @@ public class ClientGatewayTest {
     }
 
     @Test
-    void aReadThatHasWaitedTooLongForAnOfferedWriteIsBusy() {
+    void aReadThatHasWaitedTooLongForAnUncommittedWriteGetsBusy() {
         node.gateway.onRequest(client, get(1, "k"));
         node.drainRing();
 
@@ -383,7 +383,7 @@ public class ClientGatewayTest {
     }
 
     @Test
-    void onlyTheLeaderReportsRequestsToTheDump() {
+    void onlyTheLeaderLogsRequestsToTheDumpFile() {
         node.follow(3, 0);
         node.gateway.onRequest(client, get(1, "a"));
         node.gateway.onRequest(client, set(2, "a", "b", 1));

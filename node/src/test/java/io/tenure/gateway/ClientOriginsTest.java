@@ -34,14 +34,14 @@ final class ClientOriginsTest {
     }
 
     @Test
-    void theShorterOfTwoRoutesToAMemberCounts() {
+    void theShorterOfTwoRoundTripsToAMemberIsUsed() {
         origins.add(0, List.of(roundTrip(0, 10), roundTrip(1, 20), roundTrip(0, 30)), 1, 0);
         assertThat(origins.groups())
                 .containsExactly(new ClientGroup(0, 1, 0, new TreeMap<>(Map.of(0, 10_000L, 1, 20_000L))));
     }
 
     @Test
-    void olderRequestsCountForLess() {
+    void olderRequestsHaveLessWeight() {
         origins.add(0, roundTrips(10, 20, 30), 100, 0);
         origins.add(MINUTE, roundTrips(20, 10, 30), 100, 0);
         assertThat(origins.groups().get(0).reads()).isBetween(36.7, 36.8);
@@ -66,7 +66,7 @@ final class ClientOriginsTest {
     }
 
     @Test
-    void onlyRequestsThatNeededThisLeaderCount() {
+    void onlyRequestsThatNeededThisLeaderAreCountedForLeaderPlacement() {
         GatewayFixture node = new GatewayFixture(new GatewayLimits(4096, 100, 8, 4, 1000));
         GatewayFixture.FakeConnection connection = new GatewayFixture.FakeConnection();
         GatewayClient client = node.gateway.connect(GatewayFixture.CALLER, connection);

@@ -41,7 +41,7 @@ final class FlightRecorderTest {
     }
 
     @Test
-    void theOldestSecondIsEvicted() {
+    void theOldestPerSecondRecordIsEvicted() {
         for (int second = 0; second <= FlightRecorder.SECONDS_MAX; second++) {
             write(second * SECOND, second, 900 - second, 3);
         }
@@ -50,7 +50,7 @@ final class FlightRecorderTest {
     }
 
     @Test
-    void sumsUpAboutTheSlowestOnePercent() {
+    void theLatencyTotalsCoverAboutTheSlowestOnePercentOfWrites() {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 100_000; i++) {
             long millis = random.nextInt(1000);

@@ -11,7 +11,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The gateway's backpressure when it runs out of tickets or ring space. */
+/** The gateway's backpressure when it runs out of request slots (tickets) or queue space. */
 class GatewayCapacityTest {
     private static final int TICKETS_MAX = 8;
     private static final int TICKETS_PER_CLIENT_MAX = 4;
@@ -42,7 +42,7 @@ class GatewayCapacityTest {
     }
 
     @Test
-    void withoutAFreeTicketAClientGetsBusyAndIsPaused() {
+    void withoutAFreeRequestSlotAClientGetsBusyAndIsPaused() {
         write(clientOne, TICKETS_PER_CLIENT_MAX);
         write(clientTwo, TICKETS_PER_CLIENT_MAX);
 
@@ -61,7 +61,7 @@ class GatewayCapacityTest {
     }
 
     @Test
-    void aFullRequestRingReturnsBusyAndReleasesTheTicket() {
+    void aFullRequestQueueReturnsBusyAndReleasesTheRequestSlot() {
         fillRing();
 
         node.gateway.onRequest(clientOne, ClientGatewayTest.set(7, "k", "v".repeat(4000), 1));
@@ -79,7 +79,7 @@ class GatewayCapacityTest {
 
     /** Otherwise the responses in flight could overflow their queue. */
     @Test
-    void aDisconnectedClientKeepsItsTicketsUntilTheResponsesArrive() {
+    void aDisconnectedClientKeepsItsRequestSlotsUntilTheResponsesArrive() {
         write(clientOne, TICKETS_PER_CLIENT_MAX);
         write(clientTwo, TICKETS_PER_CLIENT_MAX);
         write(clientThree, 1);
@@ -124,7 +124,7 @@ class GatewayCapacityTest {
     }
 
     @Test
-    void ticketsAreNeverUsedTwice() {
+    void requestTicketsAreNeverUsedTwice() {
         Set<Long> seen = new HashSet<>();
         for (int i = 0; i < 100; i++) {
             write(clientOne, 1);
@@ -135,7 +135,7 @@ class GatewayCapacityTest {
     }
 
     @Test
-    void aTurnFlushesOnlyClientsWithResponsesAndEachOnce() {
+    void onlyClientsWithResponsesAreFlushedAndEachOnlyOnce() {
         write(clientOne, 3);
         write(clientTwo, 2);
         node.drainRing();

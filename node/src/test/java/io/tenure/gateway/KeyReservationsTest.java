@@ -43,7 +43,7 @@ final class KeyReservationsTest {
     }
 
     @Test
-    void onlyWritesToReservedKeysWaitForTheCommit() {
+    void onlyWritesToReservedKeysWaitForTheScriptsCommit() {
         script(1, Action.EXTEND, "undeclared");
         set("k", "first");
         send(transaction(StepKind.ADD, "undeclared"));
@@ -56,7 +56,7 @@ final class KeyReservationsTest {
     }
 
     @Test
-    void scriptsAndWritesTakeTurns() {
+    void scriptsAndWritesOnAReservedKeyTakeTurns() {
         script(2, Action.BEGIN, "k");
         set("k", "v");
         script(3, Action.BEGIN, "other");
@@ -82,7 +82,7 @@ final class KeyReservationsTest {
     }
 
     @Test
-    void nothingWaitsAtANodeThatHasLostLeadership() {
+    void noWriteWaitsForAReservationAtANodeThatHasLostLeadership() {
         set("k", "v");
         script(2, Action.BEGIN, "k");
         script(3, Action.BEGIN, "k");
@@ -102,7 +102,7 @@ final class KeyReservationsTest {
     }
 
     @Test
-    void aTransactionThatNeedsNoRightToRunScriptsReservesNothing() {
+    void aTransactionThatIsNotAuthorizedAsAScriptReservesNoKeys() {
         send(transaction(StepKind.GET, "other")
                 .setReservation(Reservation.newBuilder().setId(2)));
         set("other", "v");
@@ -144,7 +144,7 @@ final class KeyReservationsTest {
     }
 
     @Test
-    void writesThatDoNotFitGetBusy() {
+    void writesToAReservedKeyGetBusyIfTooManyAreWaiting() {
         for (int i = 0; i <= TICKETS_MAX / 2; i++) {
             set("k", "v".repeat(4096));
         }

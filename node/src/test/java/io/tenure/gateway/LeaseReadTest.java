@@ -86,7 +86,7 @@ class LeaseReadTest {
     }
 
     @Test
-    void aKeyInLimboIsNotCovered() {
+    void aLeaseReadFailsForAKeyWithAPossiblyCommittedWrite() {
         published = new Lease(4, 0, END_NANOS, 10, Lease.Limbo.of(new long[] {KeyHash.of("x")}));
 
         assertThat(read("x")).isFalse();
@@ -94,14 +94,14 @@ class LeaseReadTest {
     }
 
     @Test
-    void allKeysMayBeInLimbo() {
+    void aLeaseReadFailsWhileAllKeysAreBlocked() {
         published = new Lease(4, 0, END_NANOS, 10, Lease.Limbo.ALL);
 
         assertThat(read("y")).isFalse();
     }
 
     @Test
-    void theMinimumIndexOfTheLeaseMustBeApplied() {
+    void aLeaseReadFailsUntilTheLeasesMinimumIndexIsApplied() {
         appliedIndex = 9;
         assertThat(read("x")).isFalse();
 
@@ -120,7 +120,7 @@ class LeaseReadTest {
 
     /** Once the lease is released, another leader may commit, so the read must not return the old value. */
     @Test
-    void aReleaseBetweenAnyTwoStepsFailsTheRead() {
+    void aLeaseReleaseBetweenAnyTwoStepsFailsTheRead() {
         for (int before = 0; before < STEPS; before++) {
             published = lease(4, 0, END_NANOS, 10);
             runSteps(before);
@@ -168,7 +168,7 @@ class LeaseReadTest {
     }
 
     @Test
-    void aRenewalBetweenAnyTwoStepsIsHarmless() {
+    void aReadSucceedsIfTheLeaseIsRenewedAtAnyPointDuringIt() {
         for (int before = 0; before <= STEPS; before++) {
             published = lease(4, 0, END_NANOS, 10);
             runSteps(before);

@@ -20,7 +20,7 @@ class LocalReadTest {
     private final LocalRead read = new LocalRead(() -> freshness, new Store(), () -> nowNanos, 0.01);
 
     @Test
-    void theAgeAllowsForASlowClock() {
+    void theReportedStalenessAllowsForASlowClock() {
         assertThat(read.read(KEY, 0, 100)).isTrue();
         assertThat(read.ageMillis()).isEqualTo(100);
         assertThat(KeyValue.value(read.keyValue())).isEqualTo("new");
@@ -31,7 +31,7 @@ class LocalReadTest {
     }
 
     @Test
-    void theAgeIsUnknownUntilTheConfirmedIndexIsApplied() {
+    void stalenessIsUnknownUntilTheConfirmedIndexIsApplied() {
         appliedIndex = 9;
         assertThat(read.read(KEY, 0, 1000)).isFalse();
         assertThat(read.read(KEY, 0, LocalRead.ANY_AGE)).isTrue();
@@ -39,7 +39,7 @@ class LocalReadTest {
     }
 
     @Test
-    void theAgeIsUnknownWithoutContactToALeader() {
+    void stalenessIsUnknownWithoutContactToALeader() {
         freshness = null;
         assertThat(read.read(KEY, 0, 1000)).isFalse();
         assertThat(read.ageMillisNow()).isEqualTo(LocalRead.UNKNOWN_AGE);

@@ -34,7 +34,7 @@ final class MemoryResponsesTest {
     }
 
     @Test
-    void aRefusedWriteNamesTheFullNode() {
+    void aRefusedWriteNamesTheNodeWhoseMemoryIsFull() {
         node.gateway.onRequest(client, ClientGatewayTest.set(1, "k", "v", 1));
         node.drainRing();
         node.reply(io.tenure.raft.Outcome.MEMORY_FULL, 0, 0, null);

@@ -43,7 +43,7 @@ final class PublishUploadTest {
     }
 
     @Test
-    void endlessPartsAreRefused() {
+    void aMessageUploadThatNeverEndsIsRefused() {
         assertThat(firstRefusal(true)).startsWith("a message of ");
         assertThat(firstRefusal(false)).startsWith("a request may publish at most ");
     }

@@ -101,7 +101,7 @@ final class RequestGateTest {
     /** The switch has no default, so a new operation does not compile until it is listed here. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OPERATION_NOT_SET")
-    void eachOperationIsOpenToExactlyTheseCallers(ClientRequest.OperationCase operation) {
+    void eachOperationIsOpenToExactlyTheExpectedCallers(ClientRequest.OperationCase operation) {
         Map<ClientRequest.Builder, String> allowed = switch (operation) {
             case GET -> Map.of(ClientGatewayTest.get(1, KEY).toBuilder(), READERS);
             case SET -> Map.of(set(1), WRITERS);
@@ -260,7 +260,7 @@ final class RequestGateTest {
     }
 
     @Test
-    void aWriteThatIsParsedWithoutProtobufIsAuthorized() {
+    void aWriteThatIsParsedWithoutProtobufHasItsPermissionsChecked() {
         FrameDecoder decoder = AcceptHandshake.newDecoder();
         decoder.expect(ClientRequest.parser(), 1024);
         decoder.readWrites();
@@ -272,7 +272,7 @@ final class RequestGateTest {
     }
 
     @Test
-    void aRedisGetUnderTheLeaseIsAuthorized() {
+    void aRedisGetUnderTheLeaseHasItsPermissionsChecked() {
         assertThat(EVERYBODY.stream().filter(this::readsAtOnce).map(Identity::toString))
                 .containsExactlyInAnyOrder(READERS.split(" "));
     }
@@ -364,7 +364,7 @@ final class RequestGateTest {
     }
 
     @Test
-    void onlyANodeMayNameAnotherCallerAndThatCallerIsCheckedAgain() {
+    void onlyANodeMayForwardForAnotherCallerWhosePermissionsAreCheckedAgain() {
         assertThat(ask(Identity.NODE, forwarded(identityOf(READER))).getValue()).isEqualTo(utf8("secret"));
         assertThat(ask(Identity.NODE, forwarded(identityOf(OTHER))).getOutcome())
                 .isEqualTo(Outcome.DENIED);

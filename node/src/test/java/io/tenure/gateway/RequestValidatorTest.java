@@ -23,7 +23,7 @@ final class RequestValidatorTest {
     }
 
     @Test
-    void aRequestWithoutAKeyClearsThePreviousOne() {
+    void aRequestWithoutAKeyClearsTheKeyOfThePreviousRequest() {
         requests.read(ClientGatewayTest.get(1, "bc"));
 
         assertThat(requests.read(ClientRequest.newBuilder()

@@ -48,7 +48,7 @@ final class SetBatchTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void eachWriteHasItsOwnNumberAndAllShareOneResponse(boolean isPlain) {
+    void eachWriteHasItsOwnRequestNumberAndAllShareOneResponse(boolean isPlain) {
         send(isPlain, batch("a", "1", "", "", "ü", "3"));
         assertThat(node.drainRing())
                 .containsExactly(
@@ -114,7 +114,7 @@ final class SetBatchTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void onlyAClientThatNamesAFarFollowerGetsAProvisionalResponse(boolean isPlain) {
+    void onlyAClientThatNamesADistantFollowerForEarlyCommitGetsAProvisionalResponse(boolean isPlain) {
         node.published.setConfirmingNodes(Set.of(0));
         send(isPlain, batch("a", "1", "b", "2").setConfirmingNode(0));
         send(isPlain, batch("c", "3").setId(12).setConfirmingNode(2));
@@ -165,7 +165,7 @@ final class SetBatchTest {
     }
 
     @Test
-    void callersAreAcceptedOnlyFromANodeAndOnlyOneForEachWrite() {
+    void forwardedCallerIdentitiesAreAcceptedOnlyFromANodeAndOnlyOneForEachWrite() {
         send(false, withCallers(batch("a", "1"), Identity.ROOT));
         send(false, withCallers(batch("a", "1", "b", "2"), Identity.ROOT));
 

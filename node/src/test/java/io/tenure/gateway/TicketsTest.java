@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 final class TicketsTest {
     @Test
-    void aResponseForAnEarlierUseOfASlotFindsNothing() {
+    void aStaleTicketDoesNotMatchTheRequestThatReusesItsSlot() {
         GatewayClient client = new GatewayClient(GatewayFixture.CALLER, reply -> {});
         Tickets tickets = new Tickets(1, () -> 0);
         long first = tickets.take(client, 1, Tickets.Kind.GET, 0).ticket;

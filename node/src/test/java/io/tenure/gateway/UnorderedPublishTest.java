@@ -81,7 +81,7 @@ final class UnorderedPublishTest {
     }
 
     @Test
-    void aWriteWithAMessageAsksForNoProvisionalResponse() {
+    void aWriteThatPublishesAMessageAsksForNoProvisionalResponse() {
         Broker broker =
                 new Broker(new Broker.Node(network, Databases.ONLY_ZERO, publication -> {}, () -> 0, () -> 0, null));
         Publisher publisher = new Publisher(broker, forwarder, GatewayFixture.CALLER, TIMEOUT_MILLIS);

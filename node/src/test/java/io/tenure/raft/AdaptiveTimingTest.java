@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class AdaptiveTimingTest {
     private static final long MILLI = 1_000_000;
 
-    /** H = clamp(RTT/2, 25 ms, 500 ms), L = 4H + 2 RTT, ETmin = L + RTT/2. */
+    /** Heartbeat H = clamp(RTT/2, 25 ms, 500 ms), lease L = 4H + 2 RTT, minimum election timeout = L + RTT/2. */
     @ParameterizedTest
     @CsvSource({
         "0, 25, 100, 100, 150",
@@ -84,7 +84,7 @@ final class AdaptiveTimingTest {
         assertThat(leader.raft().timing()).isEqualTo(before);
     }
 
-    /** Ordinary JVM and disk pauses would end shorter leases. */
+    /** The LAN profile is the lower bound, because ordinary JVM and disk pauses would make shorter leases expire. */
     @Test
     void nearbyNodesGetTheTimingOfTheLanProfile() {
         TestNode leader = leaderWith(Tuning.of(3).adaptive().leaseMillis(1200).electionMillis(1400, 2200));
@@ -120,9 +120,12 @@ final class AdaptiveTimingTest {
         assertThat(roundTrips.p99Nanos(1)).isEqualTo(MILLI);
     }
 
-    /** At the longest lease an idle leader has two samples a second. */
+    /**
+     * At the longest lease, an idle leader gets only two round-trip samples a second, so old samples must not linger
+     * until new ones displace them.
+     */
     @Test
-    void slowAnswersAreForgottenInSecondsNotMinutes() {
+    void adaptiveTimingForgetsSlowRepliesWithinSeconds() {
         RoundTrips roundTrips = new RoundTrips(3);
         for (long sent = 0; sent < 25_000 * MILLI; sent += 500 * MILLI) {
             roundTrips.onReply(1, sent + (sent < 5_000 * MILLI ? 450 : 1) * MILLI, sent);
@@ -146,7 +149,7 @@ final class AdaptiveTimingTest {
         assertThat(leader.raft().timing()).isEqualTo(before);
     }
 
-    /** Followers with different histories wait for longer than the lease of the leader they have now. */
+    /** Whatever timing a follower had before, its election timeout exceeds the lease of its current leader. */
     @Test
     void aFollowersElectionTimeoutExceedsItsLeadersLease() {
         TestNode follower = TestNode.of(1, Tuning.of(3).adaptive());
@@ -164,7 +167,7 @@ final class AdaptiveTimingTest {
     }
 
     @Test
-    void aLongerPromiseIsPersistedBeforeItIsSent() {
+    void aLongerLeasePromiseIsPersistedBeforeItIsSent() {
         TestNode follower = TestNode.of(1, Tuning.of(3).adaptive());
         follower.receive(0, Peers.heartbeat(0, 400, 1));
         follower.sent.clear();
@@ -198,7 +201,7 @@ final class AdaptiveTimingTest {
 
     /** A later, shorter promise does not shorten an earlier one. */
     @Test
-    void theLongestPromiseCounts() {
+    void aLaterShorterPromiseDoesNotShortenTheLease() {
         LeaderLease lease = new LeaderLease(
                 Configuration.ofVoters(List.of(0, 1, 2)).quorum(), 3, 0, new ClockDrift(0.01), 1200, 8192);
         lease.onReply(1, lease.seqFor(0, 1200), true);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  * missing fsync, this covers only the core's part.
  */
 final class AssignmentDefectsTest {
-    /** (b) The election timer forgets the vote of the present term, which is then given twice. */
+    /** Defect (b): The election timer forgets the vote of the present term, which is then given twice. */
     @Test
     void theElectionTimerDoesNotClearTheVote() {
         TestNode voter = TestNode.of(0, Tuning.of(3));
@@ -27,7 +27,7 @@ final class AssignmentDefectsTest {
         assertThat(voter.sentOf(Message.RequestVoteReply.class)).noneMatch(Message.RequestVoteReply::granted);
     }
 
-    /** (c) The known leader is persisted as the vote. */
+    /** Defect (c): The known leader is persisted as the vote. */
     @Test
     void theKnownLeaderIsNotPersistedAsTheVote() {
         TestNode follower = TestNode.of(0, Tuning.of(5));
@@ -39,7 +39,9 @@ final class AssignmentDefectsTest {
         assertThat(follower.durableHardState()).isEqualTo(new HardState(4, HardState.NO_VOTE, 350));
     }
 
-    /** (d) Every AppendEntries truncates the log, an empty or late one as well, and with it what was acknowledged. */
+    /**
+     * Defect (d): Every AppendEntries, even an empty or late one, truncates the log and so loses acknowledged entries.
+     */
     @Test
     void aLateOrEmptyAppendEntryTruncatesNothing() {
         TestNode follower = TestNode.of(0, Tuning.of(3));
@@ -60,7 +62,7 @@ final class AssignmentDefectsTest {
         assertThat(follower.truncations).isEmpty();
     }
 
-    /** (e) A candidate keeps campaigning though another node leads its term. */
+    /** Defect (e): A candidate keeps campaigning though another node leads its term. */
     @Test
     void aCandidateFollowsTheLeaderOfItsTerm() {
         TestNode candidate = Peers.campaign(TestNode.of(0, Tuning.of(3)), 1);
@@ -71,7 +73,9 @@ final class AssignmentDefectsTest {
         assertThat(candidate.raft().role()).as("a vote that comes too late").isEqualTo(Role.FOLLOWER);
     }
 
-    /** (f) Heartbeat replies from a majority commit the leader's whole log, regardless of replication and terms. */
+    /**
+     * Defect (f): Heartbeat replies from a majority commit the leader's whole log, regardless of replication and terms.
+     */
     @Test
     void heartbeatSuccessesCommitNothing() {
         TestNode leader = TestNode.of(0, Tuning.of(3)).with(new HardState(1, -1, 0), 0, Lines.set("a", "1", 1));
@@ -83,9 +87,9 @@ final class AssignmentDefectsTest {
         assertThat(leader.raft().commitIndex()).isZero();
     }
 
-    /** (g) The lease restarts when replies arrive. */
+    /** Defect (g): The lease is timed from the arrival of the replies instead of the sending of the request. */
     @Test
-    void aSlowReplyLeavesLittleOfTheLease() {
+    void theDelayOfAReplyIsDeductedFromTheLease() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
         Message.AppendEntry first = Peers.lastAppend(leader, 1);
         leader.advanceMillis(340);
@@ -95,7 +99,7 @@ final class AssignmentDefectsTest {
         assertThat(leader.isLeased()).isFalse();
     }
 
-    /** (h) A follower copies the leader's remaining lease, which is stale and in whole seconds. */
+    /** Defect (h): A follower copies the leader's remaining lease, which is stale and in whole seconds. */
     @Test
     void aFollowerCountsTheWholeLeaseFromItsReceipt() {
         Cluster cluster = Cluster.of(3);
@@ -112,7 +116,7 @@ final class AssignmentDefectsTest {
                 .containsExactly(new OldLease(0, 0, 0, 350));
     }
 
-    /** (i) A write that fails takes an entry out of the log. */
+    /** Defect (i): A write that fails takes an entry out of the log. */
     @Test
     void aWriteThatFailedStaysInTheLog() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
@@ -125,7 +129,7 @@ final class AssignmentDefectsTest {
         assertThat(leader.truncations).isEmpty();
     }
 
-    /** (j) A leader that has seen a later term goes on answering reads. */
+    /** Defect (j): A leader that has seen a later term goes on answering reads. */
     @Test
     void aLeaderThatSawALaterTermServesNothing() {
         List<Message> later = List.of(
@@ -144,7 +148,7 @@ final class AssignmentDefectsTest {
         }
     }
 
-    /** (l) Voting with an empty log fails. */
+    /** Defect (l): Voting with an empty log fails. */
     @Test
     void aNodeWithAnEmptyLogVotesAndCampaigns() {
         TestNode node = TestNode.of(0, Tuning.of(3));
@@ -155,9 +159,9 @@ final class AssignmentDefectsTest {
                 .allMatch(request -> request.last().equals(EntryId.NONE));
     }
 
-    /** (m) There is no fsync. */
+    /** Defect (m): Writes are acknowledged without an fsync. */
     @Test
-    void nothingCountsBeforeItIsSynced() {
+    void noWriteIsAcknowledgedBeforeItIsSynced() {
         Cluster cluster = Cluster.of(3);
         TestNode leader = cluster.elect(0);
         cluster.nodes().forEach(node -> node.diskIsFast = false);
@@ -171,7 +175,7 @@ final class AssignmentDefectsTest {
         assertThat(cluster.nodes()).allSatisfy(node -> assertThat(node.lines()).containsExactly("NO-OP 0"));
     }
 
-    /** (n) The wait for old leases is computed from only some of the votes. */
+    /** Defect (n): The wait for old leases is computed from only some of the votes. */
     @Test
     void theLongestOldLeaseIsAwaitedInAnyOrderOfVotes() {
         long[][] reported = {{300, 10, 0}, {10, 300, 0}, {10, 20, 300}};

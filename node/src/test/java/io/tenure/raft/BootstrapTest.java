@@ -39,7 +39,7 @@ final class BootstrapTest {
 
     /** The members need not be up at the same time. */
     @Test
-    void eachMemberMustShowAnEmptyLogOnlyOnce() {
+    void aNodeRemembersEmptyMembersAcrossPreVoteRounds() {
         node.wake();
         node.receive(2, Peers.preVote(0, true));
         node.wake();
@@ -47,7 +47,7 @@ final class BootstrapTest {
         assertThat(campaigns()).isTrue();
     }
 
-    /** A rejoining node grants no votes, so this is how it shows that it is empty. */
+    /** A rejoining node grants no votes, so only its own vote request can show that its log is empty. */
     @Test
     void aVoteRequestWithAnEmptyLogShowsThatItsSenderIsEmpty() {
         node.receive(2, Peers.requestPreVote(0, EntryId.NONE));
@@ -57,7 +57,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void theOperatorCanDeclareAMemberEmpty() {
+    void theOperatorCanDeclareAMemberEmptyForTheFirstElection() {
         node.turn(new Input.KnownEmpty(2));
         node.wake();
         node.receive(1, Peers.preVote(0, true));

@@ -61,7 +61,7 @@ final class CommitNoticeTest {
     }
 
     @Test
-    void laterEntriesCarryTheCommitIndexInstead() {
+    void noCommitNoticeIsSentIfLaterEntriesCarryTheCommitIndex() {
         cluster.advanceMillis(5);
         cluster.hold(0, 1);
         for (int i = 0; i < 20; i++) {
@@ -72,7 +72,7 @@ final class CommitNoticeTest {
     }
 
     @Test
-    void aDisconnectedFollowerGetsNoNotice() {
+    void aDisconnectedFollowerGetsNoCommitNotice() {
         cluster.advanceMillis(5);
         leader.turn(new Input.LinkLost(1));
         cluster.hold(0, 1);
@@ -82,7 +82,7 @@ final class CommitNoticeTest {
     }
 
     @Test
-    void anAnnouncedCommitIsNotInLimboAtTheNextLeader() {
+    void anAnnouncedCommitBlocksNoReadsAtTheNextLeader() {
         cluster.advanceMillis(5);
         write("x");
         cluster.advanceMillis(3);

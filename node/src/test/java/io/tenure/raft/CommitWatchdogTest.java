@@ -90,7 +90,7 @@ final class CommitWatchdogTest {
 
     @ParameterizedTest
     @CsvSource({"true, false", "false, true"})
-    void aVoterThatDiedWhileFullOrLaggingDoesNotPreventAStepDown(boolean full, boolean lagging) {
+    void aVoterThatDiedWhileLaggingOrOutOfSpaceDoesNotPreventAStepDown(boolean full, boolean lagging) {
         leader.propose("x", "1");
         long seq = Peers.lastAppend(leader, 2).seq();
         leader.receive(
@@ -106,19 +106,19 @@ final class CommitWatchdogTest {
     }
 
     @Test
-    void largeEntriesThatKeepArrivingAreProgress() {
+    void aLeaderDoesNotStepDownWhileLargeEntriesKeepArrivingAtAFollower() {
         for (int index = 2; index <= 3; index++) {
             leader.propose("x", "large");
             answerPulses(leader, 3 * PATIENCE_MILLIS, millis -> 50 * millis);
             assertThat(leader.isLeader()).isTrue();
             hears(index);
-            // The acknowledgement has overtaken this reply.
+            // A late pulse reply arrives after the entry has been acknowledged.
             Peers.ackPulses(leader, 1, 1 << 20);
         }
     }
 
     @Test
-    void anEntryThatStartsOverAgainAndAgainIsNoProgress() {
+    void aLeaderStepsDownIfTheTransmissionOfAnEntryKeepsRestarting() {
         leader.propose("x", "large");
         answerPulses(leader, PATIENCE_MILLIS + 600, millis -> 1000 * (millis % 500));
         assertThat(leader.eventKinds()).contains(Event.Kind.COMMITS_NOTHING);
@@ -136,7 +136,7 @@ final class CommitWatchdogTest {
     }
 
     @Test
-    void aVoterThatIsAheadOfTheMajorityIsNoProgress() {
+    void aLeaderStepsDownIfOnlyAMinorityMakesProgress() {
         TestNode ofFive = Peers.elect(TestNode.of(0, Tuning.of(5)), 1, 2);
         for (long millis = 0; ofFive.isLeader() && millis <= PATIENCE_MILLIS; millis += 50) {
             ofFive.propose("x", "1");

@@ -13,7 +13,7 @@ final class ConcerningEntriesTest {
     private final ConcerningEntries concerning = new ConcerningEntries(log, PrefixText.parse(List.of("config/")));
 
     @Test
-    void transactionsBeyondTheBudgetOfOneUpdateAreAssumedToConcernTheHolder() {
+    void transactionsBeyondTheParsingBudgetAreAssumedToMatchTheReadLeasePrefixes() {
         appendTransaction("other", 200 << 10);
         appendTransaction("other", 100 << 10);
         appendTransaction("other", 1);

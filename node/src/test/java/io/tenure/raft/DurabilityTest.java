@@ -17,7 +17,7 @@ final class DurabilityTest {
 
     /** Completing the write of a truncated entry does not make its replacement durable. */
     @Test
-    void aWriteOfReplacedEntriesAcknowledgesNothingOfTheirSuccessors() {
+    void syncingTruncatedEntriesDoesNotAcknowledgeTheirReplacements() {
         append(3, 1);
         Persist old = durability.take();
         durability.truncateFrom(0, 2);
@@ -84,7 +84,7 @@ final class DurabilityTest {
     }
 
     @Test
-    void oneCompletionCoversAllEarlierWrites() {
+    void aCompletedDiskWriteMakesAllEarlierWritesDurable() {
         append(1, 1);
         durability.take();
         append(1, 1);
@@ -113,7 +113,7 @@ final class DurabilityTest {
     }
 
     @Test
-    void diskLatencyCountsFromTheOldestWrite() {
+    void diskLatencyIsMeasuredFromTheOldestPendingWrite() {
         assertThat(durability.oldestSinceNanos(7)).isEqualTo(7);
         durability.append(10, EntryRange.of(Lines.noOp(1)));
         durability.append(20, EntryRange.of(Lines.noOp(1)));
@@ -127,7 +127,7 @@ final class DurabilityTest {
 
     /** Compares random appends, truncations and disk writes with a model disk. */
     @Property(tries = 500)
-    void whatCountsAsDurableIsOnTheDisk(@ForAll @Size(max = 60) List<@IntRange(max = 99) Integer> steps) {
+    void everyEntryUpToTheDurableIndexIsOnDisk(@ForAll @Size(max = 60) List<@IntRange(max = 99) Integer> steps) {
         Durability tested = new Durability(0);
         List<Entry> log = new ArrayList<>();
         List<Entry> disk = new ArrayList<>();

@@ -15,7 +15,7 @@ final class EarlyCommitTest {
     private final TestNode leader = leaderOf(3);
 
     @Test
-    void nothingIsSentOrAllocatedUnlessAnOfferIsRequested() {
+    void nothingIsSentOrAllocatedUnlessEarlyCommitIsRequested() {
         leader.propose("x", "1");
         leader.advanceMillis(100);
         assertThat(leader.sentOf(Message.Synced.class)).isEmpty();
@@ -23,7 +23,7 @@ final class EarlyCommitTest {
     }
 
     @Test
-    void eachFollowerGetsOneOfferThatEndsAtTheRequestedEntry() {
+    void eachFollowerGetsOneEarlyCommitOfferThatEndsAtTheRequestedEntry() {
         leader.propose("x", "1");
         leader.propose("y", "1");
         leader.turn(new Input.Offer(2));
@@ -35,12 +35,12 @@ final class EarlyCommitTest {
     }
 
     @Test
-    void twoVotersMakeNoOffers() {
+    void aClusterOfTwoVotersDoesNotUseEarlyCommit() {
         assertThat(leaderOf(2).raft().mayOffer()).isFalse();
     }
 
     @Test
-    void offersPauseWhileALiveVoterIsShortOfSpace() {
+    void earlyCommitPausesWhileALiveVoterIsShortOfSpace() {
         leader.turn(new Input.DiskLeft(DiskRoom.TIGHT));
         assertThat(leader.raft().mayOffer()).isFalse();
         leader.turn(new Input.DiskLeft(DiskRoom.PLENTY));
@@ -53,7 +53,7 @@ final class EarlyCommitTest {
     }
 
     @Test
-    void offersPauseUntilAnAdministrativeEntryIsApplied() {
+    void earlyCommitPausesUntilAnAdministrativeEntryIsApplied() {
         leader.turn(new Input.Applied(1), new Input.Administer(LineEncoder.formatUpgrade(3, 0)));
         writeAndOffer("x");
         acknowledge(2);
@@ -64,7 +64,7 @@ final class EarlyCommitTest {
     }
 
     @Test
-    void longTransactionsAreOfferedInStepsAndCountOnlyForTheirKeys() {
+    void longTransactionsAreOfferedForEarlyCommitInStepsAndBlockOnlyTheirOwnKeys() {
         Entry large = transaction("1".repeat(40_000));
         leader.turn(new Input.Propose(100, large), new Input.Propose(101, large), new Input.Offer(3));
         leader.advanceMillis(1);
@@ -77,7 +77,7 @@ final class EarlyCommitTest {
     }
 
     @Test
-    void noOfferPassesATransactionThatIsTooLongToParse() {
+    void earlyCommitStopsAtATransactionThatIsTooLongToParse() {
         leader.turn(new Input.Applied(1), new Input.Propose(100, transaction("1".repeat(300_000))));
         writeAndOffer("x");
         assertThat(leader.sentOf(Message.Synced.class)).isEmpty();
@@ -88,7 +88,7 @@ final class EarlyCommitTest {
     }
 
     @Test
-    void aFollowerServesOtherKeysBehindLongTransactions() {
+    void aFollowerServesReadsOfOtherKeysWhileLongTransactionsAreUncommitted() {
         TestNode follower = followerWithAWrite(5);
         Entry large = transaction("1".repeat(40_000));
         follower.receive(0, Peers.append(0, new EntryId(2, 0), 1, large, large, large, Lines.set("y", "1", 0)));
@@ -98,9 +98,9 @@ final class EarlyCommitTest {
         assertThat(follower.ready).map(Output.Ready::ticket).containsExactly(101L);
     }
 
-    /** A leader of version 0.3.0 offers such a transaction. */
+    /** A leader of version 0.3.0 offers even such a long transaction for early commit, so followers must handle it. */
     @Test
-    void atAFollowerATransactionThatIsTooLongToParseCountsForAllKeys() {
+    void atAFollowerATransactionThatIsTooLongToParseBlocksReadsOfAllKeys() {
         TestNode follower = followerWithAWrite(5);
         follower.receive(0, Peers.append(0, new EntryId(2, 0), 1, transaction("1".repeat(300_000))));
         readAt(follower, 100, "c", 3);
@@ -134,7 +134,7 @@ final class EarlyCommitTest {
     }
 
     @Test
-    void aFollowerAmongThreeCommitsWithoutSendingReports() {
+    void aFollowerAmongThreeCommitsEarlyWithoutSendingFsyncReports() {
         TestNode follower = followerWithAWrite(3);
         follower.receive(0, new Message.Synced(0, 2, true));
         assertThat(follower.raft().commitIndex()).isEqualTo(2);
@@ -143,7 +143,7 @@ final class EarlyCommitTest {
     }
 
     @Test
-    void aFollowerAmongFiveReportsOnceToEachOtherFollower() {
+    void aFollowerAmongFiveReportsItsFsyncOnceToEachOtherFollower() {
         TestNode follower = followerWithAWrite(5);
         follower.receive(0, new Message.Synced(0, 2, true));
         follower.tick();
@@ -154,7 +154,7 @@ final class EarlyCommitTest {
     }
 
     @Test
-    void reportsCommitNoEntryThatIsLeftFromAnEarlierLeader() {
+    void fsyncReportsCommitNoEntryThatIsLeftFromAnEarlierLeader() {
         TestNode follower = followerWithAWrite(5);
         follower.receive(2, Peers.append(1, new EntryId(1, 0), 1));
         for (int peer : List.of(2, 3, 4)) {
@@ -165,7 +165,7 @@ final class EarlyCommitTest {
 
     /** The first read waits for a commit, and the second for an entry that has not arrived. */
     @Test
-    void aNewTermEndsTheWaitsOfAFollowerAtOnce() {
+    void aNewTermEndsTheWaitingReadsOfAFollowerAtOnce() {
         TestNode follower = followerWithAWrite(5);
         readAt(follower, 100, "x", 2);
         readAt(follower, 101, "x", 3);
@@ -177,7 +177,7 @@ final class EarlyCommitTest {
     }
 
     @Test
-    void aFollowerLooksUpTheOfferedKeysOfEachTermAgain() {
+    void aFollowerRecomputesWhichKeysBlockReadsInANewTerm() {
         TestNode follower = followerWithAWrite(5);
         follower.receive(0, Peers.append(0, new EntryId(2, 0), 1, Lines.set("x", "2", 0)));
         readAt(follower, 100, "y", 3);

@@ -14,8 +14,8 @@ final class ElectionScenarioTest {
     private static final long HEARTBEAT_MILLIS = 50;
 
     /**
-     * Whatever is small gets through, but no message with entries does. A leader that can commit nothing must not keep its
-     * followers from electing one that can. Pulses keep its lease, so it is the watchdog that ends its term.
+     * Small messages arrive, but those with entries do not. The leader keeps renewing its lease, so the commit watchdog
+     * must make it step down.
      */
     @Test
     void aLeaderWhoseEntriesDoNotArriveIsReplaced() {

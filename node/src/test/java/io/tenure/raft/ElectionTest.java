@@ -48,9 +48,9 @@ final class ElectionTest {
                 .containsExactly(false);
     }
 
-    /** The next leader may do no better, and releases would then cause one election after another. */
+    /** The next leader may do no better, and lease releases would then cause one election after another. */
     @Test
-    void aLeaderThatCommittedNothingSendsNoRelease() {
+    void aLeaderThatCommittedNothingSendsNoLeaseRelease() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
         leader.advanceMillis(400);
         assertThat(leader.isLeader()).isFalse();
@@ -59,7 +59,7 @@ final class ElectionTest {
 
     /** With {@code strictLease}, a lease always runs until it expires. */
     @Test
-    void aStrictLeaderReleasesNoLeaseThatItCouldNotRenew() {
+    void withStrictLeaseALeaderReleasesNoLeaseThatItCouldNotRenew() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3).strict()), 1);
         Peers.ackLast(leader, 1);
         assertThat(leader.isLeased()).isTrue();
@@ -70,7 +70,7 @@ final class ElectionTest {
 
     /** A leader without replies from a majority steps down, even while it waits for an old lease. */
     @Test
-    void aStrictLeaderWithoutAnswersStepsDownWhileItWaits() {
+    void withStrictLeaseALeaderWithoutRepliesStepsDownWhileWaitingForAnOldLease() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3).strict()), 1, new OldLease(2, -1, 0, 10_000));
         leader.advanceMillis(300);
         Peers.ackLast(leader, 1);
@@ -115,9 +115,9 @@ final class ElectionTest {
         assertThat(replies).hasSizeBetween(1, 1024);
     }
 
-    /** Granting a vote gives its receiver the time to win; refusing one does not. */
+    /** Granting a vote resets the election timer, so that the candidate has time to win. Refusing a vote does not. */
     @Test
-    void onlyAGrantedVoteResetsTheTimer() {
+    void onlyAGrantedVoteResetsTheElectionTimer() {
         TestNode voter = TestNode.of(0, Tuning.of(3)).with(new HardState(1, -1, 0), 0, Lines.noOp(1));
         voter.now += Tuning.nanos(300);
         voter.receive(1, Peers.requestVote(2, EntryId.NONE));
@@ -128,7 +128,7 @@ final class ElectionTest {
 
     /** A log that matches one leader's need not match the next leader's. */
     @Test
-    void aNewLeadersCommitIndexDoesNotReachEntriesOfTheOldOne() {
+    void aNewLeadersCommitIndexDoesNotCommitUnmatchedEntriesOfTheOldLeader() {
         TestNode node = TestNode.of(0, Tuning.of(3));
         node.receive(1, Peers.append(1, EntryId.NONE, 0, Lines.noOp(1), Lines.set("a", "old", 1)));
         node.receive(2, Peers.append(2, new EntryId(1, 1), 2));
@@ -154,7 +154,7 @@ final class ElectionTest {
         assertThat(leader.raft().commitIndex()).as("no match either").isZero();
     }
 
-    /** The own vote counts once its own write is durable, not when an earlier one is. */
+    /** A candidate counts its own vote once the disk write with that vote completes, not when an earlier write does. */
     @Test
     void aCandidatesOwnVoteCountsOnlyOnceItIsDurable() {
         Tuning tuning = Tuning.of(1);

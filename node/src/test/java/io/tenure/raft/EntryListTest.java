@@ -14,7 +14,7 @@ final class EntryListTest {
     private final List<Entry> model = new ArrayList<>();
 
     @Test
-    void itBehavesLikeAPlainListAndItsSlicesNeverChange() {
+    void anEntryListBehavesLikeAPlainListAndItsSlicesNeverChange() {
         for (int step = 0; step < 2000; step++) {
             int from = random.nextInt(model.size() + 1);
             int to = random.nextInt(from, model.size() + 1);

@@ -31,7 +31,7 @@ final class FullDisksTest {
     }
 
     @Test
-    void aFullLeaderRefusesBeforeItAppends() {
+    void aLeaderWithAFullDiskRefusesAWriteWithoutAppendingIt() {
         TestNode leader = leaderWithWrite();
         report(leader, true);
         long before = leader.raft().log().lastIndex();
@@ -46,7 +46,7 @@ final class FullDisksTest {
 
     /** The node with the full disk lets another node win, although its own timeouts are the shortest. */
     @Test
-    void aFullLeaderYieldsToNodesWithFreeSpace() {
+    void aLeaderWithAFullDiskYieldsToNodesWithFreeSpace() {
         TestNode full = leaderWithWrite();
         report(full, true);
         for (int changes = 0; changes < 3; changes++) {
@@ -72,7 +72,7 @@ final class FullDisksTest {
     }
 
     @Test
-    void aLeaderWithAFullDiskStaysIfNoMajorityHasFreeSpace() {
+    void aLeaderWithAFullDiskKeepsLeadingIfNoMajorityHasFreeSpace() {
         TestNode leader = leaderWithWrite();
         report(cluster.node(1), true);
         cluster.advanceMillis(100);
@@ -86,7 +86,7 @@ final class FullDisksTest {
 
     /** All nodes may get free space at once, but notice it at different times. */
     @Test
-    void aFullLeaderStaysIfItRegainsSpaceSoonAfterTheOthers() {
+    void aLeaderWithAFullDiskKeepsLeadingIfItRegainsSpaceSoonAfterTheOthers() {
         TestNode leader = leaderWithWrite();
         cluster.others(0).forEach(node -> report(node, true));
         cluster.advanceMillis(100);
@@ -102,7 +102,7 @@ final class FullDisksTest {
 
     /** All nodes may share one disk, so a follower's earlier report of free space is no reason to step down. */
     @Test
-    void aFullLeaderWaitsForTheOthersToCheckTheirDisks() {
+    void aLeaderWithAFullDiskWaitsForTheOthersToCheckTheirDisks() {
         TestNode leader = leaderWithWrite();
         report(leader, true);
         cluster.advanceMillis(150);
@@ -113,7 +113,7 @@ final class FullDisksTest {
     }
 
     @Test
-    void aFullLeaderStaysWhileAnotherNodeIsAwayOrLags() {
+    void aLeaderWithAFullDiskKeepsLeadingWhileAnotherNodeIsUnreachableOrLags() {
         TestNode leader = leaderWithWrite();
         cluster.isolate(2);
         leader.propose("b", "2");
@@ -172,7 +172,7 @@ final class FullDisksTest {
     }
 
     @Test
-    void aFullNodeWithAPendingWriteDoesNotCampaign() {
+    void aNodeWithAFullDiskAndAPendingWriteDoesNotCampaign() {
         TestNode node = TestNode.of(0, Tuning.of(3));
         node.diskIsFast = false;
         report(node, true);
@@ -222,9 +222,9 @@ final class FullDisksTest {
         assertWrites(leader);
     }
 
-    /** The NO-OP of a new leader goes through, so that it may serve every read. */
+    /** The NO-OP of a new leader is stored despite the full disks, so that the leader may serve every read. */
     @Test
-    void anElectionAmongFullDisksEndsWithALeaderForReads() {
+    void nodesWithFullDisksStillElectALeaderThatServesReads() {
         TestNode old = leaderWithWrite();
         cluster.nodes().forEach(node -> report(node, true));
         cluster.advanceMillis(200);
@@ -241,7 +241,7 @@ final class FullDisksTest {
     }
 
     @Test
-    void aFullFollowerAcceptsOnlyKnownEntriesAndNoOps() {
+    void aFollowerWithAFullDiskAcceptsOnlyKnownEntriesAndNoOps() {
         Entry a = Lines.set("a", "1", 0);
         TestNode node = TestNode.of(1, Tuning.of(3)).with(new HardState(0, -1, 0), 0, Lines.noOp(0), a);
         report(node, true);
@@ -259,7 +259,7 @@ final class FullDisksTest {
 
     /** The chunk is sent again once the disk has free space. */
     @Test
-    void aFullFollowerStoresNoSnapshot() {
+    void aFollowerWithAFullDiskStoresNoSnapshot() {
         TestNode node = TestNode.of(1, Tuning.of(3));
         SnapshotChunk chunk = new SnapshotChunk(new EntryId(9, 0), 3, 0, new byte[] {1, 2, 3});
         report(node, true);

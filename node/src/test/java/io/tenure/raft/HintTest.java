@@ -65,7 +65,7 @@ final class HintTest {
     }
 
     @Test
-    void aPreVoteIsRetriedSoonForNodesThatNoticeLater() {
+    void aPreVoteIsRetriedSoonForNodesThatNoticeTheLeadersDeathLater() {
         cluster.advanceMillis(10);
         cluster.crash(0);
         hint(1);
@@ -141,7 +141,7 @@ final class HintTest {
 
     /** If no other node suspects the leader, the node returns to its normal election timeout. */
     @Test
-    void quickRetriesAreLimited() {
+    void quickElectionRetriesAreLimited() {
         cluster.advanceMillis(10);
         cluster.crash(0);
         cluster.isolate(1);

@@ -77,7 +77,7 @@ final class LateMessageScenarioTest {
      * lease counts from the sending of the first.
      */
     @Test
-    void theAnswerToTheFirstOfTwoHeartbeatsCountsForTheFirst() {
+    void aReplyToTheFirstOfTwoHeartbeatsRenewsTheLeaseFromTheFirstSendTime() {
         TestNode leader = cluster.elect(0);
         cluster.crash(2);
         cluster.hold(0, 1);

@@ -8,7 +8,10 @@ import io.tenure.raft.lease.Releases;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Transfers, stops and releases, one rule after the other (thesis, 3.10; docs/internals/lease.md, 6). */
+/**
+ * Tests each rule of leadership transfers, graceful stops and lease releases (thesis, 3.10; docs/internals/lease.md,
+ * 6).
+ */
 final class LeadershipTransferTest {
     private static final long TICKET = 77;
     private static final long LEASE_MILLIS = 2_000;
@@ -84,7 +87,7 @@ final class LeadershipTransferTest {
     }
 
     @Test
-    void aTransferToALaggingOrFullNodeIsRefused() {
+    void aTransferToANodeThatLagsOrIsOutOfSpaceIsRefused() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
         Peers.ackLast(leader, 1);
         Message.AppendEntryReply ack = Peers.ack(Peers.lastAppend(leader, 2));
@@ -141,7 +144,7 @@ final class LeadershipTransferTest {
     }
 
     @Test
-    void noPromiseIsRequestedAfterTimeoutNow() {
+    void noLeasePromiseIsRequestedAfterTimeoutNow() {
         cluster.holdIf(packet -> packet.message() instanceof Message.TimeoutNow);
         transferTo(leader, 1);
         cluster.settle();
@@ -150,9 +153,12 @@ final class LeadershipTransferTest {
         assertThat(leader.sentOf(Message.AppendEntry.class)).isNotEmpty().allMatch(append -> append.leaseMillis() == 0);
     }
 
-    /** Promises given to messages of the old epoch may have been released: they count no more. */
+    /**
+     * A lease release starts a new lease epoch. Promises from the old epoch may have been released, so they must not
+     * extend the new lease.
+     */
     @Test
-    void answersToTheOldEpochGiveNoLeaseInTheNewOne() {
+    void repliesFromBeforeALeaseReleaseDoNotGrantANewLease() {
         cluster.hold(1, 0);
         cluster.hold(2, 0);
         cluster.advanceMillis(55);
@@ -174,7 +180,7 @@ final class LeadershipTransferTest {
 
     /** A response without a promise keeps the leader from stepping down, but does not show that the follower's disk works. */
     @Test
-    void afterAnAbortedTransferASuccessorMustPromiseAgain() {
+    void afterAnAbortedTransferTheNextTargetMustFirstGrantTheLeaseAgain() {
         cluster.holdIf(packet -> packet.message() instanceof Message.TimeoutNow);
         transferTo(leader, 1);
         cluster.advanceMillis(60);
@@ -185,7 +191,7 @@ final class LeadershipTransferTest {
         assertThat(leader.outcomeOf(TICKET + 1)).isEqualTo("TARGET_SILENT");
     }
 
-    /** During a transfer, only replies without promises keep the leader from stepping down. */
+    /** During a transfer, the leader requests no lease promises, but still needs replies to remain the leader. */
     @Test
     void aLeaderThatNobodyAnswersStepsDownInATransferToo() {
         Cluster short350 = Cluster.of(3);
@@ -234,7 +240,7 @@ final class LeadershipTransferTest {
 
     /** A stopping leader still serves lease reads while its successor catches up. */
     @Test
-    void aLeaderThatStopsReleasesNothingWhileItHasALease() {
+    void aStoppingLeaderSendsNoLeaseReleaseWhileItStillUsesItsLease() {
         TestNode stopping = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
         Peers.ackLast(stopping, 1);
         stopping.propose("k", "v");
@@ -296,7 +302,7 @@ final class LeadershipTransferTest {
     }
 
     @Test
-    void aNodeThatNeverLedReleasesNothing() {
+    void aNodeThatNeverLedSendsNoLeaseRelease() {
         TestNode fresh = TestNode.of(1, Tuning.of(3));
         fresh.turn(new Input.LinkUp(0));
         assertThat(fresh.sentOf(Message.LeaseRelease.class)).isEmpty();
@@ -304,14 +310,14 @@ final class LeadershipTransferTest {
 
     /** A rejoining node does not know in which terms it led. */
     @Test
-    void aRejoiningNodeReleasesNothing() {
+    void aRejoiningNodeSendsNoLeaseRelease() {
         TestNode lost = TestNode.of(1, Tuning.of(3)).with(HardState.forgotten(LEASE_MILLIS), 0);
         lost.turn(new Input.LinkUp(0));
         assertThat(lost.sentOf(Message.LeaseRelease.class)).isEmpty();
     }
 
     @Test
-    void aReleaseCoversItsEpochAndWhatCameBefore() {
+    void aLeaseReleaseCoversItsOwnAndAllEarlierTermsAndEpochs() {
         Release release = new Release(0, 5, 2);
         assertThat(release.covers(5, 2)).isTrue();
         assertThat(release.covers(4, 9)).isTrue();
@@ -320,7 +326,7 @@ final class LeadershipTransferTest {
     }
 
     @Test
-    void theLatestReleaseCounts() {
+    void anOlderLeaseReleaseDoesNotOverrideANewerOne() {
         Releases releases = new Releases();
         releases.add(new Release(0, 5, 2), 5);
         releases.add(new Release(0, 5, 1), 5);
@@ -334,7 +340,7 @@ final class LeadershipTransferTest {
      * 12.
      */
     @Test
-    void aReleaseOfATermThatNobodyReachedDoesNotCoverALaterLeadershipInIt() {
+    void aLeaseReleaseForAFutureTermDoesNotCancelALeaseLaterWonInThatTerm() {
         TestNode node = TestNode.of(1, Tuning.of(3)).with(new HardState(11, HardState.NO_VOTE, 0), 0);
         node.receive(0, new Message.LeaseRelease(12, new Release(0, 12, Release.ALL_EPOCHS)));
         assertThat(node.raft().currentTerm()).isEqualTo(11);

@@ -12,9 +12,9 @@ final class LeasePromiseTest {
 
     private final TestNode voter = TestNode.of(2, Tuning.of(5));
 
-    /** Promises are kept for each holder apart, and a later term ends none of them. */
+    /** A voter tracks its lease promise to each leader separately, and a later term cancels none of them. */
     @Test
-    void promisesAreKeptPerHolderOverTermChanges() {
+    void leasePromisesAreKeptPerLeaderAcrossTermChanges() {
         voter.receive(0, Peers.heartbeat(1, 350, 1));
         voter.advanceMillis(10);
         voter.receive(1, Peers.heartbeat(2, 100, 1));
@@ -24,7 +24,7 @@ final class LeasePromiseTest {
     }
 
     @Test
-    void remainingTimeIsRoundedUp() {
+    void theRemainingLeaseTimeIsRoundedUp() {
         voter.receive(0, Peers.heartbeat(1, 350, 1));
         voter.now += 1;
         assertThat(remaining(2)).isEqualTo(350);
@@ -42,7 +42,7 @@ final class LeasePromiseTest {
      * restart.
      */
     @Test
-    void aPromiseIsStretchedByTheVotersOwnDrift() {
+    void aVoterExtendsItsLeasePromiseByItsClockDriftBound() {
         TestNode fast = TestNode.of(2, Tuning.of(5).drift(0.1));
         fast.receive(0, Peers.heartbeat(1, 300, 1));
         fast.advanceMillis(220);
@@ -64,7 +64,7 @@ final class LeasePromiseTest {
 
     /** A later, shorter promise does not shorten an earlier one. */
     @Test
-    void aPromiseIsNeverShortened() {
+    void aLeasePromiseIsNeverShortened() {
         voter.receive(0, Peers.heartbeat(1, 350, 1));
         voter.advanceMillis(10);
         voter.receive(0, Peers.heartbeat(1, 20, 2));
@@ -74,7 +74,7 @@ final class LeasePromiseTest {
 
     /** Each accepted heartbeat renews the promise, from its own receipt; an earlier term of the same holder is replaced. */
     @Test
-    void aPromiseIsRenewedByEveryHeartbeat() {
+    void aLeasePromiseIsRenewedByEveryHeartbeat() {
         voter.receive(0, Peers.heartbeat(1, 350, 1));
         voter.advanceMillis(200);
         voter.receive(0, Peers.heartbeat(4, 350, 1));
@@ -97,7 +97,7 @@ final class LeasePromiseTest {
     }
 
     @Test
-    void aLogMismatchStillGrantsThePromise() {
+    void aLogMismatchStillGrantsTheLease() {
         voter.receive(0, new Message.AppendEntry(1, new EntryId(5, 0), List.of(), 0, 350, 0, 8));
         assertThat(reply())
                 .returns(false, Message.AppendEntryReply::success)
@@ -108,7 +108,7 @@ final class LeasePromiseTest {
     }
 
     @Test
-    void aPromiseNeedsACurrentLeaderThatRequestsIt() {
+    void aLeaseIsPromisedOnlyToACurrentLeaderThatRequestsIt() {
         voter.receive(1, Peers.append(5, EntryId.NONE, 0));
         assertThat(reply().leaseGranted()).isFalse();
         voter.receive(0, Peers.heartbeat(4, 350, 1));
@@ -117,7 +117,10 @@ final class LeasePromiseTest {
         assertThat(oldLeases()).isEmpty();
     }
 
-    /** The sender may lead this term when the reply arrives. An old number would then match a new message, and confirm a later read. */
+    /**
+     * The sender may lead this term when the reply arrives. An old sequence number would then match a new message, and
+     * confirm a later read.
+     */
     @Test
     void aReplyToAnEarlierTermEchoesNoSequenceNumber() {
         voter.receive(1, Peers.append(5, EntryId.NONE, 0));
@@ -128,7 +131,7 @@ final class LeasePromiseTest {
 
     /** A promise waits for an fsync only if it is longer than the persisted length. */
     @Test
-    void theLongestPromiseIsDurableBeforeTheReplyIsSent() {
+    void theLongestLeasePromiseIsDurableBeforeTheReplyIsSent() {
         voter.receive(0, Peers.append(1, EntryId.NONE, 0));
         voter.diskIsFast = false;
         voter.sent.clear();
@@ -151,7 +154,7 @@ final class LeasePromiseTest {
 
     /** A restarted voter assumes that it made the longest promise to an unknown leader, but still votes. */
     @Test
-    void aRestartedVoterReportsItsLongestPromiseForAnUnknownLeader() {
+    void aRestartedVoterReportsItsLongestLeasePromiseForAnUnknownLeader() {
         voter.receive(0, Peers.heartbeat(1, 350, 1));
         voter.receive(1, Peers.heartbeat(2, 100, 1));
         voter.crash();
@@ -169,7 +172,7 @@ final class LeasePromiseTest {
         assertThat(oldLeases()).isEmpty();
     }
 
-    /** Nothing was promised before the first start, so nothing is unknown. */
+    /** A node that starts for the first time cannot have forgotten a lease promise, so it reports none. */
     @Test
     void aNodeThatNeverPromisedALeaseReportsNoneAfterItsStart() {
         voter.receive(3, Peers.requestVote(1, LONG_LOG));
@@ -180,9 +183,9 @@ final class LeasePromiseTest {
         assertThat(oldLeases()).isEmpty();
     }
 
-    /** A follower with a stalled disk answers, and promises nothing. */
+    /** A follower with a stalled disk answers, and promises no lease. */
     @Test
-    void aStalledDiskPromisesNothing() {
+    void aFollowerWithAStalledDiskPromisesNoLease() {
         voter.receive(0, Peers.heartbeat(1, 350, 1));
         voter.diskIsFast = false;
         voter.receive(0, Peers.append(1, EntryId.NONE, 0, Lines.noOp(1)));

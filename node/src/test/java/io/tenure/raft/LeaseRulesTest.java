@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class LeaseRulesTest {
     private static final OldLease LEASE_OF_2 = new OldLease(2, -1, 0, 300);
 
-    // The wait for old leases.
+    // The following tests cover a new leader's wait for old leases.
 
     @Test
     void aNewLeaderWaitsForTheLongestReportedLease() {
@@ -29,7 +29,7 @@ final class LeaseRulesTest {
 
     /** A candidate's own promises count like those that voters report. */
     @Test
-    void theWaitCoversTheCandidatesOwnPromises() {
+    void aNewLeaderAlsoWaitsForLeasesThatItPromisedItself() {
         TestNode leader = TestNode.of(0, Tuning.of(5).leaseMillis(900));
         leader.receive(3, Peers.heartbeat(0, 900, 1));
         Peers.elect(leader, 1, 2);
@@ -37,9 +37,11 @@ final class LeaseRulesTest {
         assertCommitsAfter(leader, 500);
     }
 
-    /** The wait runs from when the reply is processed: later is safer. */
+    /**
+     * The wait for an old lease starts when the vote reply is processed, because a later start only lengthens the wait.
+     */
     @Test
-    void theWaitRunsFromTheProcessingOfTheReply() {
+    void theWaitForAnOldLeaseStartsWhenTheVoteReplyIsProcessed() {
         TestNode leader = candidateOf5();
         leader.receive(1, Peers.vote(0, true, new OldLease(3, -1, 0, 120)));
         leader.advanceMillis(100);
@@ -49,7 +51,7 @@ final class LeaseRulesTest {
 
     /** The leases that the winning majority reports are sufficient. */
     @Test
-    void onlyGrantedVotesAddToTheWait() {
+    void onlyGrantedVotesAddToTheWaitForOldLeases() {
         TestNode leader = candidateOf5();
         leader.receive(3, Peers.vote(0, false, new OldLease(4, -1, 0, 5_000)));
         leader.receive(1, Peers.vote(0, true));
@@ -64,7 +66,7 @@ final class LeaseRulesTest {
 
     /** Any vote reply from the old leader, granted or not, proves that it has stepped down. */
     @Test
-    void aVoteReplyProvesThatItsSenderHasStopped() {
+    void aVoteReplyFromTheOldLeaderEndsTheWaitForItsLease() {
         for (boolean granted : new boolean[] {true, false}) {
             for (boolean first : new boolean[] {true, false}) {
                 TestNode leader = candidateOf5();
@@ -86,7 +88,7 @@ final class LeaseRulesTest {
 
     /** A reply to an AppendEntry of this term proves that the old leader has stepped down. */
     @Test
-    void anAppendReplyProvesThatItsSenderHasStopped() {
+    void anAppendReplyFromTheOldLeaderEndsTheWaitForItsLease() {
         TestNode leader = Peers.elect(three(), 1, LEASE_OF_2);
         Peers.ackLast(leader, 1);
         assertThat(leader.raft().commitIndex()).isZero();
@@ -106,9 +108,12 @@ final class LeaseRulesTest {
         assertCommitsAfter(leader, 300);
     }
 
-    /** The unknown holder is one of the voters: once all have answered there is none left to wait for. */
+    /**
+     * A lease with an unknown holder must belong to a voter. Once all voters have replied in the new term, none can
+     * still be using it.
+     */
     @Test
-    void theUnknownHolderIsDroppedOnceAllVotersAnswered() {
+    void theWaitForALeaseWithAnUnknownHolderEndsOnceAllVotersHaveReplied() {
         TestNode leader = candidateOf5();
         leader.receive(1, Peers.vote(0, true, new OldLease(OldLease.UNKNOWN, -1, 0, 300)));
         leader.receive(2, Peers.vote(0, true));
@@ -131,7 +136,7 @@ final class LeaseRulesTest {
     }
 
     @Test
-    void whileItWaitsALeaderReplicatesButCommitsNothing() {
+    void whileItWaitsForAnOldLeaseALeaderReplicatesButCommitsNothing() {
         TestNode leader = Peers.elect(three(), 1, LEASE_OF_2);
         Peers.ackLast(leader, 1);
         long ticket = leader.propose("x", "1");
@@ -148,16 +153,19 @@ final class LeaseRulesTest {
 
     /** The leader must wake up when the wait ends, and not 27 ms later with the next heartbeat. */
     @Test
-    void theEndOfTheWaitWakesTheLeader() {
+    void theEndOfTheWaitForOldLeasesWakesTheLeader() {
         TestNode leader = Peers.elect(three(), 1, new OldLease(2, -1, 0, 123));
         Peers.ackLast(leader, 1);
         leader.advanceMillis(123);
         assertThat(leader.raft().commitIndex()).isEqualTo(1);
     }
 
-    /** A has a long lease, C led briefly with a short one; B must wait for A. */
+    /**
+     * Leader A has a long lease, and C then leads briefly with a short lease. The third leader, B, must still wait for
+     * A's lease.
+     */
     @Test
-    void aChainOfThreeLeadersWaitsForTheFirst() {
+    void theThirdLeaderInARowStillWaitsForTheLeaseOfTheFirst() {
         TestNode voter = TestNode.of(2, Tuning.of(5));
         voter.receive(0, Peers.heartbeat(1, 2_000, 1));
         voter.receive(3, Peers.heartbeat(2, 100, 1));
@@ -174,14 +182,14 @@ final class LeaseRulesTest {
         assertThat(leader.raft().commitIndex()).isEqualTo(1);
     }
 
-    // The leader's own lease.
+    // The following tests cover the leader's own lease.
 
     /**
      * The lease must not outlast the promise, even if the leader's clock is slow or a voter's is 1% faster than
      * declared.
      */
     @Test
-    void theLeaseIsShortenedByTheLeadersOwnDriftAndGranularity() {
+    void theLeaseIsShortenedByTheLeadersClockDriftAndGranularity() {
         assertThat(new ClockDrift(0).trustedNanos(350)).isEqualTo(344_534_653);
         assertThat(new ClockDrift(0.01).trustedNanos(350)).isEqualTo(341_069_306);
         assertThat(new ClockDrift(0.1).trustedNanos(8_000)).isEqualTo(6_543_454_545L);
@@ -194,7 +202,7 @@ final class LeaseRulesTest {
 
     /** A candidate whose clock may be fast waits for longer than the reported time. */
     @Test
-    void theWaitIsStretchedByTheCandidatesOwnDrift() {
+    void theWaitForOldLeasesIsExtendedByTheCandidatesClockDriftBound() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3).drift(0.1)), 1, LEASE_OF_2);
         assertCommitsAfter(leader, 330);
     }
@@ -209,9 +217,9 @@ final class LeaseRulesTest {
         assertThat(leader.usableLease().endNanos()).isEqualTo(sentAt + leader.leaseNanos());
     }
 
-    /** With two messages in flight, the answer to the first is no answer to the second. */
+    /** With two messages in flight, a reply to the first must not extend the lease from the send time of the second. */
     @Test
-    void theLeaseCountsFromTheMessageThatTheAnswerEchoes() {
+    void theLeaseStartsAtTheSendTimeOfTheAcknowledgedMessage() {
         TestNode leader = Peers.elect(three(), 1);
         Message.AppendEntry first = Peers.lastAppend(leader, 1);
         long firstSentAt = leader.now;
@@ -227,7 +235,7 @@ final class LeaseRulesTest {
 
     /** Adaptive timing can lengthen the lease while a heartbeat that asked for the old length is in flight. */
     @Test
-    void aResponseGrantsTheLengthThatItsRequestAskedFor() {
+    void aResponseGrantsTheLeaseLengthThatItsRequestAskedFor() {
         ClockDrift drift = new ClockDrift(0.01);
         LeaderLease lease =
                 new LeaderLease(Configuration.ofVoters(List.of(0, 1, 2)).quorum(), 3, 0, drift, 100, 16);
@@ -253,9 +261,9 @@ final class LeaseRulesTest {
         assertThat(leader.usableLease().endNanos()).isEqualTo(firstRound + Tuning.nanos(50) + leader.leaseNanos());
     }
 
-    /** An answer without a promise proves contact, not a lease. */
+    /** A reply without a lease promise shows that the follower is reachable, but does not extend the lease. */
     @Test
-    void anAnswerWithoutPromiseExtendsNothing() {
+    void aReplyWithoutALeasePromiseDoesNotExtendTheLease() {
         TestNode leader = Peers.elect(three(), 1);
         leader.receive(1, Peers.ackWithoutPromise(Peers.lastAppend(leader, 1)));
         assertThat(leader.raft().commitIndex()).isEqualTo(1);
@@ -302,7 +310,7 @@ final class LeaseRulesTest {
 
     /** A leader withdraws its lease from readers in the same turn in which it sees a later term. */
     @Test
-    void aLaterTermRevokesTheLeaseInTheSameTurn() {
+    void aLaterTermRevokesTheLeaseImmediately() {
         TestNode leader = Peers.elect(three(), 1);
         Peers.ackLast(leader, 1);
         assertThat(leader.isLeased()).isTrue();
@@ -313,7 +321,7 @@ final class LeaseRulesTest {
 
     /** A leader whose oldest outstanding write is too old gives up lease and leadership. */
     @Test
-    void aLeaderWithAStalledDiskGivesUp() {
+    void aLeaderWithAStalledDiskStepsDown() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3).leaseMillis(2_000)), 1);
         Peers.ackLast(leader, 1);
         leader.diskIsFast = false;
@@ -335,9 +343,9 @@ final class LeaseRulesTest {
                 .doesNotContain(Event.Kind.LEASE_RENEWAL_FAILED);
     }
 
-    /** A majority of one is the node itself, always leased; after a restart as well, as no other voter can hold a lease. */
+    /** A single node is its own majority, so it always has a lease, even just after a restart. */
     @Test
-    void aSingleNodeIsAlwaysLeased() {
+    void aSingleNodeAlwaysHasALease() {
         TestNode node = TestNode.of(0, Tuning.of(1)).with(new HardState(0, 0, 350), 0, Lines.noOp(0));
         node.wake();
         assertThat(node.isLeader()).isTrue();
@@ -372,7 +380,7 @@ final class LeaseRulesTest {
         return node;
     }
 
-    /** Lets a majority acknowledge that includes no holder of an old lease: nodes 1 and 2, or 2 and 4. */
+    /** Makes two followers that hold no old lease acknowledge the leader's last message: nodes 1 and 2, or 2 and 4. */
     private static void acknowledgeOf5(TestNode leader) {
         Peers.ackLast(leader, leader.id == 1 ? 4 : 1);
         Peers.ackLast(leader, 2);

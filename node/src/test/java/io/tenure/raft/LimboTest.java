@@ -17,7 +17,7 @@ final class LimboTest {
     private static final OldLease LEASE_OF_2 = new OldLease(2, 1, 0, 300);
 
     @Test
-    void limboHasTheKeysOfAllUncommittedEntriesIncludingTheLast() {
+    void aNewLeaderBlocksLeaseReadsOfTheKeysOfAllUncommittedEntries() {
         TestNode leader = ledWithOldEntries(Tuning.of(3));
         Lease lease = leader.usableLease();
         assertThat(lease.limbo().contains(Lines.hash("committed"))).isFalse();
@@ -29,7 +29,7 @@ final class LimboTest {
 
     /** Above the limit, tracking single keys costs too much, so all keys are blocked. */
     @Test
-    void tooManyEntriesPutAllKeysInLimbo() {
+    void tooManyInheritedEntriesBlockLeaseReadsOfAllKeys() {
         assertThat(ledWithOldEntries(Tuning.of(3).limboKeysMax(3))
                         .usableLease()
                         .limbo()
@@ -44,13 +44,13 @@ final class LimboTest {
 
     /** Parsing long transactions would delay the first heartbeat. */
     @Test
-    void longTransactionsPutAllKeysInLimbo() {
+    void longInheritedTransactionsBlockLeaseReadsOfAllKeys() {
         assertThat(isOtherKeyInLimboAfter("v")).isFalse();
         assertThat(isOtherKeyInLimboAfter("v".repeat(300 << 10))).isTrue();
     }
 
     @Test
-    void everyKeyOfATransactionIsInLimbo() {
+    void anInheritedTransactionBlocksLeaseReadsOfEachOfItsKeys() {
         Lease.Limbo limbo = limboAfterTransaction("v");
         assertThat(limbo.contains(KeyHash.of("a"))).isTrue();
         assertThat(limbo.contains(KeyHash.of("b"))).isTrue();
@@ -70,11 +70,11 @@ final class LimboTest {
     }
 
     /**
-     * A new leader has a lease after one round of heartbeats, and serves the keys outside limbo long before it may
-     * commit.
+     * A new leader has a lease after one round of heartbeats, and serves the keys that no uncommitted entry writes long
+     * before it may commit.
      */
     @Test
-    void aWaitingLeaderReadsAtTheCommitIndexOfItsElection() {
+    void aLeaderWaitingForAnOldLeaseReadsAtTheCommitIndexOfItsElection() {
         TestNode leader = ledWithOldEntries(Tuning.of(3));
         assertThat(leader.raft().commitIndex()).as("still waiting").isEqualTo(1);
         assertThat(leader.usableLease().readIndexFloor()).isEqualTo(1);
@@ -82,7 +82,7 @@ final class LimboTest {
     }
 
     @Test
-    void theTermsFirstCommitEndsLimboAndRaisesTheReadIndex() {
+    void theTermsFirstCommitUnblocksAllKeysAndRaisesTheReadIndex() {
         TestNode leader = ledWithOldEntries(Tuning.of(3));
         leader.advanceMillis(300);
         assertThat(leader.raft().commitIndex()).isEqualTo(5);
@@ -91,9 +91,12 @@ final class LimboTest {
         assertThat(leader.appliedLines()).hasSize(5);
     }
 
-    /** The previous leader may have committed more than this one knows, and a follower's read does not consider limbo. */
+    /**
+     * The previous leader may have committed more than this one knows, and a follower's read does not check for keys
+     * with possibly committed writes.
+     */
     @Test
-    void aWaitingLeaderConfirmsNoCommitIndexToFollowers() {
+    void aLeaderWaitingForAnOldLeaseDefersReadIndexReplies() {
         TestNode leader = ledWithOldEntries(Tuning.of(3));
         leader.receive(1, new Message.ReadIndex(2, 7));
         assertThat(leader.sentOf(Message.ReadIndexReply.class)).isEmpty();
@@ -103,7 +106,10 @@ final class LimboTest {
         assertThat(leader.sentOf(Message.ReadIndexReply.class)).containsExactly(new Message.ReadIndexReply(2, 7, 5));
     }
 
-    /** Reads that arrive before a new leader has a lease are served once it has one, except for keys in limbo. */
+    /**
+     * Reads that arrive before a new leader has a lease are served once it has one, except for keys that an inherited,
+     * uncommitted entry writes.
+     */
     @Test
     void theFirstLeaseServesReadsThatWereWaiting() {
         TestNode leader = electedWithOldEntries(Tuning.of(3));
@@ -136,9 +142,11 @@ final class LimboTest {
         assertThat(leader.outcomeOf(read)).as("a new one").isEqualTo("READY");
     }
 
-    /** Own writes that are in flight put no key into limbo; what they replace is still the latest acknowledged value. */
+    /**
+     * The leader's own uncommitted writes block no reads, because the old value is still the latest acknowledged one.
+     */
     @Test
-    void ownWritesAreNotInLimbo() {
+    void aLeadersOwnUncommittedWritesDoNotBlockLeaseReads() {
         TestNode leader = ledWithOldEntries(Tuning.of(3));
         leader.propose("other", "1");
         assertThat(leader.usableLease().limbo().contains(Lines.hash("other"))).isFalse();
@@ -210,7 +218,7 @@ final class LimboTest {
      * still commits nothing during the old lease.
      */
     @Test
-    void noOwnTermCommitWhileAnOldLeaseIsValid() {
+    void aNewLeaderCommitsNothingWhileAnOldLeaseIsValid() {
         for (boolean strict : new boolean[] {false, true}) {
             Tuning tuning = Tuning.of(3).leaseMillis(2_000).drift(0.1);
             Cluster cluster = new Cluster(strict ? tuning.strict() : tuning);

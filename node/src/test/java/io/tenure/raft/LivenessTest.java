@@ -34,7 +34,7 @@ final class LivenessTest {
 
     /** Heartbeats stay periodic under load, and resend a lost probe. */
     @Test
-    void readsInEveryTurnDoNotStopHeartbeatsAndProbes() {
+    void continuousReadsDoNotStopHeartbeatsAndProbes() {
         TestNode leader = leaderWithOwnEntryCommitted(Tuning.of(3));
         assertThat(Peers.lastAppend(leader, 2).entries()).hasSize(1);
         leader.takeSent(Message.AppendEntry.class);
@@ -73,7 +73,7 @@ final class LivenessTest {
 
     /** One lost message makes the follower refuse all that were in flight behind it; one probe is enough. */
     @Test
-    void manyRejectionsOfOneLossCauseOneProbe() {
+    void manyRejectionsAfterOneLostMessageCauseOnlyOneProbe() {
         TestNode leader = leaderWithOwnEntryCommitted(Tuning.of(3));
         List<Message.AppendEntry> lost = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
@@ -91,7 +91,7 @@ final class LivenessTest {
 
     /** A failed read of entries from disk is retried at the next heartbeat, not in a busy loop. */
     @Test
-    void aFetchThatFoundNothingIsRepeatedByTheNextHeartbeatOnly() {
+    void aLogReadThatFoundNoEntriesIsRetriedOnlyAtTheNextHeartbeat() {
         TestNode leader = leaderThatMustFetch();
         assertThat(leader.fetches).containsExactly(new Output.Fetch(1, 1, 4096));
         for (int i = 0; i < 10; i++) {
@@ -102,9 +102,12 @@ final class LivenessTest {
         assertThat(leader.fetches).hasSize(2);
     }
 
-    /** A fetch whose entries the follower turned out to have no longer holds up what comes after them. */
+    /**
+     * If the follower turns out to have the entries that are being read from disk, later entries are sent without
+     * waiting for that read.
+     */
     @Test
-    void anObsoleteFetchDoesNotBlockTheFollower() {
+    void anObsoleteLogReadDoesNotBlockReplicationToTheFollower() {
         TestNode leader = leaderThatMustFetch();
         Message.AppendEntry heartbeat = Peers.lastAppend(leader, 1);
         leader.receive(1, Peers.ack(heartbeat, 3, 3));
@@ -139,7 +142,10 @@ final class LivenessTest {
         assertThat(leader.sentTo(1, Message.AppendEntry.class)).isEmpty();
     }
 
-    /** A fetch of an earlier leadership may bring entries that were replaced since: they must not be sent. */
+    /**
+     * A disk read that began in an earlier term may return entries that have since been replaced. They must not be
+     * sent.
+     */
     @Test
     void fetchedEntriesThatThisLogNoLongerHoldsAreNotSent() {
         TestNode leader = leaderThatMustFetch();

@@ -10,7 +10,7 @@ final class LongestPromiseTest {
     private final TestNode voter = TestNode.of(2, Tuning.of(3));
 
     @Test
-    void thePersistedLengthDropsOnceLongerPromisesExpire() {
+    void thePersistedLeaseLengthDropsOnceLongerPromisesExpire() {
         voter.receive(0, Peers.heartbeat(1, 8_000, 1));
         beat(7_950);
         assertThat(persisted()).as("the first promise lasts").isEqualTo(8_000);
@@ -24,7 +24,7 @@ final class LongestPromiseTest {
     }
 
     @Test
-    void thePersistedLengthStaysWhileLongPromisesContinue() {
+    void thePersistedLeaseLengthStaysWhileLongPromisesContinue() {
         voter.receive(0, Peers.heartbeat(1, 8_000, 1));
         beat(7_950);
         voter.receive(0, Peers.heartbeat(1, 8_000, 2));
@@ -34,9 +34,9 @@ final class LongestPromiseTest {
         assertThat(persisted()).isEqualTo(350);
     }
 
-    /** Each change costs an fsync that delays replies. */
+    /** Each change of the persisted lease length costs an fsync that delays replies. */
     @Test
-    void aSmallReductionIsNotPersisted() {
+    void aSmallReductionOfThePromisedLeaseLengthIsNotPersisted() {
         voter.receive(0, Peers.heartbeat(1, 400, 1));
         beat(10_000);
         assertThat(persisted()).isEqualTo(400);
@@ -44,7 +44,7 @@ final class LongestPromiseTest {
 
     /** A leader makes no promises, and those that it made as a follower expire. */
     @Test
-    void aLeaderAlsoLowersThePersistedLength() {
+    void aLeaderAlsoLowersThePersistedLeaseLength() {
         TestNode leader = TestNode.of(0, Tuning.of(3)).with(new HardState(3, -1, 8_000), 0);
         Peers.elect(leader, 1);
         for (int i = 0; i < 200; i++) {

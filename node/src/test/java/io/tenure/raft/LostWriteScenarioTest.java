@@ -13,7 +13,7 @@ final class LostWriteScenarioTest {
      * index.
      */
     @Test
-    void aWriteIsUnknownIfAnotherEntryCommitsAtItsIndex() {
+    void aWritesOutcomeIsUnknownIfAnotherEntryCommitsAtItsIndex() {
         TestNode old = cluster.elect(0);
         cluster.isolate(0);
         long lost = old.propose("x", "lost");
@@ -30,7 +30,7 @@ final class LostWriteScenarioTest {
     }
 
     @Test
-    void aLostWriteStaysUnknownWhenItsLeaderIsReelected() {
+    void theOutcomeOfALostWriteStaysUnknownWhenItsLeaderIsReelected() {
         TestNode node = cluster.elect(0);
         cluster.isolate(0);
         long lost = node.propose("x", "lost");

@@ -28,7 +28,7 @@ final class MemoryLimitsTest {
     }
 
     @Test
-    void theSmallestLimitApplies() {
+    void theSmallestMemoryLimitOfAllMembersApplies() {
         TestNode leader = leaderOfMembersWith(9 * MIB, 3 * MIB, 5 * MIB);
         assertThat(leader.raft().memoryUse()).isEqualTo(new MemoryUse(MIB, 3 * MIB, 1));
         assertThat(leader.raft().memoryLeftBytes()).isEqualTo(2 * MIB);
@@ -74,7 +74,10 @@ final class MemoryLimitsTest {
         assertThat(leader.raft().memoryLeftBytes()).isEqualTo(before - 1100);
     }
 
-    /** An older leader ignores the limits. Without this rule, followers would run out of memory and the majority would be lost. */
+    /**
+     * A leader of an older version ignores the memory limits. Without this rule, followers would run out of memory and
+     * the majority would be lost.
+     */
     @Test
     void aFollowerWhoseDataHaveOutgrownItsMemoryTakesNoWritesUntilItHasMore() {
         TestNode leader = leaderOfMembersWith(9 * MIB, 9 * MIB, 9 * MIB);
@@ -93,7 +96,7 @@ final class MemoryLimitsTest {
     }
 
     @Test
-    void writesInFlightCountOnlyForALearnerThatIsSmallerThanAllVoters() {
+    void writesInFlightBlockAPromotionOnlyIfTheLearnerHasLessMemoryThanAllVoters() {
         ConfigurationLog members =
                 new ConfigurationLog(cluster.node(0).raft().log(), Configuration.ofVoters(List.of(0)));
         MemoryLimits room = new MemoryLimits(0, members);

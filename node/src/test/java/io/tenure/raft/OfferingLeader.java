@@ -2,7 +2,7 @@ package io.tenure.raft;
 
 import io.tenure.storage.entry.LineEncoder;
 
-/** The leader of three nodes, which offers each write, for the tests of other packages. */
+/** The leader of three nodes, which offers each write for early commit, for the tests of other packages. */
 public final class OfferingLeader {
     private final TestNode node = TestNode.of(0, Tuning.of(3).uncommittedBytesMax(16 << 20));
 
@@ -14,7 +14,7 @@ public final class OfferingLeader {
         return node.raft();
     }
 
-    /** Appends and offers a write, which stays uncommitted. Returns its index. */
+    /** Appends a write and offers it for early commit. The write stays uncommitted. Returns its index. */
     public long write(String key, int valueLength) {
         long index = raft().log().lastIndex() + 1;
         node.turn(

@@ -34,7 +34,7 @@ final class OldLeaseScenarioTest {
      * promise has expired by then, or all voters have replied, so none can hold a lease.
      */
     @Test
-    void aClusterThatWasRestartedIsNotKeptWaiting() {
+    void aFullyRestartedClusterDoesNotWaitForOldLeases() {
         for (long leaseMillis : new long[] {350, LEASE_MILLIS}) {
             Cluster cluster = new Cluster(Tuning.of(3).leaseMillis(leaseMillis));
             boolean oneStaysDown = leaseMillis < ELECTION_MIN_MILLIS;
@@ -58,8 +58,8 @@ final class OldLeaseScenarioTest {
     }
 
     /**
-     * Three leaders in quick succession, and the leases differ. A has a long one; C leads for a moment with a short one, which
-     * comes later and ends sooner; B must wait for A.
+     * Leader A has a long lease. C then leads briefly, with a lease that ends before A's. The third leader, B, must
+     * wait for A's lease.
      */
     @Test
     void aShortLeaseDoesNotHideAnEarlierLongerOne() {
@@ -85,7 +85,7 @@ final class OldLeaseScenarioTest {
      * promise.
      */
     @Test
-    void aFailedElectionDoesNotEndAPromise() {
+    void aFailedElectionDoesNotEndALeasePromise() {
         Cluster cluster = new Cluster(Tuning.of(3).leaseMillis(LEASE_MILLIS));
         cluster.cutBoth(0, 2);
         TestNode old = cluster.elect(0);
@@ -127,7 +127,7 @@ final class OldLeaseScenarioTest {
      * entries.
      */
     @Test
-    void aSnapshotThatEndsTheLogStopsNeitherElectionNorLease() {
+    void electionsAndLeasesWorkWithAFullyCompactedLog() {
         Cluster cluster = Cluster.of(3);
         TestNode first = cluster.elect(0);
         first.propose("x", "1");

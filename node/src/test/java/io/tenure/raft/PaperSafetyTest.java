@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 final class PaperSafetyTest {
     /** 5.4.2: "Raft never commits log entries from previous terms by counting replicas." */
     @Test
-    void entriesOfEarlierTermsAreNotCommittedByCounting() {
+    void entriesOfEarlierTermsAreNotCommittedByCountingReplicas() {
         TestNode leader = TestNode.of(0, Tuning.of(3));
         leader.with(new HardState(3, -1, 0), 1, Lines.noOp(1), Lines.set("x", "2", 2));
         Peers.elect(leader, 1);
@@ -134,9 +134,12 @@ final class PaperSafetyTest {
                 .containsExactly(new Message.AppendEntryReply(3, 0, false, true, 1, 1, EntryId.NONE, false));
     }
 
-    /** RequestVote itself waits, and so does the own vote: a crashed candidate must not vote again in its term. */
+    /**
+     * A candidate persists its own vote before it sends RequestVote, so that it cannot vote again in that term after a
+     * crash.
+     */
     @Test
-    void aCandidacyWaitsForTheDisk() {
+    void aCandidateRequestsVotesOnlyAfterItsOwnVoteIsDurable() {
         TestNode node = TestNode.of(0, Tuning.of(3));
         node.diskIsFast = false;
         Peers.campaign(node, 1);
@@ -158,9 +161,9 @@ final class PaperSafetyTest {
                 .noneMatch(Message.RequestVoteReply::granted);
     }
 
-    /** 5.4.3: an entry counts for a follower only once it is durable there. */
+    /** 5.4.3: a follower's copy of an entry counts toward a commit only once it is durable. */
     @Test
-    void entriesThatAreNotDurableDoNotCount() {
+    void entriesThatAreNotDurableDoNotCountTowardACommit() {
         Cluster cluster = Cluster.of(3);
         TestNode leader = cluster.elect(0);
         cluster.node(1).diskIsFast = false;

@@ -134,7 +134,7 @@ final class PaperTest {
 
     /** 5.2: "Each server will vote for at most one candidate in a given term, on a first-come-first-served basis". */
     @Test
-    void oneVoteATermAlsoAfterARestart() {
+    void aNodeVotesOncePerTermEvenAfterARestart() {
         TestNode voter = TestNode.of(0, Tuning.of(3));
         voter.receive(1, Peers.requestVote(2, EMPTY));
         voter.receive(2, Peers.requestVote(2, EMPTY));
@@ -153,7 +153,7 @@ final class PaperTest {
 
     /** Another candidate of the same term may still be asking for votes when the voter's own timer fires. */
     @Test
-    void oneVoteATermAlsoAfterAnElectionTimeout() {
+    void aNodeVotesOncePerTermEvenAfterAnElectionTimeout() {
         TestNode voter = TestNode.of(0, Tuning.of(3));
         voter.receive(1, Peers.requestVote(2, EMPTY));
         voter.advanceMillis(5_000);
@@ -163,7 +163,7 @@ final class PaperTest {
                 .containsExactly(true, false);
     }
 
-    /** 5.2: two halves of a cluster could each elect a leader. */
+    /** 5.2: if half of the votes were enough, each half of a cluster could elect a leader. */
     @Test
     void halfOfTheVotesElectNobody() {
         TestNode candidate = Peers.campaign(TestNode.of(0, Tuning.of(4)), 1, 2);
@@ -173,7 +173,7 @@ final class PaperTest {
         assertThat(candidate.isLeader()).isTrue();
     }
 
-    /** 5.3: the other half would know nothing of the entry. */
+    /** 5.3: half of the members are not a majority, because the other half would know nothing of the entry. */
     @Test
     void anEntryOnHalfOfTheMembersIsNotCommitted() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(4)), 1, 2);

@@ -28,7 +28,7 @@ final class Peers {
         return new Message.AppendEntry(term, prev, List.of(entries), leaderCommit, 0, 0, 1);
     }
 
-    /** A heartbeat that asks for a promise. */
+    /** A heartbeat that asks for a lease promise. */
     static Message.AppendEntry heartbeat(long term, long leaseMillis, long seq) {
         return new Message.AppendEntry(term, EntryId.NONE, List.of(), 0, leaseMillis, 0, seq);
     }

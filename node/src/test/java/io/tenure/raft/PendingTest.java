@@ -37,7 +37,7 @@ final class PendingTest {
 
     /** An appended write has an unknown outcome after a loss of leadership, because it may still commit. */
     @Test
-    void pendingWritesAreUnknownWhenLeadershipIsLost() {
+    void pendingWritesHaveAnUnknownOutcomeWhenLeadershipIsLost() {
         PendingWrites writes = new PendingWrites();
         writes.propose(new long[] {1}, 1, 10);
         writes.await(2, 9);
@@ -49,7 +49,7 @@ final class PendingTest {
     }
 
     @Test
-    void readsOfOneTurnShareARound() {
+    void readsThatArriveTogetherShareOneReadIndexRound() {
         LeaderReads reads = readsOf(node);
         reads.add(1, Entry.NO_KEY);
         reads.add(2, Entry.NO_KEY);
@@ -98,7 +98,10 @@ final class PendingTest {
                 .isEqualTo("WAITING");
     }
 
-    /** The limit counts what is known uncommitted, also of earlier terms and after a truncation. */
+    /**
+     * The limit applies to all entries that are not known to be committed, including those of earlier terms, and stays
+     * accurate after a truncation.
+     */
     @Test
     void uncommittedBytesAreCountedThroughTruncationAndRestart() {
         TestNode node = TestNode.of(0, Tuning.of(3).uncommittedBytesMax(30));
@@ -132,7 +135,7 @@ final class PendingTest {
     }
 
     @Test
-    void aFollowerRefusesEverythingAtOnce() {
+    void aFollowerRefusesReadsAndWritesAtOnce() {
         TestNode follower = TestNode.of(0, Tuning.of(3));
         assertThat(follower.outcomeOf(follower.propose("a", "1"))).isEqualTo("NOT_LEADER");
         assertThat(follower.outcomeOf(follower.read())).isEqualTo("NOT_LEADER");

@@ -50,7 +50,7 @@ final class ProgressTest {
     }
 
     @Test
-    void aRejectionGoesBackToProbingButNeverBelowTheMatch() {
+    void aRejectionGoesBackToProbingButNeverBelowTheMatchIndex() {
         progress.onSuccess(4, 4, 0);
         progress.onSent(20, 60);
         progress.onSent(30, 60);
@@ -64,7 +64,7 @@ final class ProgressTest {
     }
 
     @Test
-    void aLostLinkProbesFromTheMatch() {
+    void afterALostLinkProbingRestartsFromTheMatchIndex() {
         progress.onSuccess(7, 9, 0);
         progress.onSent(20, 200);
         progress.onLinkLost();
@@ -83,7 +83,7 @@ final class ProgressTest {
     }
 
     @Test
-    void nothingIsSentWhileEntriesAreRead() {
+    void nothingIsSentWhileEntriesAreReadFromDisk() {
         progress.onSuccess(4, 4, 0);
         progress.onFetch(5);
         assertThat(progress.maySend()).isFalse();
@@ -95,7 +95,7 @@ final class ProgressTest {
     }
 
     @Test
-    void entriesThatWereReadForAnOlderStateAreNotSent() {
+    void entriesReadFromDiskAreNotSentIfTheFollowersProgressHasChanged() {
         progress.onFetch(5);
         progress.onReject(1);
         assertThat(progress.onFetched(5, true)).isFalse();
@@ -136,7 +136,10 @@ final class ProgressTest {
                 .containsExactly(3, 1, 2);
     }
 
-    /** A lost message in the middle of a pipeline costs a rejection and a probe, then everything is there. */
+    /**
+     * A lost message in the middle of a pipeline causes one rejection and one probe, after which the follower has all
+     * entries.
+     */
     @Test
     void aLossInThePipelineIsRepaired() {
         Cluster cluster = Cluster.of(3);
@@ -154,7 +157,7 @@ final class ProgressTest {
 
     /** A loss at the end of a pipeline shows at the next heartbeat. */
     @Test
-    void aLossAtTheEndIsRepairedByAHeartbeat() {
+    void aLossAtTheEndOfThePipelineIsRepairedByAHeartbeat() {
         Cluster cluster = Cluster.of(3);
         TestNode leader = cluster.elect(0);
         cluster.hold(0, 1);

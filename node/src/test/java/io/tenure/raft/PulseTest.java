@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.raft.lease.Release;
 import org.junit.jupiter.api.Test;
 
-/** A pulse renews the leader's lease, and does nothing else (docs/internals/lease.md, 3.1). */
+/**
+ * A pulse is a small heartbeat on the control connection. It renews the leader's lease, and does nothing else
+ * (docs/internals/lease.md, 3.1).
+ */
 final class PulseTest {
     private final TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
     private final TestNode follower = TestNode.of(1, Tuning.of(3));
@@ -15,7 +18,7 @@ final class PulseTest {
     }
 
     @Test
-    void onlyAFollowerWithLateRepliesGetsPulses() {
+    void onlyAFollowerWithLateRepliesGetsLeaseRenewalPulses() {
         for (int i = 0; i < 20; i++) {
             leader.advanceMillis(50);
             Peers.ackLast(leader, 1);
@@ -46,7 +49,7 @@ final class PulseTest {
     }
 
     @Test
-    void aReplyWithoutAPromiseOrOfAnEarlierTermRenewsNothing() {
+    void aPulseReplyWithoutAPromiseOrOfAnEarlierTermDoesNotRenewTheLease() {
         TestNode later = Peers.elect(TestNode.of(0, Tuning.of(3)).with(new HardState(4, HardState.NO_VOTE, 0), 0), 1);
         later.advanceMillis(150);
         long seq = Peers.lastPulse(later, 1).seq();
@@ -65,14 +68,14 @@ final class PulseTest {
     }
 
     @Test
-    void aPulseAfterAnAbortedTransferAsksForTheNewEpoch() {
+    void aPulseAfterAnAbortedTransferAsksForTheNewLeaseEpoch() {
         leader.turn(new Input.Transfer(77, 1, Tuning.nanos(20)));
         leader.advanceMillis(200);
         assertThat(Peers.lastPulse(leader, 2).leaseEpoch()).isEqualTo(1);
     }
 
     @Test
-    void aFollowerReportsThePromiseOfAPulseToCandidates() {
+    void aFollowerReportsTheLeasePromiseOfAPulseToCandidates() {
         follower.receive(0, new Message.Pulse(3, 350, 2, 9, 1234));
         assertThat(follower.takeSent(Message.PulseReply.class))
                 .containsExactly(new Message.PulseReply(3, 9, true, 1234));
@@ -89,7 +92,7 @@ final class PulseTest {
     }
 
     @Test
-    void aReplyToAnEarlierTermHasNoPromiseOrSequenceNumber() {
+    void aReplyToAnEarlierTermHasNoLeasePromiseOrSequenceNumber() {
         follower.receive(2, Peers.requestVote(4, EntryId.NONE));
         follower.receive(0, new Message.Pulse(3, 350, 0, 9, 0));
         assertThat(follower.sentOf(Message.PulseReply.class)).containsExactly(new Message.PulseReply(4, 0, false, 0));
@@ -131,7 +134,7 @@ final class PulseTest {
     }
 
     @Test
-    void theReleaseOfARestartedFollowerDoesNotSilenceTheLeader() {
+    void aLeaseReleaseFromARestartedFollowerDoesNotStopRepliesToTheLeader() {
         follower.receive(0, Peers.heartbeat(3, 350, 1));
         follower.receive(2, new Message.LeaseRelease(3, new Release(2, 3, Release.ALL_EPOCHS)));
         follower.receive(0, new Message.Pulse(3, 350, 0, 2, 0));

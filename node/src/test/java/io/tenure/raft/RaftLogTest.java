@@ -60,7 +60,7 @@ final class RaftLogTest {
 
     /** After random appends, truncations and evictions, every query agrees with the model. */
     @Property(tries = 300)
-    void itAgreesWithAListOfAllEntries(@ForAll long seed) {
+    void theLogBehavesLikeAPlainListOfAllEntries(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         log = new RaftLog();
         model.clear();

@@ -51,7 +51,7 @@ final class ReadLeaseTest {
     }
 
     @Test
-    void aGrantCountsFromItsStampAndNeverBecomesTheLeadersLease() {
+    void aReadLeaseStartsAtTheFollowersTimestampAndIsNotALeaderLease() {
         long sentNanos = now;
         now += 300 * MILLI;
         append(grant(stamp), 2);
@@ -61,7 +61,7 @@ final class ReadLeaseTest {
     }
 
     @Test
-    void aHolderThatDropsEntriesOfAMessageDropsItsGrant() {
+    void aFollowerThatDropsEntriesOfAMessageIgnoresItsReadLeaseGrant() {
         turn(new Input.DiskSpace(true, now));
         append(grant(stamp), 2, set("a"));
         assertThat(holder.log().lastIndex()).isEqualTo(2);
@@ -69,7 +69,7 @@ final class ReadLeaseTest {
     }
 
     @Test
-    void aGrantForAnOverwrittenStampIsIgnored() {
+    void aReadLeaseGrantForAForgottenTimestampIsIgnored() {
         long old = stamp;
         for (int i = 0; i < Stamps.SLOTS; i++) {
             now += MILLI;
@@ -81,7 +81,7 @@ final class ReadLeaseTest {
     }
 
     @Test
-    void aHolderThatInstallsASnapshotDropsItsLease() {
+    void aFollowerThatInstallsASnapshotDropsItsReadLease() {
         append(grant(stamp), 2);
         assertThat(holder.readLease()).isNotNull();
         turn(new Input.ChunkStored(new EntryId(9, TERM), -1, true, NAMED.at(new EntryId(2, TERM))));
@@ -89,7 +89,7 @@ final class ReadLeaseTest {
     }
 
     @Test
-    void uncommittedKeysAreInLimboAndAUserEntryPutsAllThere() {
+    void anUncommittedWriteBlocksReadsOfItsKeyAndAUserChangeBlocksAllKeys() {
         append(grant(stamp), 2, set("a"));
         Lease lease = holder.readLease();
         assertThat(lease.limbo().contains(KeyHash.of("a"))).isTrue();
@@ -124,7 +124,7 @@ final class ReadLeaseTest {
     }
 
     @Test
-    void onlyEntriesUnderThePrefixesEnterTheLimbo() {
+    void onlyEntriesUnderTheReadLeasePrefixesBlockReads() {
         KeyPrefixes prefixes = holdPrefix("a");
         append(null, 4, set("b"));
         turn(new Input.ReadHere(1, Input.ReadHere.NEWEST, Entry.NO_KEY, prefixes));
@@ -140,7 +140,7 @@ final class ReadLeaseTest {
     }
 
     @Test
-    void anEntryThatReplacesOneOutsideThePrefixesEntersTheLimbo() {
+    void anEntryBlocksReadsEvenIfItReplacesAnEntryOutsideTheReadLeasePrefixes() {
         holdPrefix("a");
         append(null, 4, set("b"));
         assertThat(holder.readLease().limbo().isEmpty()).isTrue();
@@ -150,7 +150,7 @@ final class ReadLeaseTest {
     }
 
     @Test
-    void aReadThatWasCheckedAgainstOtherPrefixesAsksTheLeader() {
+    void aReadThatWasCheckedAgainstOtherReadLeasePrefixesAsksTheLeader() {
         holdPrefix("a");
         turn(new Input.ReadHere(1, Input.ReadHere.NEWEST, KeyHash.of("b"), PrefixText.parse(List.of("b"))));
         assertThat(readsAfterNextTurn()).isEmpty();

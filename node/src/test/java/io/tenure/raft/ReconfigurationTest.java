@@ -27,9 +27,12 @@ final class ReconfigurationTest {
         assertThat(cluster.leader().id).isNotZero();
     }
 
-    /** The last responses of the old majority say nothing about the new one. */
+    /**
+     * Recent responses from a majority of the old configuration do not show that a majority of the new one is
+     * reachable.
+     */
     @Test
-    void anAbortedTransferDoesNotKeepALeaderWhoseNewMajorityIsSilent() {
+    void aLeaderWhoseNewMajorityIsSilentStepsDownEvenAfterAnAbortedTransfer() {
         cluster.advanceMillis(100);
         cluster.isolate(2);
         cluster.advanceMillis(200);
@@ -50,7 +53,7 @@ final class ReconfigurationTest {
     }
 
     @Test
-    void aNewMajorityDoesNotDependOnAVoterThatCannotVote() {
+    void aRemovalIsBlockedIfTheNewMajorityNeedsAVoterThatCannotVote() {
         cluster.advanceMillis(100);
         assertThat(leader.raft().obstacleTo(without(1))).isNull();
         long last = leader.raft().log().lastIndex();

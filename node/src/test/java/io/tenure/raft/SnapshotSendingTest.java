@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How a leader brings its snapshot to a follower (paper, section 7). Every chunk carries the lease. */
+/** Tests how a leader sends its snapshot to a follower (paper, section 7). Every chunk also renews the lease. */
 final class SnapshotSendingTest {
     private static final long NO_OFFSET = InstallSnapshotReply.NO_OFFSET;
     private static final EntryId BIG = new EntryId(5, 1);
@@ -109,7 +109,7 @@ final class SnapshotSendingTest {
     }
 
     @Test
-    void aFollowerWhoseLogReachesTheBaseGetsEntries() {
+    void aFollowerThatNeedsNoCompactedEntriesGetsEntriesInsteadOfASnapshot() {
         TestNode leader = leaderWithout(5);
         leader.receive(2, Peers.reject(Peers.lastAppend(leader, 2), hint(5)));
 
@@ -168,7 +168,7 @@ final class SnapshotSendingTest {
     }
 
     @Test
-    void diskReadTimeDoesNotLowerTheRate() {
+    void diskReadTimeDoesNotLowerTheTransferRate() {
         tuning.snapshotBytesPerSecondMax = 4096 * 10;
         TestNode leader = leaderWithout(5);
         leader.receive(2, Peers.reject(Peers.lastAppend(leader, 2), hint(0)));

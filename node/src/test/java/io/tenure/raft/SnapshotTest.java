@@ -77,7 +77,9 @@ final class SnapshotTest {
         assertThat(lastReply(1)).isEqualTo(new InstallSnapshotReply(2, 0, false, LAST, NO_OFFSET, true));
     }
 
-    /** Figure 13, 6: what follows the last included entry stays; here nothing is replaced at all. */
+    /**
+     * Figure 13, step 6: entries after the snapshot's last entry are retained. This implementation keeps the whole log.
+     */
     @Test
     void aSnapshotIsNotInstalledIfTheLogHasItsLastEntry() {
         withLog(
@@ -108,7 +110,7 @@ final class SnapshotTest {
         assertThat(follower.installed).isEmpty();
     }
 
-    /** While the log is being replaced, nothing else is done to it; the promise is still made. */
+    /** While a snapshot replaces the log, the follower appends nothing, but still promises the lease. */
     @Test
     void theLogDoesNotChangeDuringAnInstallation() {
         withLog(1, Lines.noOp(1));
@@ -169,7 +171,7 @@ final class SnapshotTest {
 
     /** The log stage may report a local snapshot in the turn in which it installs another, and that report may arrive first. */
     @Test
-    void theNewBaseMayBeReportedBeforeTheInstallationCompletes() {
+    void aCompactionMayBeReportedBeforeTheInstallationCompletes() {
         withLog(2, Lines.noOp(1), Lines.noOp(1));
         follower.diskIsFast = false;
         follower.receive(1, install(2, chunk(LAST, 10, 0, 10), 7));
@@ -183,7 +185,7 @@ final class SnapshotTest {
     }
 
     @Test
-    void aWriteInFlightDoesNotCountForTheLogAfterASnapshot() {
+    void aDiskWriteFromBeforeASnapshotInstallMakesNoLaterEntryDurable() {
         withLog(1, Lines.noOp(1));
         follower.diskIsFast = false;
         follower.receive(1, Peers.append(2, new EntryId(1, 1), 1, Lines.noOp(2), Lines.noOp(2)));
@@ -245,7 +247,7 @@ final class SnapshotTest {
     }
 
     @Test
-    void aCompactedLogKnowsTheTermOfItsBase() {
+    void aCompactedLogKnowsTheTermOfItsLastCompactedEntry() {
         RaftLog log = new RaftLog(new EntryId(4, 2));
         assertThat(log.last()).isEqualTo(new EntryId(4, 2));
         assertThat(log.holds(new EntryId(4, 2))).isTrue();

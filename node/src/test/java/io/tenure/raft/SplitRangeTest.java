@@ -18,7 +18,7 @@ final class SplitRangeTest {
     }
 
     @Test
-    void onlyTheCommittedWritesOfARangeAreAcknowledged() {
+    void onlyTheCommittedWritesOfABatchAreAcknowledged() {
         PendingWrites writes = new PendingWrites();
         Output output = new Output();
         writes.propose(new long[] {5, 6, 20, 21, 22, 23}, 6, 10);
@@ -31,7 +31,7 @@ final class SplitRangeTest {
     }
 
     @Test
-    void aFollowerRetainsOnlyTheNewEntriesOfARange() {
+    void aFollowerRetainsOnlyTheNewEntriesOfABatch() {
         TestNode follower = TestNode.of(0, Tuning.of(3));
         follower.receive(1, append(EntryId.NONE, Lines.sets(1, "a", "b")));
         follower.receive(1, append(EntryId.NONE, Lines.sets(1, "a", "b", "c")));
@@ -42,7 +42,7 @@ final class SplitRangeTest {
     }
 
     @Test
-    void aConflictTruncatesTheRestOfARange() {
+    void aConflictTruncatesTheRestOfABatch() {
         TestNode follower = TestNode.of(0, Tuning.of(3));
         follower.receive(1, append(EntryId.NONE, Lines.sets(1, "a", "b", "c", "d")));
         follower.receive(2, append(new EntryId(1, 1), Lines.sets(2, "x", "y")));

@@ -41,7 +41,10 @@ final class StaleReadScenarioTest {
         assertThat(ClientRead.at(old, "x")).isEqualTo(ClientRead.NOT_BY_LEASE);
     }
 
-    /** The process is paused for twice its lease, and then handles a client before any timer. Only a fresh clock reading shows that. */
+    /**
+     * The process is paused for twice its lease, and then handles a client before any timer. Only a fresh clock reading
+     * shows that the lease has expired.
+     */
     @Test
     void aPausedLeaderServesNoStaleReadBeforeItsTimerFires() {
         for (boolean strict : new boolean[] {false, true}) {
@@ -74,7 +77,7 @@ final class StaleReadScenarioTest {
      * of all other keys only.
      */
     @Test
-    void theLastAcknowledgedWriteIsInLimboAtTheNextLeader() {
+    void theNextLeaderBlocksLeaseReadsOfTheLastAcknowledgedWritesKey() {
         TestNode old = leaderWithValue("old");
         long write = old.propose("x", "new");
         cluster.settle();
@@ -101,7 +104,7 @@ final class StaleReadScenarioTest {
      * the clock before the pause, and so is concurrent with the write.
      */
     @Test
-    void aReadIsPausedWhileAnotherLeaderWrites() {
+    void aReadPausedWhileAnotherLeaderWritesStaysLinearizable() {
         for (int taken = 0; taken <= 5; taken++) {
             cluster = new Cluster(Tuning.of(3).leaseMillis(LEASE_MILLIS));
             TestNode old = leaderWithValue("old");
@@ -122,7 +125,7 @@ final class StaleReadScenarioTest {
      * commit at once, because it knows that this node has stepped down.
      */
     @Test
-    void aReadIsOvertakenByALaterTerm() {
+    void aReadIsNotStaleIfALaterTermBeginsDuringIt() {
         for (int taken = 0; taken <= 5; taken++) {
             cluster = new Cluster(Tuning.of(3).leaseMillis(LEASE_MILLIS));
             TestNode old = leaderWithValue("old");
@@ -200,7 +203,7 @@ final class StaleReadScenarioTest {
      * acknowledged writes.
      */
     @Test
-    void aRestartedLeaderReadsOnlyWhatItHasReplayed() {
+    void aRestartedLeaderServesNoReadUntilItHasAppliedAllAcknowledgedWrites() {
         Entry[] log = {Lines.noOp(0), Lines.set("x", "old", 0), Lines.set("x", "new", 0)};
         leaderWithValue("old");
         cluster.node(0).propose("x", "new");

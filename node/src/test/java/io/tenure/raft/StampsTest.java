@@ -12,7 +12,7 @@ class StampsTest {
     private final Stamps stamps = new Stamps(new SplittableRandom(1));
 
     @Test
-    void stalenessCountsFromTheStampsSendTime() {
+    void stalenessIsMeasuredFromWhenTheFollowerSentItsTimestamp() {
         long first = stamps.next(10 * MILLI);
         stamps.next(50 * MILLI);
         stamps.onEcho(new Message.Echo(first, 7), 7);
@@ -20,14 +20,14 @@ class StampsTest {
     }
 
     @Test
-    void repliesWithinAMillisecondShareAStamp() {
+    void repliesWithinAMillisecondShareATimestamp() {
         long first = stamps.next(10 * MILLI);
         assertThat(stamps.next(10 * MILLI + 1)).isEqualTo(first);
         assertThat(stamps.next(11 * MILLI)).isNotEqualTo(first);
     }
 
     @Test
-    void anEchoCountsOnlyOnceItsIndexIsApplied() {
+    void anEchoedTimestampProvesFreshnessOnlyOnceItsIndexIsApplied() {
         stamps.onEcho(new Message.Echo(stamps.next(10 * MILLI), 7), 7);
         stamps.onEcho(new Message.Echo(stamps.next(20 * MILLI), 9), 7);
         assertThat(stamps.freshness().sinceNanos(6)).isEmpty();
@@ -36,7 +36,7 @@ class StampsTest {
     }
 
     @Test
-    void anOfferedIndexThatIsNeverReachedDoesNotCrowdOutLaterEchoes() {
+    void aFreshnessConfirmationForAnUnreachedIndexDoesNotDisplaceLaterOnes() {
         stamps.onConfirmed(0, 1, 1);
         stamps.onConfirmed(MILLI, 5000, 1);
         for (int i = 2; i <= 100; i++) {
@@ -46,7 +46,7 @@ class StampsTest {
     }
 
     @Test
-    void anEchoFromBeforeARestartIsIgnored() {
+    void anEchoedTimestampFromBeforeARestartIsIgnored() {
         long earlier = new Stamps(new SplittableRandom(2)).next(MILLI);
         stamps.next(10 * MILLI);
         stamps.onEcho(new Message.Echo(earlier, 7), 7);
@@ -54,7 +54,7 @@ class StampsTest {
     }
 
     @Test
-    void aLaggingFollowerKeepsTheConfirmationOfItsAppliedIndex() {
+    void aLaggingFollowerKeepsTheFreshnessConfirmationOfItsAppliedIndex() {
         for (int i = 0; i < 1000; i++) {
             stamps.onEcho(new Message.Echo(stamps.next(i * MILLI), i), 3);
         }

@@ -100,7 +100,7 @@ final class TestNode {
         lease = null;
     }
 
-    /** How long a lease lasts from the sending of the message that earns it. */
+    /** Returns how long a lease lasts, measured from the sending of the message that requests it. */
     long leaseNanos() {
         return parameters.clockDrift().trustedNanos(parameters.timing().leaseMillis());
     }

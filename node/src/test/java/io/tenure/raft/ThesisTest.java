@@ -182,7 +182,7 @@ final class ThesisTest {
 
     /** 10.2.1: an entry may even be committed before it is on the leader's own disk, by a majority of followers. */
     @Test
-    void followersAloneCanCommit() {
+    void aMajorityOfFollowersCommitsAnEntryBeforeTheLeaderHasSyncedIt() {
         TestNode leader = ledAndAcknowledged();
         leader.diskIsFast = false;
         long ticket = leader.propose("x", "1");

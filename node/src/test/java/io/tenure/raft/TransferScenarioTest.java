@@ -88,7 +88,7 @@ final class TransferScenarioTest {
 
     /** A voter remembers the release, which also cancels the promises that other voters report for that epoch. */
     @Test
-    void aLeaderThatStopsWithoutASuccessorIsNotWaitedFor() {
+    void theNextLeaderDoesNotWaitForTheLeaseOfAGracefullyStoppedLeader() {
         Cluster cluster = new Cluster(Tuning.of(5).leaseMillis(LEASE_MILLIS));
         TestNode old = cluster.elect(0);
         cluster.advanceMillis(100);
@@ -112,7 +112,7 @@ final class TransferScenarioTest {
 
     /** A reply in the new term proves that the old leader has stepped down, which ends the wait for its lease. */
     @Test
-    void anOldLeaderThatAnswersInTheNewTermIsWaitedForNoLonger() {
+    void anOldLeadersReplyInTheNewTermEndsTheWaitForItsLease() {
         Cluster cluster = new Cluster(Tuning.of(3).leaseMillis(LEASE_MILLIS));
         TestNode old = cluster.elect(0);
         cluster.advanceMillis(100);

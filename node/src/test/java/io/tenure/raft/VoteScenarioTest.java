@@ -13,7 +13,7 @@ final class VoteScenarioTest {
      * vote, may vote for a second candidate. Term and vote are persisted atomically.
      */
     @Test
-    void aVoterLosesPowerBeforeAndAfterItsVoteIsDurable() {
+    void afterAPowerLossAVoterVotesAgainOnlyIfItsVoteWasNotDurable() {
         for (boolean durable : new boolean[] {false, true}) {
             TestNode voter = TestNode.of(0, Tuning.of(3));
             voter.diskIsFast = false;

@@ -104,7 +104,7 @@ final class ChangedSettingsTest {
     private static final Pattern OF_LISTENERS = Pattern.compile("(redis|http|security)\\..*");
 
     @Test
-    void theTableHasARowForEachSetting() throws IOException {
+    void theConfigurationManualHasATableRowForEachSetting() throws IOException {
         Set<String> all = new LinkedHashSet<>(SettingsKeys.all());
         Set<String> rows = new LinkedHashSet<>();
         Matcher row = ROW.matcher(Files.readString(TABLE));

@@ -20,7 +20,7 @@ final class CommitTimerTest {
     }
 
     private static List<Output.Ready> ready(long ticket, long index) {
-        // The timer must skip the first two: a retry of a committed write, and an expiry.
+        // The timer must skip the first two writes: a retry of a committed write, and an expiry.
         return List.of(
                 new Output.Ready(99, 0),
                 new Output.Ready(Input.NO_TICKET, index),
@@ -29,7 +29,7 @@ final class CommitTimerTest {
     }
 
     @Test
-    void reportsTheOldestWriteOfACommitWithTheTimesOfItsTurn() {
+    void reportsTheOldestWriteOfACommitWithTheTimingsOfItsBatch() {
         timer.reset(10);
         endTurn(100, 11, 10, List.of());
         endTurn(130, 14, 10, List.of());
@@ -57,7 +57,7 @@ final class CommitTimerTest {
     }
 
     @Test
-    void turnsBeyondTheLimitAreMergedIntoTheLastRecordedOne() {
+    void batchesBeyondTheTrackingLimitAreMergedIntoTheLastRecordedOne() {
         int turns = CommitTimer.TURNS_MAX + 10;
         for (int turn = 1; turn <= turns; turn++) {
             endTurn(turn, turn, 0, List.of());
@@ -68,7 +68,7 @@ final class CommitTimerTest {
     }
 
     @Test
-    void aWriteThatWaitedForTheHolderOfAReadLeaseNamesIt() {
+    void theTimingOfAWriteNamesTheReadLeaseHolderThatDelayedIt() {
         List<CommitTimes> recorded = new ArrayList<>();
         CommitTimer held = new CommitTimer(() -> 100, recorded::add);
         held.endTurn(100, 1, 0, List.of());

@@ -56,7 +56,7 @@ final class ConsistencyCheckTest {
     }
 
     @Test
-    void aFollowerThatHasPassedTheIndexIsNotChecked() {
+    void aFollowerThatHasPassedTheCheckIndexIsNotChecked() {
         start(0);
         cluster.filter((from, to, message) -> to != follower || !(message instanceof CheckMessage));
         CheckRequest started = ask(CheckRequest.getDefaultInstance()).getCheck().getNext();
@@ -84,7 +84,7 @@ final class ConsistencyCheckTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void oneAlteredValueNamesItsNodeOnAllMembers(int node) {
+    void allMembersReportWhichNodeHasAnAlteredValue(int node) {
         start(0);
         alter(node);
 
@@ -173,7 +173,7 @@ final class ConsistencyCheckTest {
     }
 
     @Test
-    void onlyAnAdminMayCheck() {
+    void onlyAnAdminMayRunAConsistencyCheck() {
         start(0);
         UserRecord monitor = TestUsers.WRITER.toBuilder().setMonitor(true).build();
         put(monitor);

@@ -38,7 +38,7 @@ final class FourthFormatTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void theUpgradeAppendsEachMissingEntryOnce(int from) {
+    void theUpgradeAppendsEachMissingFormatEntryOnce(int from) {
         start("", "", "");
         Raft leader = cluster.node(cluster.leader()).raft();
         if (from == 2) {
@@ -58,7 +58,7 @@ final class FourthFormatTest {
     }
 
     @Test
-    void aMemberThatDoesNotAllowTheFormatIsNamedAndDelaysTheUpgrade() {
+    void aMemberThatDoesNotAllowTheStorageFormatIsReportedAndDelaysTheUpgrade() {
         start("dataFormat: 4", "dataFormat: 4", "formatMax: 3");
         assertThat(upgradeTo(4).getReason()).startsWith("node 2 did not allow storage format 4");
         cluster.stop(2);
@@ -72,7 +72,7 @@ final class FourthFormatTest {
     }
 
     @Test
-    void theSettingDoesNotUpgradeAnExistingCluster() {
+    void theDataFormatSettingDoesNotUpgradeAnExistingCluster() {
         start("", "", "");
         for (int restart = 0; restart < 2; restart++) {
             IntStream.range(0, 3).forEach(cluster::stop);
@@ -85,7 +85,7 @@ final class FourthFormatTest {
     }
 
     @Test
-    void theFoundersSettingOutlastsWritesAndRestartsBeforeTheUpgrade() {
+    void aNewClustersDataFormatSettingStillAppliesIfWritesAndRestartsPrecedeTheUpgrade() {
         start("dataFormat: 4", "dataFormat: 4", "formatMax: 3");
         deleteAKey();
         assertFormat(2);
@@ -99,7 +99,7 @@ final class FourthFormatTest {
     }
 
     @Test
-    void aLateFounderDoesNotUpgradeAClusterThatBeganWithoutIt() throws IOException {
+    void theDataFormatSettingOfALateInitialMemberDoesNotUpgradeTheCluster() throws IOException {
         for (int id = 0; id < 2; id++) {
             Settings settings = settings(id, "");
             cluster.disk(id).createDirectory(settings.nodeFolder());
@@ -138,7 +138,7 @@ final class FourthFormatTest {
     }
 
     @Test
-    void prefixesAndLearnersWithReadLeasesDoNotUpgradeByThemselves() {
+    void readLeasesForPrefixesOrLearnersRequireAnExplicitStorageFormatUpgrade() {
         start("", "", "");
         complete(MembersRequest.newBuilder()
                 .setJoin(MemberJoin.newBuilder()
@@ -156,7 +156,7 @@ final class FourthFormatTest {
     }
 
     @Test
-    void otherFormatsAreRefused() {
+    void upgradeTargetsOtherThanStorageFormat4AreRefused() {
         start("", "", "");
         assertThat(upgradeTo(5).getReason()).contains("only to storage format 4");
         assertThatThrownBy(() -> settings(0, "dataFormat: 3")).hasMessageContaining("dataFormat");

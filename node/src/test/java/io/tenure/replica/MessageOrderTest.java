@@ -188,7 +188,7 @@ final class MessageOrderTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aLostMessageDisconnectsOnlyThatNode(boolean anotherFollows) {
+    void aLostMessageDisconnectsOnlyTheSubscribersOfTheNodeThatMissedIt(boolean anotherFollows) {
         nodes.isLost = note -> note.to() == third
                 && note.content().getOrdered().getMessagesCount() > 0
                 && note.content().getOrdered().getSequence() == 1;
@@ -209,7 +209,7 @@ final class MessageOrderTest {
         assertThat(call(leader, message("fast")).getReceiversList()).containsExactly(2);
         CompletableFuture<?> query = nodes.pubSub(leader).ask(SubscriptionQuery.getDefaultInstance());
         cluster.await(query::isDone);
-        // The idle clock jumps to the next heartbeat, whereas a silent node is awaited for 500 ms.
+        // The bound allows for one heartbeat interval, but not for the 500 ms wait for a silent node.
         assertThat(cluster.clock().nanoTime() - beforeNanos).isLessThan(200_000_000);
         cluster.passMillis(10_000);
         assertReceived(third, false);
@@ -287,7 +287,7 @@ final class MessageOrderTest {
     }
 
     @Test
-    void aLeaderThatStepsDownWithAnUnknownOutcomeDisconnectsAllSubscribers() {
+    void aLeaderThatStepsDownWithAWriteOfUnknownOutcomeDisconnectsAllSubscribers() {
         cluster.filter((from, to, message) -> to != leader);
         List<ClientReply> unknown = send(leader, write("commits later"));
         assertThat(call(leader, message("waits beyond the lease")).getOutcome()).isEqualTo(Outcome.NOT_LEADER);

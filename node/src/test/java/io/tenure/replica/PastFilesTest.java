@@ -48,7 +48,7 @@ final class PastFilesTest {
     }
 
     @Test
-    void theOldestFilesGoFirstAndTheErrorNamesTheOldestRevision() {
+    void theOldestFilesAreDeletedFirstAndTheErrorNamesTheOldestRevision() {
         past.bytesMax = "32 KiB";
         past.start(1);
         past.fill(120);
@@ -65,7 +65,7 @@ final class PastFilesTest {
     }
 
     @Test
-    void theSizeLimitSparesTheLastSnapshotInterval() {
+    void theHistoryKeepsTheLastSnapshotIntervalEvenAboveItsSizeLimit() {
         past.bytesMax = "1";
         past.start(1);
         past.fill(40);
@@ -122,9 +122,9 @@ final class PastFilesTest {
         assertThat(past.refused()).doesNotContain(last);
     }
 
-    /** A rollback to a version without history leaves the same files. */
+    /** Running a version without history for a while would leave the same gap in the history files. */
     @Test
-    void compactionWithoutHardLinksLeavesAGapWhoseBoundsAreReported() {
+    void compactionWithoutHardLinksLeavesAHistoryGapWhoseBoundsAreReported() {
         past.start(1);
         past.fill(40);
         past.hasHardLinks = false;
@@ -139,7 +139,7 @@ final class PastFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"logs-1-", "snapshot"})
-    void aCorruptFileIsNeverReadAndStopsNothing(String name) throws IOException {
+    void aCorruptHistoryFileIsNeverServedAndDoesNotStopTheNode(String name) throws IOException {
         past.start(1);
         past.fill(60);
         for (String path : past.files(name)) {
@@ -179,7 +179,7 @@ final class PastFilesTest {
     }
 
     @Test
-    void theHistoryOfAnotherIncarnationIsDiscarded() throws IOException {
+    void theHistoryOfAnotherDataDirectoryIsDiscarded() throws IOException {
         past.start(1);
         past.fill(60);
         cluster.stop(0);
@@ -192,7 +192,7 @@ final class PastFilesTest {
     }
 
     @Test
-    void aLinkThatACrashHasLeftToTheLiveLogIsRemoved() throws IOException {
+    void aHardLinkThatACrashHasLeftToTheLiveLogIsRemoved() throws IOException {
         past.start(1);
         past.fill(2);
         cluster.stop(0);

@@ -241,7 +241,7 @@ final class PastFixture {
         return ask(HistoryRequest.newBuilder().setTimeMillis(timeMillis));
     }
 
-    /** Returns the keys of all pages in ascending order, or null if the node names a gap. */
+    /** Returns the keys of all pages in ascending order, or null if the node reports a gap in its history. */
     List<KeyState> read(long revision, KeySpan span, boolean isReverse) {
         List<KeyState> keys = new ArrayList<>();
         PastScanRequest.Builder scan = PastScanRequest.newBuilder()

@@ -41,7 +41,7 @@ final class PastReadsTest {
     private final ClusterInMemory cluster = past.cluster;
 
     @Test
-    void smallSlicesGiveEveryStateOfRandomWritesInBothFormats() {
+    void everyPastRevisionIsReadCorrectlyWithLittleMemoryInBothStorageFormats() {
         past.start(1);
         // Snapshots of format 1 sort these two keys the other way around.
         past.set("\ue000", "a b");
@@ -84,7 +84,7 @@ final class PastReadsTest {
     }
 
     @Test
-    void aReaderSurvivesRollsAndCompactionBetweenItsSteps() {
+    void aHistoryReadSurvivesSegmentRollsAndCompactionBetweenItsSteps() {
         past.start(1);
         long revision = past.fill(3);
         cluster.hold("history");
@@ -118,7 +118,7 @@ final class PastReadsTest {
     }
 
     @Test
-    void aThirdReaderIsBusyUntilAnotherHasLeftAndIdleSlicesAreFreed() {
+    void aThirdConcurrentHistoryReadGetsBusyAndIdleReadsFreeTheirMemory() {
         past.start(1);
         past.fill(5);
         cluster.hold("journal");
@@ -229,7 +229,7 @@ final class PastReadsTest {
     }
 
     @Test
-    void rightsAreCheckedAgainBeforeTheResponse() {
+    void permissionsAreCheckedAgainBeforeTheResponse() {
         past.start(1);
         changeUser(UsersRequest.newBuilder().setPut(TestUsers.ADMIN));
         cluster.hold("history");

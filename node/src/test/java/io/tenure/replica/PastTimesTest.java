@@ -35,7 +35,7 @@ final class PastTimesTest {
     }
 
     @Test
-    void aFollowerThatWasCutOffKnowsNoTimesOfThatPeriod() {
+    void aFollowerCannotResolveTimesDuringWhichItWasPartitioned() {
         past.start(3);
         long before = past.fill(1);
         cluster.filter((from, to, message) -> from != past.node && to != past.node);
@@ -87,7 +87,7 @@ final class PastTimesTest {
     }
 
     @Test
-    void aTtlCountsFromTheRequestedMoment() {
+    void aPastReadReportsTheTtlAsOfTheRequestedTime() {
         past.start(1);
         long revision = past.execute(step(StepKind.SET, "k").setMillisFromNow(60_000));
         long written = past.nowMillis();

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** Purges whole replicas in memory, and then searches all their files for a deleted value. */
 final class PurgeTest {
-    /** Its length is a multiple of three, so a value that begins with it also begins with its Base64 form. */
+    /** The secret's length is a multiple of three, so a value that begins with it also begins with its Base64 form. */
     private static final String SECRET = "hunter2again";
 
     private static final String BASE64 = Base64.getEncoder().encodeToString(SECRET.getBytes(ISO_8859_1));
@@ -62,7 +62,7 @@ final class PurgeTest {
     }
 
     @Test
-    void allVotersAndALearnerLoseEveryEncodingAndBeginANewHistory() throws IOException {
+    void aPurgeErasesEveryEncodingOfADeletedValueOnAllMembersAndRestartsTheHistory() throws IOException {
         past.start(3);
         changeMembers(
                 MembersRequest.newBuilder().setUpgradeFormat(4),
@@ -95,7 +95,7 @@ final class PurgeTest {
     }
 
     @Test
-    void linesThatWaitForTheDumpFileAreDropped() throws IOException {
+    void aPurgeDropsLinesQueuedForTheDumpFile() throws IOException {
         past.start(1);
         past.cluster.hold("dump");
         long revision = storeAndDelete(0);
@@ -105,7 +105,7 @@ final class PurgeTest {
     }
 
     @Test
-    void watchesAndCachedPagesNoLongerReturnTheValue() {
+    void watchesAndCachedPagesNoLongerReturnAPurgedValue() {
         past.start(1);
         long before = past.set("a", "first");
         watch(before);
@@ -175,7 +175,7 @@ final class PurgeTest {
     }
 
     @Test
-    void copiesAndDirectoriesFromARejoinAreNamedAndKept() throws IOException {
+    void aPurgeReportsButKeepsCopiesAndDirectoriesFromARejoin() throws IOException {
         past.start(1);
         long revision = storeAndDelete(0);
         List<String> copies = Stream.of(".old-1", "/old-2", "/logs.txt.1", "/snapshot.txt.bak", "/history/copy")
@@ -193,7 +193,7 @@ final class PurgeTest {
     }
 
     @Test
-    void historyThatCannotBeDeletedIsNamed() {
+    void aPurgeReportsHistoryThatItCannotDelete() {
         past.disks = disk -> new ForwardingDisk(disk) {
             @Override
             public void deleteNow(String path) throws IOException {

@@ -128,7 +128,10 @@ final class RaftAgentTest {
         assertThat(agent.raft().leader()).isEqualTo(1);
     }
 
-    /** In a later turn the term may have changed, and the new leader could issue the same ID. */
+    /**
+     * The session ID must be issued at once. Later, the term may have changed, and the new leader could issue the same
+     * ID.
+     */
     @Test
     void aSessionIsOpenedAtOnceEvenIfTheAppliersQueueIsFull() {
         lead();
@@ -179,7 +182,7 @@ final class RaftAgentTest {
 
     /** Otherwise these keys would wait until all other expired keys are deleted. */
     @Test
-    void keysWhoseDeletionTheCoreHasRefusedAreTheNextToBeSwept() {
+    void expiredKeysWhoseDeletionWasRefusedAreRetriedFirst() {
         lead();
         store.startLoad();
         for (int key = 1000; key < 2000; key++) {
@@ -212,7 +215,7 @@ final class RaftAgentTest {
     }
 
     @Test
-    void theFormatIsUpgradedOnlyIfEveryMemberAllowsIt() {
+    void theStorageFormatIsUpgradedOnlyIfEveryMemberAllowsIt() {
         assertThat(refusalOfFormat2(2, Map.of(1, 2, 2, 2))).isNull();
         assertThat(refusalOfFormat2(2, Map.of(1, 2, 2, 1))).contains("until node 2 is upgraded");
         assertThat(refusalOfFormat2(2, Map.of(2, 2))).as("never connected").contains("until node 1 is upgraded");
@@ -243,7 +246,7 @@ final class RaftAgentTest {
     }
 
     @Test
-    void aLargeValueIsEncodedOverSeveralTurnsAndLaterWritesWaitForIt() {
+    void aLargeValueIsEncodedIncrementallyAndLaterWritesWaitForIt() {
         lead();
         offerSet(77, new byte[1 << 20]);
         offerSet(78, new byte[] {'v'});

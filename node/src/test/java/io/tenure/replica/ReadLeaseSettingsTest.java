@@ -60,14 +60,14 @@ final class ReadLeaseSettingsTest {
     }
 
     @Test
-    void settingsThatRuleOutReadLeasesAreRefused() {
+    void settingsThatConflictWithReadLeasesAreRefused() {
         assertThatThrownBy(() -> settings(0, true, "strictLease: true"))
                 .hasMessageContainingAll("strictLease", "readLease");
         assertThatThrownBy(() -> settings(0, true, "formatMax: 2")).hasMessageContainingAll("formatMax", "format 3");
     }
 
     @Test
-    void prefixesInTheSettingsBringFormat4AndAReadLease() {
+    void configuredReadLeasePrefixesEnableStorageFormat4AndAReadLease() {
         IntStream.range(0, 3).forEach(id -> cluster.start(settings(id, "readLeasePrefixes: [b/, 'a:']", "")));
         cluster.shakeHands();
         int holder = cluster.leader() == 0 ? 1 : 0;
@@ -87,7 +87,7 @@ final class ReadLeaseSettingsTest {
             [a]                   | formatMax: 3      | readLeasePrefixes needs format 4
             [a]                   | strictLease: true | lets only the leader serve
             """)
-    void wrongPrefixesAreRefused(String prefixes, String more, String reason) {
+    void invalidReadLeasePrefixesAreRefused(String prefixes, String more, String reason) {
         assertThatThrownBy(() -> settings(0, "readLeasePrefixes: " + prefixes, more))
                 .hasMessageContaining(reason);
     }

@@ -65,7 +65,7 @@ final class RevocationTest {
     }
 
     @Test
-    void aNewLeaderThatHoldsARevocationServesNothingToThatUser() {
+    void aNewLeaderServesNothingToAUserWhoseRevocationIsInItsLog() {
         SessionOpened session = open(identityOf(WRITER));
         SessionOpened ofNode = open(Identity.NODE);
         assertThat(ask(leader, identityOf(WRITER), set(session, 1, "before")).getOutcome())
@@ -120,7 +120,7 @@ final class RevocationTest {
     }
 
     @Test
-    void aFollowerThatCatchesUpPastARevocationRevealsNothingNewer() {
+    void aFollowerThatCatchesUpPastARevocationRevealsNoLaterDataToTheRevokedUser() {
         SessionOpened session = open(Identity.ROOT);
         long applied = cluster.node(follower).store().appliedIndex();
         cluster.filter((from, to, message) -> to != follower);
@@ -193,7 +193,7 @@ final class RevocationTest {
     }
 
     @Test
-    void aUserWhoGetsTheNameOfARemovedOneGetsNeitherItsNumberNorItsSessions() {
+    void aUserWhoReusesARemovedUsersNameInheritsNeitherItsIdNorItsSessions() {
         SessionOpened old = open(identityOf(WRITER));
         change(REMOVE_WRITER);
         for (int id = 0; id < 3; id++) {
@@ -209,7 +209,7 @@ final class RevocationTest {
     }
 
     @Test
-    void aLateCopyOfAChangeDoesNotUndoARevocation() {
+    void aDelayedDuplicateOfAUserChangeDoesNotUndoARevocation() {
         UsersRequest.Builder late =
                 UsersRequest.newBuilder().setName("writer").setBasedOn(0).setPut(WRITER);
         change(REMOVE_WRITER);
@@ -219,7 +219,7 @@ final class RevocationTest {
     }
 
     @Test
-    void aLeaderThatIsCutOffReportsNoUsersOnceItsLeaseHasEnded() {
+    void aLeaderThatIsCutOffDoesNotListUsersOnceItsLeaseHasEnded() {
         cluster.filter((from, to, message) -> from != leader && to != leader);
         cluster.await(() -> cluster.node(leader).published().lease() == null);
         assertThat(askUsers(UsersRequest.newBuilder()).getSettled()).isFalse();
@@ -238,7 +238,7 @@ final class RevocationTest {
     }
 
     @Test
-    void onlyAdminsSeeWhoMadeAChangeAndAReusedNameIsNotBlamed() {
+    void onlyAdminsSeeWhoMadeAChangeAndItIsNotAttributedToALaterUserOfTheSameName() {
         SessionOpened session = open(identityOf(WRITER));
         ask(leader, identityOf(WRITER), set(session, 1, "1"));
         ask(leader, identityOf(WRITER), add(session, 2));
@@ -259,7 +259,7 @@ final class RevocationTest {
     }
 
     @Test
-    void anExpiryHasNoUser() {
+    void aKeyExpiryIsNotAttributedToAnyUser() {
         ClientRequest.Builder write = add(open(identityOf(WRITER)), 1);
         write.getTransactionBuilder()
                 .setSteps(
@@ -299,7 +299,7 @@ final class RevocationTest {
         change(UsersRequest.newBuilder().setName(user.getName()).setPut(user));
     }
 
-    /** Repeats the request, as a client does, until a settled response shows its effect. */
+    /** Repeats the request, as a client does, until a response shows that the change has taken effect. */
     private void change(UsersRequest.Builder change) {
         long version = -1;
         while (true) {

@@ -100,7 +100,7 @@ final class SnapshotScheduleTest {
     }
 
     @Test
-    void aRestartKeepsTheStaggering() {
+    void snapshotsStayStaggeredAfterARestart() {
         List<Entry> entry = List.of(LineEncoder.noOp(1));
         int bytes = entry.get(0).length();
         assertThat(new SnapshotSchedule(60L * bytes, 0.5, EntryId.NONE, 0, 88L * bytes).isDue(entry, 89, false))
@@ -115,7 +115,7 @@ final class SnapshotScheduleTest {
     }
 
     @Test
-    void theIntervalIsAtLeastTheSizeOfTheLastSnapshot() {
+    void theLogGrowsByAtLeastTheLastSnapshotsSizeBetweenSnapshots() {
         long bytes = 3L * ENOUGH.get(0).length();
         assertThat(entriesUntilDue(new SnapshotSchedule(1, 0, new EntryId(20, 1), bytes, 0), false))
                 .isEqualTo(3);

@@ -98,7 +98,7 @@ final class SnapshotStageTest {
 
     /** The stage uses at most half a CPU, however high the rate limit is. */
     @Test
-    void pausesAsLongAsItWorks() {
+    void theSnapshotWriterPausesForAsLongAsItHasWorked() {
         ask();
         run(stage());
         assertThat(nowNanos).isGreaterThan(VALUES * 3 / 2 * NANOS_A_VALUE);
@@ -120,7 +120,7 @@ final class SnapshotStageTest {
     }
 
     @Test
-    void theFileStatesTheRequestedIndex() throws IOException {
+    void theSnapshotFileStatesTheRequestedIndex() throws IOException {
         ask();
         run(stage());
         assertThat(Files.readString(directory.resolve("snapshot.tmp")).substring(0, 100))
@@ -137,9 +137,9 @@ final class SnapshotStageTest {
         assertThat(names()).isEmpty();
     }
 
-    /** One wake-up may cover both tasks. */
+    /** Two queued tasks may cause only one wake-up, so the stage must continue with the second task by itself. */
     @Test
-    void takesTheNextTaskInTheNextTurn() {
+    void aSecondQueuedTaskRunsWithoutAnotherWakeUp() {
         SnapshotStage stage = stage();
         tasks.offer(new SnapshotTask.Decline(LAST));
         tasks.offer(new SnapshotTask.Decline(LAST));

@@ -44,7 +44,7 @@ final class StoreLoaderTest {
 
     /** One small live key pins each slab of memory, and the writes fill new slabs faster than they compact old ones. */
     @Test
-    void aLogOfLargeOverwritesFitsIfItsResultFits() {
+    void aLogOfLargeOverwritesLoadsIfTheFinalDataFitsInMemory() {
         StateMachine store = new StateMachine(new MemoryBounds(40_000, 80_000, 0));
         Applier applier = new Applier(store, () -> 0, null, null, null, null);
         StoreLoader loader = new StoreLoader(store, background, () -> new IllegalStateException("overfull"));
@@ -61,7 +61,7 @@ final class StoreLoaderTest {
     }
 
     @Test
-    void anOverflowInTheLastBatchFailsBeforeTheStoreIsReadable() {
+    void runningOutOfMemoryInTheLastBatchFailsBeforeTheStoreIsReadable() {
         StateMachine store = new StateMachine(new MemoryBounds(10_000, 16_000, 0));
         assertThatThrownBy(() -> load(store, 300)).hasMessage("overfull");
         assertThat(store.appliedIndex()).isNegative();

@@ -67,7 +67,7 @@ class SimulationTest {
 
     @Test
     @Tag("full")
-    void oldCopiesAndClonesDoNoHarm() {
+    void oldDataDirectoryCopiesAndClonedNodesViolateNoInvariant() {
         CopyFaults.Tally tally = new CopyFaults.Tally(0, 0, 0);
         for (long seed = 0; seed < SEEDS_WITH_COPIES; seed++) {
             Simulation.Result result = Simulation.runWithCopies(seed, 5, new Trace(0, false));
@@ -131,7 +131,7 @@ class SimulationTest {
     /** A negative control: the simulator must detect that leases are unsafe beyond the drift bound. */
     @Test
     @Tag("full")
-    void clocksBeyondTheBoundBreakLeases() {
+    void clocksBeyondTheDriftBoundBreakLeases() {
         String failure = "";
         for (long seed = 0; seed < 30 && failure.isEmpty(); seed++) {
             failure =
@@ -149,7 +149,7 @@ class SimulationTest {
 
     /** The negative control of read leases. With clocks at the bound, {@code Script#HOLDERS_ARE_CUT_OFF} finds no violation. */
     @Test
-    void aHolderWhoseClockIsFarTooSlowServesAStaleRead() {
+    void aReadLeaseHolderWhoseClockIsFarTooSlowServesAStaleRead() {
         assertThat(Simulation.runWithSlowHolderClock(new Trace(200, true)).failure())
                 .startsWith("VIOLATED ReadsAreFresh");
     }

@@ -28,7 +28,10 @@ final class AppliedStateTest {
         assertThat(KeyValue.revision(find("k"))).isEqualTo(2);
     }
 
-    /** An old snapshot stores no revisions, so a node that replays the log must not know more. */
+    /**
+     * An old snapshot stores no revisions, so a node that replays the log must not assign more exact revisions than a
+     * node that loads the snapshot.
+     */
     @Test
     void keysFromBeforeTheFormatUpgradeHaveItsIndexAsTheirRevision() {
         apply("SET a v 0", "SET b v 0", "FORMAT 2 0", "SET c v 0");

@@ -43,7 +43,7 @@ final class ApplierTurnsTest {
             (first, entries, leader) -> {});
 
     @Test
-    void aBinaryValueIsAcknowledgedOnlyAfterTheLastOfSeveralTurns() {
+    void aBinaryValueAppliedInSeveralStepsIsAcknowledgedOnlyAfterTheLast() {
         commit("SET k " + "\\xff".repeat(1 << 18) + " 1");
         int turns = 0;
         for (; replies.isEmpty() && turns < 100; turns++) {
@@ -56,7 +56,7 @@ final class ApplierTurnsTest {
     }
 
     @Test
-    void readersNoticeATransactionThatHasPausedBetweenTwoKeys() {
+    void readersDoNotSeeAHalfAppliedTransaction() {
         IntStream.range(0, 5).forEach(i -> commit("SET k" + i + " " + LARGE + " 1"));
         finish();
         commit(IntStream.range(0, 5)
@@ -107,7 +107,7 @@ final class ApplierTurnsTest {
     }
 
     @Test
-    void idleCompactionPausesWhenTheTurnIsOver() {
+    void idleCompactionPausesWhenItsTimeSliceEnds() {
         String value = "v".repeat(50_000);
         IntStream.range(0, 200).forEach(key -> StoreWrites.set(store, KeyValue.of("k" + key, value)));
         store.beginCatchingUp();

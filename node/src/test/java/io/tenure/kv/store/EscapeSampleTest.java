@@ -16,20 +16,20 @@ final class EscapeSampleTest {
     }
 
     @Test
-    void binaryValuesShrinkWithTheUpgradeToFormat4() {
+    void binaryValuesShrinkWithTheUpgradeToStorageFormat4() {
         sample.onValue(binary, 0, binary.length);
         assertThat(sample.growth(Format.THIRD)).isBetween(2.5, 3.3);
         assertThat(sample.growth(Format.FOURTH)).isBetween(1.33, 1.34);
     }
 
     @Test
-    void binaryKeysDoNotShrink() {
+    void binaryKeysDoNotShrinkInStorageFormat4() {
         sample.onKey(binary, 0, binary.length);
         assertThat(sample.growth(Format.FOURTH)).isBetween(2.5, 3.3);
     }
 
     @Test
-    void textDoesNotShrinkEvenIfTheSampleEndsWithinACharacter() {
+    void textIsNotMistakenForBinaryIfTheSampleEndsWithinACharacter() {
         byte[] text = (" ".repeat(255) + "日").getBytes(StandardCharsets.UTF_8);
         sample.onValue(text, 0, text.length);
         assertThat(sample.growth(Format.FOURTH)).isBetween(1.9, 2.0);

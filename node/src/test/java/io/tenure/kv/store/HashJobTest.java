@@ -16,13 +16,13 @@ final class HashJobTest {
     private static final ClusterState NO_USERS = ClusterState.NONE.upgradedAt(6);
 
     @Test
-    void aReplayedKeyOfFormat1EqualsTheSameKeyFromASnapshot() {
+    void aReplayedKeyOfFormat1HashesLikeTheSameKeyFromASnapshot() {
         assertThat(hashOf(NO_USERS, record("k", "v", 0, 0)))
                 .isEqualTo(hashOf(NO_USERS, record("k", "v", UPGRADE_INDEX, 0)));
     }
 
     @Test
-    void everyReplicatedPartChangesTheHash() {
+    void everyReplicatedPartOfTheStateChangesTheHash() {
         assertThat(List.of(
                         hashOf(NO_USERS),
                         hashOf(NO_USERS, record("ab", "c", 7, 0)),
@@ -37,9 +37,12 @@ final class HashJobTest {
                 .doesNotHaveDuplicates();
     }
 
-    /** Another hash under the same version would raise a false alarm during every rolling upgrade. */
+    /**
+     * Changing the hash function without raising its version would report a false divergence during every rolling
+     * upgrade.
+     */
     @Test
-    void theHashChangesOnlyWithItsVersion() {
+    void theHashOfFixedDataIsStableWithinAHashVersion() {
         assertThat(HashJob.VERSION + ":"
                         + Long.toHexString(hashOf(NO_USERS.withUser("ann admin"), record("k", "v", 7, 9))))
                 .isEqualTo("1:78a8b2005e7f7fd7");
@@ -57,7 +60,7 @@ final class HashJobTest {
     }
 
     @Test
-    void theImageIsClosedWhenMemoryRunsShort() {
+    void thePointInTimeViewIsClosedWhenMemoryRunsShort() {
         StateMachine store = store(new MemoryBounds(2 << 20, Long.MAX_VALUE, 0), NO_USERS, many("a"));
         HashJob job = begin(store);
         assertThat(job.hashSome()).isTrue();
@@ -70,7 +73,7 @@ final class HashJobTest {
     }
 
     @Test
-    void theImageIsClosedWhenASnapshotReplacesTheData() {
+    void thePointInTimeViewIsClosedWhenASnapshotReplacesTheData() {
         StateMachine store = store(MemoryBounds.NONE, NO_USERS, many("a"));
         HashJob job = begin(store);
 

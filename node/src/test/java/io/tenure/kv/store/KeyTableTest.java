@@ -122,7 +122,7 @@ final class KeyTableTest {
     }
 
     @Test
-    void valuesOfTheSameLengthTakeNoNewMemory() {
+    void overwritingWithAValueOfTheSameLengthTakesNoNewMemory() {
         KeyTable table = new KeyTable();
         long[] heldBytes = new long[2];
         for (int round = 0; round < 2; round++) {
@@ -135,7 +135,7 @@ final class KeyTableTest {
     }
 
     @Test
-    void anImageKeepsAValueThatIsReplacedByOneOfTheSameLength() {
+    void aPointInTimeViewKeepsAValueThatIsReplacedByOneOfTheSameLength() {
         KeyTable table = new KeyTable();
         table.set(KeyHash.of("k"), KeyValue.of("k", "one"));
         Past first = new Past(table.image(), Map.of("k", "one"));

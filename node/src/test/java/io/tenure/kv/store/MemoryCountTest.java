@@ -59,7 +59,7 @@ final class MemoryCountTest {
     }
 
     @Test
-    void valuesRetainedByASnapshotLowerTheLimitUntilItCloses() {
+    void valuesRetainedByASnapshotLowerTheMemoryLimitUntilItCloses() {
         set(store, "abc", MIB);
         long before = store.dataBytesMax();
         try (SnapshotValues snapshot = store.snapshot()) {

@@ -31,7 +31,7 @@ class SessionTableTest {
         assertThat(table.lookup(SESSION, 4, 2)).isEqualTo(Answer.NEW);
     }
 
-    /** A client chooses its numbers: the largest one must not stop the node. */
+    /** Clients choose their request numbers, so the largest possible number must not crash the node. */
     @Test
     void theLargestRequestNumberDoesNotOverflow() {
         append(table, 1, SESSION, 1);
@@ -46,7 +46,7 @@ class SessionTableTest {
     }
 
     @Test
-    void theWindowGrowsBelowTheLargestNumber() {
+    void theDeduplicationWindowCanGrowNearTheLargestRequestNumber() {
         SessionTable wide = new SessionTable(3, 64);
         append(wide, 1, SESSION, Long.MAX_VALUE);
         append(wide, 2, SESSION, Long.MAX_VALUE - 40);
@@ -57,7 +57,7 @@ class SessionTableTest {
 
     /** A few hundred busy sessions would otherwise use all memory, long before there are too many of them. */
     @Test
-    void sessionsAreEvictedIfTheyRememberTooManyNumbers() {
+    void sessionsAreEvictedIfTheyRememberTooManyRequestNumbers() {
         SessionTable narrow = new SessionTable(100, 64, 3 * 64);
         for (int session = 1; session <= 4; session++) {
             for (int number = 1; number <= 64; number++) {
@@ -70,7 +70,7 @@ class SessionTableTest {
     }
 
     @Test
-    void aTruncatedRequestIsNewAgain() {
+    void aRequestWhoseEntryWasTruncatedIsTreatedAsNew() {
         append(table, 1, SESSION, 1);
         append(table, 2, SESSION, 2);
         table.onTruncate(2);
@@ -80,7 +80,7 @@ class SessionTableTest {
     }
 
     @Test
-    void truncationDoesNotMoveTheWindowBack() {
+    void truncationDoesNotMoveTheDeduplicationWindowBack() {
         append(table, 1, SESSION, 1);
         append(table, 2, SESSION, 1 + WINDOW);
         table.onTruncate(2);
@@ -137,9 +137,12 @@ class SessionTableTest {
         assertThat(table.lookup(SESSION, 4, 3)).isEqualTo(Answer.SESSION_EXPIRED);
     }
 
-    /** Indexes beyond the end of the log would refuse every new session until the log is that long again. */
+    /**
+     * If these indexes stayed beyond the end of the log, every new session would be refused until the log was that long
+     * again.
+     */
     @Test
-    void truncationLowersTheEvictionAndLossIndexes() {
+    void truncationLowersTheIndexBelowWhichUnknownSessionsAreExpired() {
         for (int session = 1; session <= 4; session++) {
             append(table, 10 + session, session, 1);
         }
@@ -182,7 +185,7 @@ class SessionTableTest {
 
     /** Otherwise a late retry would take effect twice after a restart with a larger {@code requestWindow}. */
     @Test
-    void aTooOldRequestStaysTooOldWhenTheWindowGrows() {
+    void aTooOldRequestStaysTooOldWhenTheDeduplicationWindowGrows() {
         for (int number = 1; number <= WINDOW + 2; number++) {
             append(table, number, SESSION, number);
         }
@@ -199,7 +202,7 @@ class SessionTableTest {
     }
 
     @Test
-    void aNumberThatWasNeverUsedStaysNewOverARestart() {
+    void anUnusedRequestNumberIsStillAcceptedAfterARestart() {
         append(table, 1, SESSION, 3);
         SessionTable again = restarted(table, 1, 3, WINDOW);
 
@@ -207,9 +210,12 @@ class SessionTableTest {
         assertThat(again.lookup(SESSION, 0, 2)).isEqualTo(Answer.NEW);
     }
 
-    /** Snapshots of older nodes leave out which numbers at the window's end were never used. */
+    /**
+     * Snapshots of older versions do not record which of the oldest request numbers were unused, so those numbers must
+     * be refused.
+     */
     @Test
-    void requestsBelowThoseInAnOlderSnapshotAreTooOld() {
+    void requestNumbersBelowThoseInAnOlderVersionsSnapshotAreTooOld() {
         table.reset(new SnapshotHeader(new EntryId(9, 0), 0, 0, 0));
         table.restore(new SessionRecord(SESSION, 0, 5, 9, List.of(9L, 0L, 8L)));
 
@@ -223,12 +229,12 @@ class SessionTableTest {
 
     /** Limits may change at a restart, or differ on the member that sent a snapshot. No write may be applied twice. */
     @Property(tries = 2000)
-    void aLoggedRequestIsNeverNewAfterTheLimitsChange(@ForAll long seed) {
+    void aLoggedRequestIsNeverTreatedAsNewAfterTheLimitsChange(@ForAll long seed) {
         new ChangingLimits(new SplittableRandom(seed)).run(60);
     }
 
     @Test
-    void aHugeNumberCostsNoMoreThanTheWindow() {
+    void aHugeJumpInRequestNumbersTakesOnlyBoundedWork() {
         append(table, 1, SESSION, 1);
         append(table, 2, SESSION, Long.MAX_VALUE - 1);
 
@@ -238,7 +244,7 @@ class SessionTableTest {
     }
 
     @Property(tries = 500)
-    void lookupsWithinTheWindowMatchTheLog(@ForAll List<Short> script) {
+    void lookupsWithinTheDeduplicationWindowMatchTheLog(@ForAll List<Short> script) {
         SessionTable checked = new SessionTable(100, WINDOW);
         List<Long> log = new ArrayList<>();
         long highest = 0;
@@ -353,7 +359,7 @@ class SessionTableTest {
     }
 
     @Test
-    void aNoOpWithoutARequestIdCountsAsALossUnlessItOpensItsTerm() {
+    void aNoOpWithoutARequestIdExpiresEarlierSessionsUnlessItOpensItsTerm() {
         SessionTable table = new SessionTable(4, 16);
         table.onAppend(1, LineEncoder.noOp(0));
         table.onAppend(2, LineEncoder.formatUpgrade(Format.SECOND, 0));

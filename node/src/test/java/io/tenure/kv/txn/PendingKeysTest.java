@@ -38,7 +38,7 @@ final class PendingKeysTest {
     }
 
     @Test
-    void aKeyStaysUntilItsNewestEntryIsApplied() {
+    void aKeyStaysPendingUntilItsNewestEntryIsApplied() {
         line(1, "a", "SET a 1 0");
         line(2, "a", "SET a 2 0");
 
@@ -51,7 +51,7 @@ final class PendingKeysTest {
     }
 
     @Test
-    void aRenewalKeepsTheValueAndRevisionOfTheLastWrite() {
+    void aTtlRenewalKeepsTheValueAndRevisionOfTheLastWrite() {
         line(1, "a", "SET a 1 0");
         line(2, "a", "SET other 2 0");
         renew(3, "a", 70);

@@ -75,7 +75,7 @@ final class PendingStateTest {
     }
 
     @Test
-    void aRenewalThatIsNotAppliedYetKeepsAKeyFromExpiring() {
+    void aTtlRenewalThatIsNotAppliedYetKeepsAKeyFromExpiring() {
         append("FORMAT 2 0", "SET k v UNTIL 900 0", "EXPIRE k 2000 0");
         applier.apply(1, List.of(log.entry(1), log.entry(2)));
         assertThat(pendingState.catchUp()).isTrue();
@@ -104,7 +104,7 @@ final class PendingStateTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"SET k %s 0", "TXN DEL other SET k %s 0"})
-    void aLongEntryIsParsedOverSeveralTurns(String line) {
+    void aLongEntryIsParsedIncrementally(String line) {
         append("FORMAT 2 0");
         applier.apply(1, List.of(log.entry(1)));
         append(line.formatted("\\xff".repeat(1 << 18)), "EXPIRE k 900 0");
@@ -122,7 +122,7 @@ final class PendingStateTest {
     }
 
     @Test
-    void aLongTransactionIsEvaluatedOverSeveralTurns() throws TooLargeException {
+    void aLongTransactionIsEvaluatedIncrementally() throws TooLargeException {
         append("FORMAT 2 0", "SET k start 0");
         applier.apply(1, List.of(log.entry(1), log.entry(2)));
         assertThat(pendingState.catchUp()).isTrue();

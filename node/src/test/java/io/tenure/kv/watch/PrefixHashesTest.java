@@ -12,7 +12,7 @@ final class PrefixHashesTest {
     private final PrefixHashes hashes = new PrefixHashes(at -> keys.get(at).getBytes(UTF_8));
 
     @Test
-    void keysWithOtherPrefixesAreSkippedAsTheListChanges() {
+    void keysWithOtherPrefixesAreSkippedAsThePrefixListChanges() {
         assertThat(next("a/", 0)).isEqualTo(2);
         assertThat(next("a/", 3)).isEqualTo(4);
 

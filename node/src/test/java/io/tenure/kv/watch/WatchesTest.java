@@ -72,7 +72,7 @@ final class WatchesTest implements Watcher {
     }
 
     @Test
-    void aLongEntryIsParsedOverSeveralTurns() {
+    void aLongEntryIsParsedIncrementally() {
         poll(0);
         feed.onApplied(1, entries("SET a " + "\\xff".repeat(400_000)));
         assertThat(watches.turn()).isTrue();
@@ -82,7 +82,7 @@ final class WatchesTest implements Watcher {
     }
 
     @Test
-    void aLongEntryFromTheFilesIsParsedOverSeveralTurns() {
+    void aLongEntryReadFromDiskIsParsedIncrementally() {
         poll(0);
         feed.onApplied(2, List.of());
         pass(0);
@@ -118,7 +118,7 @@ final class WatchesTest implements Watcher {
     }
 
     @Test
-    void aLargeTransactionIsComparedWithManyRangesOverManyTurns() {
+    void aLargeTransactionIsComparedWithManyRangesIncrementally() {
         for (int i = 0; i < 1000; i++) {
             watches.poll(
                     new KeyInterval(
@@ -167,7 +167,7 @@ final class WatchesTest implements Watcher {
     }
 
     @Test
-    void aWatchThatWaitsForTheFilesDoesNotSkipWhatTheyHold() {
+    void aWatchDoesNotSkipChangesThatAreStillBeingReadFromDisk() {
         poll(0);
         feed.onApplied(2, entries("SET b 1"));
         pass(0);
@@ -195,7 +195,7 @@ final class WatchesTest implements Watcher {
     }
 
     @Test
-    void aLargeValueIsSentOverManyTurnsAndHeldBackFromSlowWatchers() {
+    void aLargeValueIsSentIncrementallyAndHeldBackFromSlowWatchers() {
         IntStream.range(0, 100).forEach(i -> poll(0));
         feed.onApplied(1, entries("SET a " + "x".repeat(500_000)));
         watches.turn();

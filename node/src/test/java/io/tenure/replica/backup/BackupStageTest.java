@@ -70,7 +70,7 @@ final class BackupStageTest {
     }
 
     @Test
-    void aDownloadKeepsItsFileAndTheRateLimit() throws IOException {
+    void aDownloadIsRateLimitedAndUnaffectedByANewerSnapshot() throws IOException {
         byte[] first = writeSnapshot(10);
         ByteArrayOutputStream received = new ByteArrayOutputStream();
         Response.BackupPart part = part(0, 10, 0);

@@ -77,7 +77,7 @@ final class RestoreTest {
     }
 
     @Test
-    void aClockThatIsBehindTheOldDataIsRefused() {
+    void aRestoreIsRefusedIfTheClockIsBehindTheOldData() {
         assertThatThrownBy(() -> restore(new CrashDisk(), NOW_MICROS + 5, false))
                 .hasMessageContaining("Correct the clock");
         assertThat(restore(new CrashDisk(), NOW_MICROS + 5, true).baseIndex()).isEqualTo(NOW_MICROS + 6);
@@ -89,7 +89,7 @@ final class RestoreTest {
     }
 
     @Test
-    void settingsThatForbidTheFormatAreRefused() {
+    void aRestoreIsRefusedIfTheFormatMaxSettingIsTooLow() {
         Settings held = Settings.parse("new.yaml", SETTINGS + "formatMax: 1\n");
         assertThatThrownBy(() -> new Restore(new CrashDisk(), held, Clock.systemUTC(), false))
                 .hasMessageContaining("formatMax");

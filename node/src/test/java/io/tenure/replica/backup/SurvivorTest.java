@@ -32,7 +32,7 @@ final class SurvivorTest {
 
     /** Any corruption either is refused or leaves the result unchanged. */
     @Test
-    void corruptionMattersOnlyAfterTheSnapshot() throws IOException {
+    void recoveryIgnoresLogCorruptionOnlyIfTheSnapshotCoversIt() throws IOException {
         fill(SNAPSHOT_MILLIS + 1000);
         for (String name : List.of("logs-1.txt", "logs-1.idx", "logs-4.txt", "logs-4.idx", "logs-7.txt")) {
             byte[] good = disk.content(DIRECTORY + '/' + name);

@@ -27,14 +27,14 @@ final class CheckRoundTest {
     }
 
     @Test
-    void aMemberThatRespondsButNeverReachesTheIndexIsGivenUp() {
+    void theCheckGivesUpOnAMemberThatRespondsButNeverReachesTheCheckIndex() {
         CheckResult result = result(THREE, hash(1), hash(1), hash(0).setState(StateHash.State.WAITING));
 
         assertThat(result.getMembers(2).getReason()).contains("did not reach the index");
     }
 
     @Test
-    void differentKeyCountsAreADifference() {
+    void differentKeyCountsAreReportedAsADivergence() {
         CheckResult result = result(THREE, hash(1), hash(1).setKeys(1), hash(1).setExpiringKeys(1));
 
         assertThat(result.getUndecided()).isTrue();

@@ -62,7 +62,7 @@ final class AuditLogTest {
     }
 
     @Test
-    void anAnonymousFloodIsCountedAndHidesNoOtherCaller() throws IOException {
+    void aFloodOfAnonymousRequestsIsSummarizedAndHidesNoOtherCaller() throws IOException {
         for (int i = 0; i < 10_000; i++) {
             audit.refused(STRANGER, "login", "the token is unknown");
         }

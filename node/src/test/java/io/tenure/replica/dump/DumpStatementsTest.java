@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Scripts match the statements word for word. The tests format them as node 1. */
+/** External scripts match the lines of dump.txt word for word. The tests format them as node 1. */
 final class DumpStatementsTest {
     private static final DumpStatements STATEMENTS = new DumpStatements(1, true);
 

@@ -38,7 +38,7 @@ final class DumpWriterTest {
     private long now = 1_000_000_000_000L;
 
     @Test
-    void anIdleStageSleepsAndCreatesNoFile() throws IOException {
+    void anIdleDumpWriterSleepsAndCreatesNoFile() throws IOException {
         DumpWriter writer = writer(2000);
         assertThat(writer.doWork()).isZero();
         assertThat(writer.wakeAtNanos()).isEqualTo(Stage.NEVER);
@@ -47,7 +47,7 @@ final class DumpWriterTest {
     }
 
     @Test
-    void firstStatementWakesTheStageAndIsWrittenAtOnce() throws IOException {
+    void firstStatementWakesTheWriterAndIsWrittenAtOnce() throws IOException {
         DumpWriter writer = writer(2000);
         writer.event(LEADER);
         assertThat(wakeups).hasValue(1);
@@ -80,7 +80,7 @@ final class DumpWriterTest {
     }
 
     @Test
-    void everyLargeEntryHasItsStatementButOnlySomeEachSecondShowTheWholeValue() throws IOException {
+    void everyLargeEntryIsLoggedButOnlyAFewPerSecondWithTheWholeValue() throws IOException {
         DumpWriter writer = writer(40);
         String value = "v".repeat(4096);
         Entry large = LineEncoder.set("x", value, 5, 1, 12);
@@ -143,7 +143,7 @@ final class DumpWriterTest {
     }
 
     @Test
-    void theSummaryIsWrittenAtTheEndOfTheSecond() throws IOException {
+    void theSummaryOfDroppedStatementsIsWrittenAtTheEndOfTheSecond() throws IOException {
         DumpWriter writer = writer(1);
         receive(writer, "GET", "x", null);
         receive(writer, "GET", "x", null);
@@ -190,7 +190,7 @@ final class DumpWriterTest {
     }
 
     @Test
-    void aFillingRingWakesTheStageEarly() throws IOException {
+    void aBufferThatIsFillingUpWakesTheWriterEarly() throws IOException {
         DumpWriter writer = writer(1_000_000);
         writer.event(LEADER);
         writer.doWork();
@@ -357,7 +357,7 @@ final class DumpWriterTest {
 
     /** With concurrent producers, each statement is written once, and in its producer's order. */
     @Test
-    void producersDoNotDisturbEachOther() throws Exception {
+    void statementsOfConcurrentProducersAreWrittenOnceAndInOrder() throws Exception {
         StageThread[] thread = new StageThread[1];
         DumpWriter writer = new DumpWriter(
                 disk,

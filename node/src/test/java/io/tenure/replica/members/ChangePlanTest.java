@@ -75,7 +75,7 @@ final class ChangePlanTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
-    void aReplacementInheritsTheReadLease(int replaced) throws Exception {
+    void aReplacementMemberInheritsTheReadLease(int replaced) throws Exception {
         KeyPrefixes prefixes = PrefixText.parse(List.of("config/"));
         Configuration withHolder = ChangePlan.withHolders(CURRENT, Map.of(0, prefixes));
         MembersRequest request =
@@ -120,14 +120,14 @@ final class ChangePlanTest {
             update {read_lease_prefixes: 'a' read_lease: false} | but not both
             update {node_id: 1 priority: 1}                 | node 1 has been removed
             """)
-    void aRefusalSaysWhy(String request, String reason) {
+    void aRefusedMembershipChangeReportsItsReason(String request, String reason) {
         assertThatThrownBy(() -> plan(request))
                 .isInstanceOf(ChangePlan.RefusedException.class)
                 .hasMessageContaining(reason);
     }
 
     @Test
-    void prefixesThatWouldNotFitIntoOneEntryAreRefused() {
+    void readLeasePrefixesThatWouldNotFitIntoOneEntryAreRefused() {
         Configuration largest = CURRENT.withMembers(IntStream.range(0, Configuration.MEMBERS_MAX)
                 .mapToObj(id -> member(id, Member.Role.VOTER))
                 .toList());

@@ -42,14 +42,14 @@ final class HealthChoiceTest {
     }
 
     @Test
-    void extraReachOverABadLinkDoesNotCount() {
+    void reachingAnExtraVoterOverABadLinkDoesNotMakeACandidateBetter() {
         link(0, 2, LinkState.CUT);
         link(1, 2, LinkState.BAD);
         assertThat(health.compare(1, 0)).isEqualTo(Standing.EQUAL);
     }
 
     @Test
-    void healthNeedsAMajorityOverLinksThatBothEndsCallGood() {
+    void aNodeIsHealthyOnlyIfItReachesAMajorityOverLinksThatBothEndsReportAsGood() {
         link(0, 1, LinkState.BAD);
         link(0, 2, LinkState.SATURATED);
         assertThat(health.isHealthy(0)).isTrue();
@@ -58,7 +58,7 @@ final class HealthChoiceTest {
     }
 
     @Test
-    void aLinkFlapsOnlyIfBothEndsSaySo() {
+    void aLinkCountsAsFlappingOnlyIfBothEndsReportIt() {
         link(2, 0, LinkState.FLAPPING);
         assertThat(health.compare(1, 0)).isEqualTo(Standing.EQUAL);
         link(0, 2, LinkState.FLAPPING);
@@ -90,7 +90,7 @@ final class HealthChoiceTest {
     }
 
     @Test
-    void betterHealthMustLastFiveSecondsEvenIfReportsAreMissedAndRankBreaksTheTie() {
+    void leadershipMovesToTheHighestRankedHealthierNodeAfterFiveSecondsDespiteMissedReports() {
         fsync(0, 500);
         choose(0);
         HealthReport missed = reports.remove(2);
@@ -100,7 +100,7 @@ final class HealthChoiceTest {
     }
 
     @Test
-    void onlyFailuresOfTheLastTenMinutesDoubleTheWait() {
+    void onlyFailuresOfTheLastTenMinutesDoubleTheWaitBeforeATransfer() {
         ranks.onFailure(0, 1);
         choice.onFailedTransfer(100 * SECOND, 1);
         link(0, 2, LinkState.CUT);

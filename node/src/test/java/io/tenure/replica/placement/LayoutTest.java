@@ -23,7 +23,7 @@ final class LayoutTest {
             distances(new double[][] {{}, {33.5}, {67.3, 35}, {93, 104.9, 141}, {155.3, 126.9, 88.3, 230.5}});
 
     @Test
-    void eachLayoutIsForecastForEachMember() {
+    void latencyIsForecastForEachMemberInEachClusterLayout() {
         Configuration members = Configuration.founding(THREE.stream()
                 .map(id -> new Member(id, Member.Role.VOTER, "", "", "", 0, 0, id == 1))
                 .toList());
@@ -60,7 +60,7 @@ final class LayoutTest {
     }
 
     @Test
-    void anUnmeasuredMemberMattersOnlyToItsClientsUnlessItIsAHolder() {
+    void anUnmeasuredMemberMakesOnlyItsOwnLatencyUnknownUnlessItHoldsAReadLease() {
         Distances two = distances(new double[][] {{}, {93}});
         Layout layout = new Layout(two, THREE, 0, List.of(), true);
 

@@ -16,7 +16,7 @@ final class LeaderChoiceTest {
     private long term;
 
     @Test
-    void leadershipGoesToTheHighestRankAfterTheSettleTime() {
+    void leadershipGoesToTheHighestRankedNodeOnceItHasBeenHealthyLongEnough() {
         lead(0, 0);
         assertThat(choose(0, true)).isEqualTo(LeaderChoice.NOBODY);
         assertThat(choose(9, true)).isEqualTo(LeaderChoice.NOBODY);
@@ -24,7 +24,7 @@ final class LeaderChoiceTest {
     }
 
     @Test
-    void theSettleTimeRestartsWhenTheCandidateIsUnhealthy() {
+    void theWaitBeforeATransferRestartsWhenTheCandidateIsUnhealthy() {
         lead(0, 0);
         choose(0, true);
         choose(9, false);
@@ -34,7 +34,7 @@ final class LeaderChoiceTest {
     }
 
     @Test
-    void theSettleTimeDoublesWithEachFailureUpToALimit() {
+    void theWaitBeforeATransferDoublesWithEachFailureUpToALimit() {
         lead(0, 0);
         long now = 0;
         for (int factor : new int[] {1, 2, 4, 8, 16, 32, 64, 64}) {

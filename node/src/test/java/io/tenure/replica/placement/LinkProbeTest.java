@@ -58,7 +58,7 @@ final class LinkProbeTest {
     }
 
     @Test
-    void aSecondCutMakesALinkFlapUntilItIsSteady() {
+    void aSecondOutageMarksALinkAsFlappingUntilItIsStable() {
         cutFor(4);
         assertThat(after(25, 100)).isEqualTo(LinkState.GOOD);
         cutFor(4);

@@ -22,7 +22,7 @@ final class WaitForecastTest {
             1, nanos(Map.of(2, 90L)))));
 
     @Test
-    void aHolderServesTheReadsNearItAndEveryWriteWaitsForIt() {
+    void aReadLeaseHolderServesTheReadsNearItAndEveryWriteWaitsForIt() {
         ClientGroup near2 = new ClientGroup(2, 100, 100, nanos(Map.of(0, 102L, 1, 92L, 2, 2L)));
         WaitForecast forecast = new WaitForecast(MEMBERS, List.of(2), DISTANCES, List.of(near2), false);
         assertThat(forecast.of(0)).isEqualTo(waits(2, 2, 202, 202));

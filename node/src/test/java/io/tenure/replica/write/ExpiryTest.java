@@ -14,9 +14,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 final class ExpiryTest {
-    /** The request may have arrived during the pause, and cluster time will count the pause. */
+    /**
+     * The request may have arrived during the process pause, so a TTL measured from before the pause would expire
+     * early.
+     */
     @Test
-    void aTtlStartsAfterAPauseWithinTheTurn() {
+    void aProcessPauseBeforeAWriteIsEvaluatedDoesNotShortenItsTtl() {
         Settings settings = Settings.parse(
                 "node.yaml", "{nodeId: 0, clusterId: c, members: [{id: 0, peer: 'h:1', client: 'h:2'}]}");
         Recovered empty = new Recovered(HardState.INITIAL, 0, new RaftLog());

@@ -30,7 +30,7 @@ final class OfferedWritesTest {
     }
 
     @Test
-    void onlyAVeryLongEntryCountsForEveryRange() {
+    void onlyAVeryLongEntryBlocksScansOfEveryRange() {
         leader.write("a", 40_000);
         assertThat(awaitedBy("c", "d")).isZero();
         long index = leader.write("a", 300_000);
@@ -39,7 +39,7 @@ final class OfferedWritesTest {
     }
 
     @Test
-    void withTooManyKeysAScanWaitsForAll() {
+    void withTooManyUncommittedKeysAScanWaitsForAllWrites() {
         write(4096, 1);
         assertThat(awaitedBy("c", "d")).isZero();
         long last = leader.write("a", 1);
@@ -47,7 +47,7 @@ final class OfferedWritesTest {
     }
 
     @Test
-    void aScanWaitsForAllRatherThanParseTooMuchAtOnce() {
+    void aScanWaitsForAllWritesRatherThanParseTooMuchAtOnce() {
         write(12, 30_000);
         assertThat(awaitedBy("c", "d")).isEqualTo(leader.raft().log().lastIndex());
         assertThat(awaitedBy("c", "d")).isZero();

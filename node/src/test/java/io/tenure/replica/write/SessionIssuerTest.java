@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class SessionIssuerTest {
     @Test
-    void theSessionIdsOfUsersRunOutUntilTheNextTerm() {
+    void exhaustedUserSessionIdsAreAvailableAgainOnlyInTheNextTerm() {
         SessionIssuer issuer = new SessionIssuer();
         long last = 0;
         while (!issuer.isExhausted(4)) {

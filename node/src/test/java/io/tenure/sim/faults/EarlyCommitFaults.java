@@ -7,8 +7,8 @@ import io.tenure.sim.world.World;
 import java.util.random.RandomGenerator;
 
 /**
- * Asks leaders for offers at random, as distant clients would, whatever the distances are. It also aims faults at the moments at which only
- * a follower knows of a commit.
+ * Asks leaders for early commits at random, as distant clients would, whatever the distances are. It also aims faults
+ * at the moments at which only a follower knows of a commit.
  */
 public final class EarlyCommitFaults {
     /**
@@ -34,7 +34,7 @@ public final class EarlyCommitFaults {
     private final World world;
     private final RandomGenerator random;
 
-    /** The fraction of a leader's batches for which an offer is requested. */
+    /** The fraction of a leader's batches for which early commit is requested. */
     private final double share;
 
     private final long[] lastIndexByNode;

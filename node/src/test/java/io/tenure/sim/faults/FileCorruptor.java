@@ -74,8 +74,7 @@ final class FileCorruptor {
         FilePrefix prefix = prefixes.get(random.nextInt(prefixes.size()));
         int at = random.nextInt(prefix.bytes);
         int sector = at / SimInode.SECTOR_BYTES;
-        // A running node still appends to the last sector of both files, which a real disk would have to read or
-        // rewrite first.
+        // A running node still appends to the last sector of the log and its index, so that sector must stay readable.
         boolean goesOn = prefix.file.equals(TEXT) || (prefix.file.equals(INDEX) && !isDown);
         boolean isShared = goesOn && (sector + 1) * SimInode.SECTOR_BYTES > prefix.bytes;
         if (isSector && !isShared) {

@@ -5,8 +5,8 @@ import io.tenure.sim.world.World;
 import java.util.random.RandomGenerator;
 
 /**
- * Limits the bandwidth of some links for a while, in half of the seeds. The main lane then falls behind or stalls, and
- * pulses, votes and releases overtake it.
+ * Limits the bandwidth of some links for a while, in half of the seeds. The main connection then falls behind or
+ * stalls, and lease renewals, votes and lease releases overtake it.
  */
 public final class NarrowLinkFaults {
     private static final long MILLI = 1_000_000;

@@ -48,7 +48,10 @@ public final class Nemesis {
         ended = true;
     }
 
-    /** A leader is about to send a new configuration. It reaches only some members, or the leader fails soon after. */
+    /**
+     * Injects a fault as a leader sends a new configuration: the entry reaches only some members, or the leader fails
+     * soon after.
+     */
     public void onChange(int leader) {
         if (ended || random.nextInt(3) > 0) {
             return;
@@ -71,7 +74,10 @@ public final class Nemesis {
         after(MILLI * random.nextInt(4 * scenario.electionMillisMax), this::heal);
     }
 
-    /** Only this follower knows of a commit. The leader does not hear of it, or one of the two fails. */
+    /**
+     * Injects a fault while only this follower knows of a commit: the leader does not hear of it, or one of the two
+     * nodes fails.
+     */
     void onEarlyCommit(int follower, int leader) {
         if (ended || leader < 0) {
             return;

@@ -96,7 +96,7 @@ public final class Operators {
     }
 
     public void begin() {
-        // Worlds without transactions and changes stay in format 1.
+        // Runs without transactions or membership changes stay in storage format 1.
         long fromNanos = scenario.changesMembers() ? scenario.changesFromNanos / 4 : scenario.transactionsFromNanos;
         if (fromNanos < UPGRADE_NANOS_MAX && (scenario.geoWrites || forFormat.nextBoolean())) {
             world.timeline().in(fromNanos + forFormat.nextLong(300 * MILLI), this::upgradeFormat);
@@ -132,7 +132,10 @@ public final class Operators {
         return unfit().isEmpty() ? null : "nodes " + unfit() + " are still members";
     }
 
-    /** Whether the others are a majority without any one node, and will remain one. */
+    /**
+     * Returns whether the cluster keeps a majority if any one node is damaged, now and after pending membership
+     * changes.
+     */
     boolean toleratesDamage() {
         Roster committed = roster();
         return mustBeRemoved == NOBODY

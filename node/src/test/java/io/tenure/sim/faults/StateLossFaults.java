@@ -59,7 +59,10 @@ public final class StateLossFaults {
     /** Whether the loss is invisible to peers in a handshake. */
     private boolean isUnnoticed;
 
-    /** The peers that know of a later boot than the old copy has; empty unless some peers may not know. */
+    /**
+     * The peers that can recognize the restored data directory as outdated. Empty unless some other peers may be unable
+     * to.
+     */
     private List<Integer> informedPeers = List.of();
 
     private boolean operatorIsCalled;
@@ -176,7 +179,10 @@ public final class StateLossFaults {
         node.disk.inode(node.directory + "/logs.txt").cutShort(0);
     }
 
-    /** Nobody could refuse a node that goes back to a time when it was the only voter. */
+    /**
+     * Returns whether the node could lead as the only voter. No peer could then detect that its data directory is
+     * outdated.
+     */
     private boolean mayLeadAlone(SimNode node) {
         return world.committed().rosters().all().stream().anyMatch(roster -> roster.isQuorum(id -> id == node.id));
     }
@@ -213,7 +219,10 @@ public final class StateLossFaults {
         return true;
     }
 
-    /** The manual promises nothing for an old copy that meets an uninformed peer before it has recorded a refusal. */
+    /**
+     * Returns whether two nodes may connect. Until a node with an outdated data directory has recorded a refusal, it
+     * may reach only peers that can detect that, because the manual guarantees nothing otherwise.
+     */
     public boolean mayMeet(int one, int other) {
         boolean isCopy = !informedPeers.isEmpty() && (isUnaware(one) || isUnaware(other));
         return !isCopy || informedPeers.contains(one) || informedPeers.contains(other) || hasRecordedRefusal(victim);
@@ -328,7 +337,10 @@ public final class StateLossFaults {
         }
     }
 
-    /** Schedules a rejoin after a crash, because an old copy that has recorded no refusal must not be started twice. */
+    /**
+     * Schedules a rejoin after a crash, because an outdated data directory that has recorded no peer's refusal must not
+     * be started twice.
+     */
     public void onCrash(int node, long downNanos) {
         if (isUnaware(node) && (informedPeers.isEmpty() || !hasRecordedRefusal(node))) {
             stage = Stage.IN_REPAIR;

@@ -174,7 +174,7 @@ final class DurabilityInvariants {
                 return;
             }
             checked = commitIndex;
-            // A leader commits before it appends the final configuration in the same turn.
+            // Use the leader's earlier configuration, because it may have appended a new one after this commit.
             Roster voters = node.raft.role() == Role.LEADER ? node.rosterBeforeTurn : committed.roster();
             require(
                     voters.isQuorum(id -> holds(nodes.get(id), commitIndex, node.log.term(commitIndex))),
@@ -195,7 +195,7 @@ final class DurabilityInvariants {
     static final class StoredIsDurable extends Invariant {
         private final long[] stored;
         private final long[] verified;
-        /** By node and term: the first index that changed while it was in that term. */
+        /** By node and term: the first index that changed while the node was in that term. */
         private final List<TreeMap<Long, Long>> changed = new ArrayList<>();
 
         private final Map<Integer, Long> rolledBytes = new TreeMap<>();

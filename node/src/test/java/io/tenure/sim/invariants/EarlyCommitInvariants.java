@@ -9,7 +9,9 @@ import io.tenure.sim.world.SimNode;
 import io.tenure.storage.entry.KeyHash;
 import java.util.List;
 
-/** What the argument for early commit promises (docs/internals/early-commit.md), beyond what the invariants of Raft check. */
+/**
+ * Checks the safety properties of early commit (docs/internals/early-commit.md) that the Raft invariants do not cover.
+ */
 public final class EarlyCommitInvariants {
     private EarlyCommitInvariants() {}
 

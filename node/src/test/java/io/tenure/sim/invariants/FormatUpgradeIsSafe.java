@@ -58,7 +58,7 @@ final class FormatUpgradeIsSafe extends Invariant {
         }
     }
 
-    /** The upgrade does not wait for a member that is to be removed. */
+    /** The storage format upgrade does not wait for a member that is to be removed. */
     private boolean isAllowed(int format) {
         return nodes.stream().allMatch(each -> each.settings.formatMax() >= format || each.isNamedForRemoval);
     }

@@ -17,7 +17,9 @@ final class KnownPromises {
     private final KnownReleases releases;
     /** By voter and holder: when the promise of each term and epoch ends at the earliest, in real time. */
     private final List<List<Map<Epoch, Double>>> untilReal = new ArrayList<>();
-    /** By voter and holder: term, number, arrival and length of the messages that arrived last. */
+    /**
+     * By voter and lease holder: the term, sequence number, arrival time and lease length of the latest lease requests.
+     */
     private final Arrived[][] arrived;
 
     private record Epoch(long term, long epoch) {}

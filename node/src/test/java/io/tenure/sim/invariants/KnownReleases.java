@@ -17,7 +17,7 @@ public final class KnownReleases {
         }
     }
 
-    /** The release that a message carries, null if there is none. */
+    /** Returns the lease release that a message carries, or null. */
     public static Release in(PeerMessage message) {
         if (message instanceof Message.TimeoutNow timeout) {
             return timeout.release();
@@ -35,8 +35,8 @@ public final class KnownReleases {
     }
 
     /**
-     * Drops the releases of terms that no other node has reached, because a holder that has lost its state may lead
-     * them again.
+     * Drops the lease releases of terms that no other node has reached, because a holder that has lost its state may
+     * lead them again.
      */
     void forget(int holder, long termReached) {
         if (latest.get(holder).term() > termReached) {

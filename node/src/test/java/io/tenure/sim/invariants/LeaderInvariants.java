@@ -203,7 +203,10 @@ final class LeaderInvariants {
         private final long[] reportedTerm;
         private final long[] reportedLeaseMillis;
 
-        /** The longest recorded promise during this wait. A restarted leader lowers that record before its wait for it ends. */
+        /**
+         * The longest lease promise that each node had persisted while waiting to commit. The maximum is kept because a
+         * restarted leader lowers the persisted value before its wait ends.
+         */
         private final long[] promisedMillis;
 
         LeaderCommits(List<SimNode> nodes) {
@@ -244,7 +247,7 @@ final class LeaderInvariants {
             if (!waits || node.pausedInTurn) {
                 since[node.id] = now;
             }
-            // Waiting for the holder of a read lease has a bound of its own.
+            // The wait for a read-lease holder has its own time limit, which another invariant checks.
             if (node.raft.awaitedHolder() >= 0) {
                 since[node.id] = now;
             }
@@ -266,7 +269,7 @@ final class LeaderInvariants {
     /** A leader steps down if its disk takes longer than the disk deadline to sync an entry. */
     static final class LeaderHasDisk extends Invariant {
         private static final long SLACK_NANOS = 10_000_000;
-        /** A disk that was full a moment ago may still count as such. */
+        /** How long a node may still treat its disk as full after space has been freed. */
         private static final long NOTICED_WITHIN_NANOS = 250_000_000;
 
         private final long[] owedIndex;

@@ -46,7 +46,7 @@ public final class MemberInvariants {
         }
     }
 
-    /** A leader is a voter, and a majority of each half has voted for it (rule 1). */
+    /** A leader is a voter, and a majority of both the old and the new voters has voted for it (rule 1). */
     static final class ElectedByQuorum extends Invariant {
         private record Candidacy(int node, long term) {}
 

@@ -27,7 +27,10 @@ public final class NothingExpiresEarly extends Invariant {
     private final Timeline timeline;
     private final CommittedLog committed;
     private final double rateMax;
-    /** By term and index: how far cluster time may be ahead of the fastest clock, in a log that ends there. */
+    /**
+     * For a log that ends at each term and index: how far cluster time (the clock for key expiry) may be ahead of the
+     * fastest clock.
+     */
     private final Map<Long, TreeMap<Long, Double>> leadsMax = new HashMap<>();
 
     private final Map<EntryId, Moment> madeAt = new HashMap<>();

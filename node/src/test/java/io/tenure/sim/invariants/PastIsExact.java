@@ -37,7 +37,7 @@ public final class PastIsExact {
     private static final int PAGES_MAX = 3;
     private static final long ENTRIES_LISTED_MAX = 50;
 
-    /** How many responses had a result that was checked, and how many named a gap. */
+    /** How many responses had a result that was checked, and how many reported a gap in the history. */
     public record Tally(long right, long refused) {
         public Tally plus(Tally other) {
             return new Tally(right + other.right, refused + other.refused);
@@ -62,7 +62,10 @@ public final class PastIsExact {
         this.random = random;
     }
 
-    /** All wall clocks show the real time, and a slice holds only a few keys. */
+    /**
+     * Returns history resources with an exact wall clock, and with so little memory that a read loads only a few keys
+     * at a time.
+     */
     public static HistoryStage.Resources resources(Timeline timeline) {
         return new HistoryStage.Resources(() -> Instant.EPOCH.plusNanos(timeline.now()), SLICE_BYTES, bytes -> {});
     }

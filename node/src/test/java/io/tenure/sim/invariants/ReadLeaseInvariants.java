@@ -15,11 +15,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
 
-/** What the argument for read leases promises (docs/internals/lease.md, "Read leases"). */
+/** Checks the safety properties of read leases (docs/internals/lease.md, "Read leases"). */
 final class ReadLeaseInvariants {
     private ReadLeaseInvariants() {}
 
-    /** Decides without the product's code whether a holder needs the entry. */
+    /** Decides without the product's code whether a read-lease holder needs the entry. */
     private static boolean concerns(Entry entry, KeyPrefixes prefixes) {
         if (prefixes.isAll() || entry == null) {
             return prefixes.isAll();
@@ -66,7 +66,10 @@ final class ReadLeaseInvariants {
         }
     }
 
-    /** When a holder acknowledges entries, its readers already treat their keys as in limbo, or wait for them to be applied. */
+    /**
+     * Before a read-lease holder acknowledges entries, it blocks local reads of their keys, or makes reads wait until
+     * the entries are applied.
+     */
     static final class LimboBeforeAcknowledgement extends Invariant {
         @Override
         void onLeaving(SimNode from, Message message) {

@@ -58,8 +58,7 @@ public final class ResponsesMatchTheLog extends Invariant {
             TransactionRequest request, WriteId name, long askedFloor, long index, TransactionReply actual) {
         checked++;
         require(index <= committed.lastIndex(), "a response names the uncommitted index {}", index);
-        // Only a response about keys may name an older index. A range deletion skips keys newer than an empty
-        // transaction's index.
+        // An empty transaction must return a current index, because a range deletion skips keys newer than that index.
         require(
                 index >= askedFloor || request.getStepsCount() + request.getConditionsCount() > 0,
                 "an empty transaction has index {}, but entry {} was acknowledged before it",
@@ -195,14 +194,15 @@ public final class ResponsesMatchTheLog extends Invariant {
         withoutEffect.add(name);
     }
 
-    /** Whether a follower may have committed the floor early. A response may then name an earlier index, if its keys are the same at both. */
+    /**
+     * Returns whether a follower may have committed the entry at {@code askedFloor} before the leader. A response may
+     * then name an earlier index, if its keys are the same at both indexes.
+     */
     private boolean mayTrail(long askedFloor) {
         return askedFloor <= committed.highestOffer();
     }
 
-    /**
-     * Raises the floor to the earliest index that explains a response, because that constrains later responses least.
-     */
+    /** Finds the earliest index whose state matches a response, and makes it the lower bound for later responses. */
     private void explain(long from, long index, LongPredicate fitsAt, Supplier<String> what) {
         long to = mayTrail(from) ? Math.max(from, index) : index;
         long at = from;

@@ -38,7 +38,7 @@ public final class Rosters {
         }
     }
 
-    /** Follows a log that has changed from that index on. */
+    /** Updates the configurations after the log has changed from {@code firstChanged} on. */
     void update(LogMirror log, long firstChanged, CommittedLog committed) {
         while (newest().index() >= firstChanged) {
             inLog.remove(inLog.size() - 1);

@@ -7,7 +7,10 @@ import io.tenure.sim.world.SimClient;
 import io.tenure.sim.world.SimTransactions;
 import io.tenure.sim.world.World;
 
-/** Scripts about provisional responses. Node 0 leads, and the writing client is on the machine of node 1. */
+/**
+ * Scripts about provisional responses, which the leader sends before the commit and a follower then confirms. Node 0
+ * leads, and the writing client is on the machine of node 1.
+ */
 final class ConfirmationScripts {
     private static final long MILLI = 1_000_000;
 

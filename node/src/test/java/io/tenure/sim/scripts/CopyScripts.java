@@ -72,7 +72,10 @@ final class CopyScripts {
         cluster.settle();
     }
 
-    /** An old copy of node 2 knows node 1 from before its rejoin, and refuses it. Node 1 must not believe that. */
+    /**
+     * Node 2 runs on an outdated data directory from before node 1's rejoin, and so refuses node 1. Node 1 must not
+     * conclude that its own data is outdated.
+     */
     static void oldCopyAccusesHealthyMember(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 0);
         cluster.restart(1);

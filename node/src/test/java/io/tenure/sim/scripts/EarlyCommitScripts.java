@@ -99,7 +99,10 @@ final class EarlyCommitScripts {
         script.heal();
     }
 
-    /** A follower has the write and the offer, but only the leader has synced it. A ReadIndex reply does not commit it either. */
+    /**
+     * A follower has the write and the early-commit offer, but only the leader has synced it. A ReadIndex reply does
+     * not commit it either.
+     */
     static void followerHasNotSynced(World world) {
         EarlyCommitScripts script = new EarlyCommitScripts(world, 0);
         script.stallDisk(1, 150);
@@ -133,7 +136,10 @@ final class EarlyCommitScripts {
         heal();
     }
 
-    /** Node 2 gets one offer before the next term and one during it. Neither commits the new leader's entry at their index. */
+    /**
+     * Node 2 gets one early-commit offer before the next term and one during it. Neither commits the new leader's entry
+     * at their index.
+     */
     static void offersOfAnOldTerm(World world) {
         EarlyCommitScripts script = new EarlyCommitScripts(world, 0);
         ScriptedCluster cluster = script.cluster;
@@ -144,7 +150,8 @@ final class EarlyCommitScripts {
         cluster.partition(List.of(0), List.of(1));
         cluster.await("node 1 asks for pre-votes", () -> cluster.node(1).raft.role() != Role.FOLLOWER);
 
-        // The pre-vote is given at once. Otherwise node 2 might campaign too, which also clears its offer.
+        // Grant the pre-vote at once. Otherwise node 2 might campaign, and so discard the early-commit offer under
+        // test.
         world.filter((from, to, message) -> from != 0 && to != 0);
         long term = cluster.node(1).raft.currentTerm();
         world.process(1)
@@ -155,7 +162,10 @@ final class EarlyCommitScripts {
         script.heal();
     }
 
-    /** Node 1 has the write before any offer of it, and rejoins without it. When the offer comes, node 2 must not count node 1. */
+    /**
+     * Node 1 has the write before it is offered for early commit, and rejoins without it. When the offer comes, node 2
+     * must not count node 1.
+     */
     static void reporterLosesItsDirectory(World world) {
         EarlyCommitScripts script = new EarlyCommitScripts(world, 0);
         script.commitEarly(3, 4);
@@ -232,7 +242,10 @@ final class EarlyCommitScripts {
         script.cluster.await("the empty transaction is done", () -> empty.result instanceof Result.Evaluated);
     }
 
-    /** The offer for one write also commits the write before it, and one that the leader has committed but not applied. */
+    /**
+     * The early-commit offer for one write also commits the write before it, and one that the leader has committed but
+     * not applied.
+     */
     static void earlierWritesAreOfferedToo(World world) {
         EarlyCommitScripts script = new EarlyCommitScripts(world, 0);
         world.process(0).stallApplier(100 * MILLI);
@@ -247,7 +260,10 @@ final class EarlyCommitScripts {
         script.checkFreshReads();
     }
 
-    /** Node 2 serves linearizable reads, first without the write, and then with the write but without its offer. */
+    /**
+     * Node 2 serves linearizable reads, first without the write, and then with the write but without its early-commit
+     * offer.
+     */
     static void readsAtAnotherFollower(World world) {
         EarlyCommitScripts script = new EarlyCommitScripts(world, 0);
         world.transport().holdBack((from, to, message) -> to != 2 || !(message instanceof Message.Synced));
@@ -260,7 +276,10 @@ final class EarlyCommitScripts {
         script.checkFreshReads();
     }
 
-    /** Neither heartbeats, echoes nor ReadIndex replies make data without the write seem recent. */
+    /**
+     * A node that lacks the write must not consider its data fresh because of heartbeats, echoed timestamps or
+     * ReadIndex replies.
+     */
     static void boundedReads(World world) {
         EarlyCommitScripts script = new EarlyCommitScripts(world, 0);
         script.commitEarly(2);
@@ -274,7 +293,10 @@ final class EarlyCommitScripts {
         script.checkFreshReads();
     }
 
-    /** An offered write stays uncommitted. The reads that wait for it fail after an election timeout. */
+    /**
+     * A write that was offered for early commit stays uncommitted. The reads that wait for it fail after an election
+     * timeout.
+     */
     static void offerIsNeverCommitted(World world) {
         EarlyCommitScripts script = new EarlyCommitScripts(world, 0);
         script.starve(1, 2);

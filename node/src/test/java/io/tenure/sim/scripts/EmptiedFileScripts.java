@@ -75,7 +75,7 @@ final class EmptiedFileScripts {
             if (node.id < restored) {
                 world.corruption().replaceFiles(node, copies.get(node.id));
             } else {
-                // Its last entries may return only after the repair, from the next leader.
+                // This node may regain its last entries only after the repair, from the next leader.
                 world.checker().onStateLost(node);
             }
             world.start(node.id);

@@ -61,7 +61,10 @@ final class HealthScripts {
         script.stays(30);
     }
 
-    /** No single cut lasts long enough to move leadership, and each pause would be long enough to bring it back. */
+    /**
+     * No single outage of the link is long enough to move leadership, and each interval between outages would be long
+     * enough to move it back.
+     */
     static void flappingLink(World world) {
         HealthScripts script = new HealthScripts(world);
         for (long i = 0; i < 4; i++) {

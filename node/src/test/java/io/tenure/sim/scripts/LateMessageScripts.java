@@ -75,8 +75,8 @@ final class LateMessageScripts {
     }
 
     /**
-     * A voter has promised the leader's new epoch when a message of the old epoch arrives, followed by the old epoch's
-     * release. The voter must still report its promise to the successor.
+     * A voter has promised the leader's new lease epoch when a message of the old epoch arrives, followed by the old
+     * epoch's release. The voter must still report its promise to the successor.
      */
     static void messageOfAnOldEpoch(World world) {
         startAndLease(world);

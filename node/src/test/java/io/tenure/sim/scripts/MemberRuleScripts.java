@@ -14,7 +14,10 @@ import java.util.List;
 final class MemberRuleScripts {
     private MemberRuleScripts() {}
 
-    /** The incoming nodes are cut off with the joint configuration. The old half alone must neither commit nor renew the lease. */
+    /**
+     * The incoming nodes are cut off with the joint configuration. The old voters alone must neither commit nor renew
+     * the lease.
+     */
     static void oldHalfAlone(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 2);
         cluster.partition(List.of(0, 1, 2), List.of(3, 4));
@@ -48,17 +51,17 @@ final class MemberRuleScripts {
         compete(cluster, List.of(), List.of(0), List.of(2));
     }
 
-    /** The second case: each leader adds another node. */
+    /** The second case of the 2015 bug in single-server changes: two successive leaders each add a different node. */
     static void twoAdds(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 2);
         cluster.appendJoint(List.of(4), List.of(), List.of(4));
         compete(cluster, List.of(5), List.of(), List.of(2, 5));
     }
 
-    /** The third case: each leader removes another node. */
+    /** The third case of the 2015 bug in single-server changes: two successive leaders each remove a different node. */
     static void twoRemoves(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 0);
-        // The first change would upgrade the format, which the core leaves to its caller.
+        // Upgrade the storage format by a normal request first, because the direct changes below skip that step.
         cluster.complete(cluster.begin(MembersRequest.newBuilder()
                 .setUpdate(MemberUpdate.newBuilder().setNodeId(0).setRegion("first"))));
         cluster.settle();

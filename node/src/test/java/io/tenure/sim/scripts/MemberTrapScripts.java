@@ -52,7 +52,7 @@ final class MemberTrapScripts {
         cluster.awaitVoters(1, 2);
     }
 
-    /** No change begins during a transfer, and no transfer goes to a node that is leaving. */
+    /** No membership change begins during a leadership transfer, and no transfer goes to a node that is leaving. */
     static void transferDuringAChange(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 1);
         world.filter((from, to, message) ->
@@ -350,7 +350,10 @@ final class MemberTrapScripts {
         world.retire(2);
     }
 
-    /** The followers have dropped writes that the leader has appended. A larger machine can still replace one. */
+    /**
+     * Followers with full disks have dropped writes that the leader has appended. A larger machine can still replace a
+     * follower.
+     */
     static void joinBehindDroppedWrites(World world) {
         ScriptedCluster cluster = fillDisksUnderWrites(world, Scenario.DISK_RESERVE_BYTES - 1);
         cluster.join(3, List.of());
@@ -368,7 +371,9 @@ final class MemberTrapScripts {
         cluster.join(3, List.of());
     }
 
-    /** The followers keep the rest of their reserve for votes, and the command names their disks. */
+    /**
+     * The followers keep their last reserved disk space for votes, and the membership command reports their full disks.
+     */
     static void joinWithoutAReserve(World world) {
         ScriptedCluster cluster = fillDisksUnderWrites(world, Scenario.DISK_RESERVE_BYTES / 4);
         long stored = cluster.node(1).log.lastIndex();
@@ -408,7 +413,10 @@ final class MemberTrapScripts {
         ScriptedCluster.check(waitingFor.contains(text), "the command says: " + waitingFor);
     }
 
-    /** Node 2 dies without ever allowing a newer format. It can be replaced, but nothing else can change before. */
+    /**
+     * Node 2 dies without ever allowing a newer storage format. Until it is replaced, no other membership change is
+     * possible.
+     */
     static void memberDiesBeforeTheUpgrade(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 0);
         world.retire(2);

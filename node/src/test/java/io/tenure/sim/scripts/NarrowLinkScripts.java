@@ -45,7 +45,7 @@ final class NarrowLinkScripts {
         world.network().removeBandwidthLimits();
     }
 
-    /** Pulses do not keep a leader whose entries never arrive. */
+    /** A leader whose entries never arrive steps down, even though it can still renew its lease. */
     static void stalledMainConnections(World world) {
         start(world);
         limitLeader(world, 1);

@@ -40,7 +40,10 @@ final class PrefixLeaseScripts {
         return Scenario.faultFree(voters, spares, 300, Scenario.SMALL).withLongClientTimeout();
     }
 
-    /** A write of another key does not wait for a holder that is cut off. So that holder must not serve the key, on either path. */
+    /**
+     * A write outside the prefix does not wait for an isolated read-lease holder, so the holder must not serve that
+     * key.
+     */
     static void otherKeyIsWrittenAndRead(World world) {
         PrefixLeaseScripts script = new PrefixLeaseScripts(world, VOTER);
         SimClient reader = world.client(1);
@@ -75,7 +78,7 @@ final class PrefixLeaseScripts {
         script.heal();
     }
 
-    /** The holder is switched off without its knowledge, and the next leader knows of no holder. */
+    /** A read lease is switched off without its holder's knowledge, and the next leader knows of no holder. */
     static void switchedOffWhileCutOff(World world) {
         PrefixLeaseScripts script = new PrefixLeaseScripts(world, VOTER);
         script.cutOff();
@@ -86,7 +89,10 @@ final class PrefixLeaseScripts {
         script.heal();
     }
 
-    /** Only the holder gets the first entry of a change of its prefixes. The next leader waits by the old ones. */
+    /**
+     * Only the read-lease holder gets the first entry of a change of its prefixes. The next leader still uses the old
+     * prefixes to decide which writes wait.
+     */
     static void onlyTheHolderLearnsOfNewPrefixes(World world) {
         PrefixLeaseScripts script = new PrefixLeaseScripts(world, VOTER);
         ScriptedCluster cluster = script.cluster;
@@ -119,7 +125,7 @@ final class PrefixLeaseScripts {
         script.heal();
     }
 
-    /** A learner is never sent its removal, so it keeps using its lease. */
+    /** A learner is never sent its removal, so it keeps using its read lease. */
     static void learnerIsRemoved(World world) {
         PrefixLeaseScripts script = new PrefixLeaseScripts(world, LEARNER);
         script.cutOff();

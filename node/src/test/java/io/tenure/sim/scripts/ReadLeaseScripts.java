@@ -33,7 +33,7 @@ public final class ReadLeaseScripts {
         return script;
     }
 
-    /** Rule 1. A leader that was replaced, and is slow to notice, still reaches the holder. */
+    /** Rule 1. A leader that was replaced, and is slow to notice, still reaches the read-lease holder. */
     static void deposedLeaderKeepsSending(World world) {
         ReadLeaseScripts script = withHolder(world);
         ScriptedCluster cluster = script.cluster;
@@ -50,7 +50,7 @@ public final class ReadLeaseScripts {
         script.heal();
     }
 
-    /** Rule 1. A holder catches up in many messages. Only the last one brings all that is committed. */
+    /** Rule 1. A read-lease holder catches up over many messages, and has all committed entries only after the last. */
     static void holderCatchesUp(World world) {
         ReadLeaseScripts script = withHolder(world);
         world.transport().holdBack((from, to, message) -> to != HOLDER);
@@ -68,7 +68,7 @@ public final class ReadLeaseScripts {
         script.awaitReadLease(HOLDER);
     }
 
-    /** Rule 2. Grants arrive after the leader has stopped waiting. */
+    /** Rule 2. Read-lease grants arrive after the leader has stopped waiting for their holder. */
     static void grantArrivesLate(World world) {
         ReadLeaseScripts script = withHolder(world);
         world.transport().holdBack((from, to, message) -> to != HOLDER || PeerMessages.hasEntries(message));
@@ -80,7 +80,10 @@ public final class ReadLeaseScripts {
         script.heal();
     }
 
-    /** Rules 2 and 3. The leader's clock is fast, one holder's is slow, and the other one's is exact. Both are cut off. */
+    /**
+     * Rules 2 and 3. The leader's clock is fast, one read-lease holder's is slow, and the other one's is exact. Both
+     * are cut off.
+     */
     static void holdersAreCutOff(World world) {
         ReadLeaseScripts script = withHolder(world);
         script.switchOn(1);
@@ -108,7 +111,10 @@ public final class ReadLeaseScripts {
         script.cluster.await("the holder has responded", reader::isIdle);
     }
 
-    /** Rule 4. The leader grants, transfers leadership and releases its lease. Its successor cannot reach the holder. */
+    /**
+     * Rule 4. The leader grants a read lease, transfers leadership and releases its lease. Its successor cannot reach
+     * the holder.
+     */
     static void successorCannotReachTheHolder(World world) {
         ReadLeaseScripts script = withHolder(world);
         script.cluster.partition(List.of(HOLDER), List.of(0, 1));
@@ -117,7 +123,10 @@ public final class ReadLeaseScripts {
         script.heal();
     }
 
-    /** Rule 4. The old leader and the holder are cut off together, and it grants for as long as its long lease lasts. */
+    /**
+     * Rule 4. The old leader and the holder are isolated together, and that leader grants read leases until its own
+     * long lease ends.
+     */
     static void oldLeaderGrantsToTheEnd(World world) {
         ReadLeaseScripts script = withHolder(world);
         script.cluster.partition(List.of(0, HOLDER), List.of(1, 3, 4));
@@ -140,7 +149,7 @@ public final class ReadLeaseScripts {
         script.heal();
     }
 
-    /** Rule 5. Only the holder gets the entry that names it, and the next leader knows nothing of a holder. */
+    /** Rule 5. Only the holder gets the entry that enables its read lease, so the next leader knows of no holder. */
     static void lineIsLostWithTheLeader(World world) {
         ReadLeaseScripts script = new ReadLeaseScripts(world);
         ScriptedCluster cluster = script.cluster;
@@ -158,7 +167,10 @@ public final class ReadLeaseScripts {
         script.heal();
     }
 
-    /** Rule 6. The leader stops waiting as soon as the holder has acknowledged the entry that switches it off. */
+    /**
+     * Rule 6. The leader stops waiting as soon as the holder has acknowledged the entry that switches its read lease
+     * off.
+     */
     static void switchedOffAndCutOff(World world) {
         ReadLeaseScripts script = withHolder(world);
         script.cluster.complete(script.cluster.begin(update(HOLDER, false)));
@@ -169,7 +181,10 @@ public final class ReadLeaseScripts {
         script.heal();
     }
 
-    /** Rule 6. A grant from before the holder was switched off arrives after it has been switched on again. */
+    /**
+     * Rule 6. A grant from before the read lease was switched off arrives after the read lease has been switched on
+     * again.
+     */
     static void oldGrantAfterSwitchingOnAgain(World world) {
         ReadLeaseScripts script = withHolder(world);
         ScriptedCluster cluster = script.cluster;
@@ -192,7 +207,10 @@ public final class ReadLeaseScripts {
         script.heal();
     }
 
-    /** Rule 7. A holder answers reads by itself, but none of a key whose write it has acknowledged and not applied. */
+    /**
+     * Rule 7. A read-lease holder answers reads by itself, but none of a key whose write it has acknowledged and not
+     * applied.
+     */
     static void readsAtAHolder(World world) {
         ReadLeaseScripts script = withHolder(world);
         SimClient reader = world.client(1);
@@ -212,7 +230,7 @@ public final class ReadLeaseScripts {
         script.heal();
     }
 
-    /** Rule 8. The holder answers heartbeats, but stores nothing. It delays one write, and no other. */
+    /** Rule 8. The read-lease holder answers heartbeats, but stores nothing. It delays one write, and no other. */
     static void holderStoresNothing(World world) {
         ReadLeaseScripts script = withHolder(world);
         ScriptedCluster cluster = script.cluster;
@@ -228,7 +246,7 @@ public final class ReadLeaseScripts {
         script.heal();
     }
 
-    /** Rule 8. A holder that has delayed a write gets no grant for a while, although it has caught up. */
+    /** Rule 8. A holder that has delayed a write gets no read lease for a while, although it has caught up. */
     static void slowHolderIsSuspended(World world) {
         ReadLeaseScripts script = withHolder(world);
         ScriptedCluster cluster = script.cluster;
@@ -243,7 +261,9 @@ public final class ReadLeaseScripts {
         script.heal();
     }
 
-    /** Removing a holder that runs delays no write, because it drops its lease with the joint configuration. */
+    /**
+     * Removing a running read-lease holder delays no write, because it drops its lease with the joint configuration.
+     */
     static void holderIsRemoved(World world) {
         ReadLeaseScripts script = withHolder(world);
         long beginNanos = world.now();
@@ -283,7 +303,7 @@ public final class ReadLeaseScripts {
                 () -> cluster.node(member).validReadLease() != null);
     }
 
-    /** Makes node 0 append the entry that switches the holder on or off, once. Returns its index. */
+    /** Makes node 0 append the entry that switches the read lease on or off, once. Returns its index. */
     private long append(boolean isOn) {
         Configuration current = cluster.node(0).raft.configuration();
         long index = cluster.node(0).log.lastIndex() + 1;

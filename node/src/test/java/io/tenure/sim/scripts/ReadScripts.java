@@ -307,7 +307,7 @@ final class ReadScripts {
         near(world, client, 1);
     }
 
-    /** The client reaches no other node. */
+    /** Cuts the client off from all nodes except {@code id}. */
     private static void near(World world, SimClient client, int id) {
         for (SimNode node : world.nodes()) {
             if (node.id == id) {

@@ -187,10 +187,10 @@ public enum Script {
             () -> Scenario.faultFree(3, 300, Scenario.SMALL), CopyScripts::refusedCopyMeetsUninformedPeer),
     /** Clones of members exit, and the originals keep working. */
     CLONES_OF_TWO_MEMBERS(() -> Scenario.faultFree(3, 300, Scenario.SMALL), CopyScripts::clonesOfTwoMembers),
-    /** Only the process at a member's address can get that member banned. */
+    /** An outdated clone must not get a member banned. Only the process at the member's own address can cause a ban. */
     OLD_CLONE_OF_AN_ABSENT_MEMBER(
             () -> Scenario.faultFree(3, 300, Scenario.SMALL), CopyScripts::oldCloneOfAnAbsentMember),
-    /** One peer with outdated records cannot take a member out. */
+    /** One peer with outdated records cannot get a healthy member excluded. */
     OLD_COPY_ACCUSES_HEALTHY_MEMBER(
             () -> Scenario.faultFree(3, 300, Scenario.SMALL), CopyScripts::oldCopyAccusesHealthyMember),
 
@@ -240,7 +240,10 @@ public enum Script {
     /** The same entry is corrupt on two of three nodes, and both repair it from the third. */
     ROT_OF_A_MAJORITY(() -> Scenario.faultFree(3, 100, Scenario.SMALL), RepairScripts::majority),
 
-    /** An emptied log on every member, or on a majority, is left as it is until the copies are back. */
+    /**
+     * If the logs of all members or of a majority are emptied, the nodes change no file until the operator restores the
+     * logs.
+     */
     ROTATED_LOGS(() -> Scenario.faultFree(3, 100, Scenario.SMALL), EmptiedFileScripts::rotatedLogs),
 
     ROTATED_LOGS_OF_A_MAJORITY(
@@ -283,7 +286,7 @@ public enum Script {
     /** Leadership goes where clients wait least, and stays there. */
     LEADER_IS_FAR_AWAY(PlacementScripts::remoteWorld, PlacementScripts::farAway),
 
-    /** Leadership moves to the voter that reaches everyone, and returns only after the link has. */
+    /** Leadership moves to the voter that reaches everyone, and returns only after the cut link has recovered. */
     LEADER_HAS_A_CUT_LINK(HealthScripts::threeVoters, HealthScripts::cutLink),
     /** The leader cannot send to one follower, but receives from it. */
     LEADER_CANNOT_SEND_TO_ONE(HealthScripts::threeVoters, world -> HealthScripts.oneWayLink(world, 0, 2)),
@@ -309,7 +312,7 @@ public enum Script {
     SATURATED_LEADER_STAYS(HealthScripts::threeVoters, HealthScripts::saturatedLinks),
     /** Pongs that are late because their sender has paused do not move leadership. */
     PAUSING_LEADER_STAYS(HealthScripts::threeVoters, HealthScripts::leaderPauses),
-    /** Health counts only once every voter reports it. */
+    /** Node health affects leader placement only once every voter reports it. */
     OLD_VOTER_TURNS_HEALTH_OFF(() -> HealthScripts.threeVoters().withoutOffers(2), HealthScripts::oldVoter),
 
     /** Keys and values fill the memory of the member that has least. */
@@ -337,7 +340,7 @@ public enum Script {
     /** Only the appended part of a batch gets a provisional response. */
     PROVISIONAL_PART_OF_A_BATCH(ConfirmationScripts::scenario, ConfirmationScripts::partlyRefusedBatch),
 
-    /** A new leader replaces the entry that a provisional response has named. */
+    /** A new leader replaces an entry for which the client already has a provisional (pre-commit) response. */
     PROVISIONAL_ENTRY_IS_REPLACED(ConfirmationScripts::scenario, ConfirmationScripts::anotherEntryAtTheIndex),
 
     /** A deposed leader evaluates a condition on stale data. */
@@ -371,7 +374,7 @@ public enum Script {
     /** A key expires though leaders keep changing. */
     EXPIRY_IN_A_RESTLESS_CLUSTER(() -> Scenario.faultFree(3, 100, Scenario.SMALL), ExpiryScripts::restlessCluster),
 
-    /** A new leader learns the time from a voter. */
+    /** A new leader learns the cluster time, which drives key expiry, from a voter. */
     EXPIRY_AT_A_LEADER_THAT_WAS_AWAY(
             () -> Scenario.faultFree(3, 100, Scenario.SMALL), ExpiryScripts::leaderThatWasAway),
 
@@ -449,7 +452,7 @@ public enum Script {
     /** Added nodes elect a leader while a majority of the old ones still promises the lease. */
     NEW_MAJORITY_ELECTS(() -> Scenario.faultFree(3, 2, 1000, Scenario.SMALL), MemberRuleScripts::newMajorityElects),
 
-    /** Two leaders in a row are asked for different changes. */
+    /** Two leaders in a row are asked for different membership changes. */
     ADD_AGAINST_REMOVE(() -> Scenario.faultFree(4, 1, 300, Scenario.SMALL), MemberRuleScripts::addAgainstRemove),
 
     TWO_ADDS(() -> Scenario.faultFree(4, 2, 300, Scenario.SMALL), MemberRuleScripts::twoAdds),
@@ -467,7 +470,7 @@ public enum Script {
     FORMER_HOLDER_IS_REMOVED(
             () -> Scenario.faultFree(4, 0, 5000, Scenario.SMALL), MemberRuleScripts::formerHolderIsRemoved),
 
-    /** The next leader completes a change. */
+    /** The leader dies during a joint configuration, and the next leader completes the membership change. */
     LEADER_DIES_WHILE_JOINT(
             () -> Scenario.faultFree(3, 1, 300, Scenario.SMALL), MemberTrapScripts::leaderDiesWhileJoint),
 
@@ -478,18 +481,18 @@ public enum Script {
     OUTGOING_VOTER_IS_ELECTED(
             () -> Scenario.faultFree(2, 1, 300, Scenario.SMALL), MemberTrapScripts::outgoingVoterIsElected),
 
-    /** A transfer and a change overlap. */
+    /** A leadership transfer and a membership change overlap. */
     TRANSFER_DURING_A_CHANGE(
             () -> Scenario.faultFree(3, 1, 300, Scenario.SMALL), MemberTrapScripts::transferDuringAChange),
 
     /** The settings still list a removed member. */
     REMOVED_MEMBER_RETURNS(MemberTrapScripts::withSnapshots, MemberTrapScripts::removedMemberReturns),
 
-    /** An ID is never used again. */
+    /** The ID of a removed member is never reused. */
     EMPTY_NODE_TAKES_AN_OLD_ID(
             () -> Scenario.faultFree(3, 2, 300, Scenario.SMALL), MemberTrapScripts::emptyNodeTakesAnOldId),
 
-    /** A node that has missed a change is needed for an election. */
+    /** A node that has missed a membership change is needed for an election. */
     NEW_MEMBER_IS_A_STRANGER(
             () -> Scenario.faultFree(3, 1, 300, Scenario.SMALL), MemberTrapScripts::newMemberIsAStranger),
 
@@ -525,7 +528,7 @@ public enum Script {
             () -> Scenario.faultFree(1, 2, 300, Scenario.SMALL),
             world -> MemberTrapScripts.logEmptiedWithAnOutdatedConfiguration(world, true)),
 
-    /** A truncated log may have contained a whole change that configuration.txt lacks. */
+    /** A truncated log may have contained a whole membership change that configuration.txt lacks. */
     LOG_EMPTIED_WITH_TWO_VOTERS_ON_FILE(
             () -> Scenario.faultFree(1, 2, 300, Scenario.SMALL),
             world -> MemberTrapScripts.logEmptiedWithAnOutdatedConfiguration(world, false)),
@@ -539,7 +542,7 @@ public enum Script {
             () -> Scenario.faultFree(3, 1, 300, Scenario.SMALL).memory(3, 1500),
             MemberTrapScripts::learnerWithASmallHeap),
 
-    /** Writes in flight count when a learner is promoted. */
+    /** A learner is promoted only if its memory also has room for the writes in flight. */
     PROMOTION_DURING_A_LARGE_WRITE(
             () -> Scenario.faultFree(3, 1, 300, Scenario.SMALL).memory(3, 1500),
             MemberTrapScripts::promotionDuringALargeWrite),
@@ -548,7 +551,7 @@ public enum Script {
     JOIN_WITH_FULL_DISKS(
             () -> Scenario.faultFree(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: " + Scenario.DISK_RESERVE_BYTES),
             MemberTrapScripts::joinWithFullDisks),
-    /** A change does not make writes depend on a full disk. */
+    /** A membership change waits if the new majority would need a node with a full disk. */
     REMOVAL_NEEDS_A_FULL_DISK(
             () -> Scenario.faultFree(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"),
             MemberTrapScripts::removalNeedsAFullDisk),
@@ -557,15 +560,15 @@ public enum Script {
             () -> Scenario.faultFree(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB")
                     .withOldRelease(2),
             MemberTrapScripts::upgradeNeedsAFullDisk),
-    /** Writes ahead of a change use the disk reserve. */
+    /** Writes that precede a membership change in the log may use the reserved disk space. */
     JOIN_BEHIND_DROPPED_WRITES(
             () -> Scenario.faultFree(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"),
             MemberTrapScripts::joinBehindDroppedWrites),
-    /** Writes ahead of a new leader's NO-OP use the disk reserve. */
+    /** Writes that precede a new leader's NO-OP in the log may use the reserved disk space. */
     ELECTION_BEHIND_DROPPED_WRITES(
             () -> Scenario.faultFree(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"),
             MemberTrapScripts::electionBehindDroppedWrites),
-    /** Writes ahead of a change leave a part of the disk reserve free. */
+    /** Writes that precede a membership change in the log leave a part of the reserved disk space free. */
     JOIN_WITHOUT_A_RESERVE(
             () -> Scenario.faultFree(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"),
             MemberTrapScripts::joinWithoutAReserve),
@@ -606,10 +609,10 @@ public enum Script {
     /** A read at the leader waits for writes to its keys that a follower may have committed early. */
     OFFER_AND_LEADER_READS(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::readsAtTheLeader),
 
-    /** The index of an empty transaction covers all offered writes. */
+    /** The index of an empty transaction covers all writes that were offered for early commit. */
     OFFER_AND_EMPTY_TRANSACTION(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::emptyTransaction),
 
-    /** The leader publishes the keys of all unapplied entries up to an offer. */
+    /** The leader blocks reads of the keys of all unapplied entries up to the one offered for early commit. */
     OFFER_OF_EARLIER_WRITES(
             () -> EarlyCommitScripts.scenario(3, 1000).dedicated(), EarlyCommitScripts::earlierWritesAreOfferedToo),
 
@@ -623,7 +626,7 @@ public enum Script {
     /** Data counts as stale while it lacks a write that may have been committed early. */
     OFFER_AND_BOUNDED_READS(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::boundedReads),
 
-    /** Reads do not wait for an offered write for ever. */
+    /** A read times out if it waits for a write that was offered for early commit but never commits. */
     OFFER_IS_NEVER_COMMITTED(() -> EarlyCommitScripts.scenario(3, 1000), EarlyCommitScripts::offerIsNeverCommitted),
 
     /** Only a leader with a lease grants read leases. */
@@ -671,7 +674,7 @@ public enum Script {
     OLD_GRANT_AFTER_SWITCHING_ON_AGAIN(
             () -> Scenario.faultFree(3, 300, Scenario.SMALL).withLongClientTimeout(),
             ReadLeaseScripts::oldGrantAfterSwitchingOnAgain),
-    /** A holder blocks reads of a key before it acknowledges a write to that key. */
+    /** A read-lease holder blocks reads of a key before it acknowledges a write to that key. */
     READS_AT_A_HOLDER(
             () -> Scenario.faultFree(3, 300, Scenario.SMALL).dedicated().withLongClientTimeout(),
             ReadLeaseScripts::readsAtAHolder),
@@ -701,7 +704,7 @@ public enum Script {
     LARGE_ENTRY_ON_NARROW_LINKS(() -> NarrowLinkScripts.scenario(3), NarrowLinkScripts::largeEntry),
     /** Pulses keep the lease while a large entry travels to four followers. */
     LARGE_ENTRY_FOR_FIVE_VOTERS(() -> NarrowLinkScripts.scenario(5), NarrowLinkScripts::largeEntry),
-    /** Pulses are no progress for the commit watchdog. */
+    /** A leader that can renew its lease but cannot replicate entries steps down. */
     STALLED_MAIN_CONNECTIONS(() -> NarrowLinkScripts.scenario(3), NarrowLinkScripts::stalledMainConnections),
     /** A lease release overtakes queued entries. */
     RESIGNATION_BEHIND_A_BACKLOG(() -> NarrowLinkScripts.scenario(3), NarrowLinkScripts::resignationBehindABacklog),
@@ -721,10 +724,10 @@ public enum Script {
     private static final long MILLI = 1_000_000;
     private static final long FOR_EVER = 1_000_000_000_000L;
 
-    @SuppressWarnings("ImmutableEnumChecker") // The lambda has no state.
+    @SuppressWarnings("ImmutableEnumChecker") // The lambda has no state, so the enum stays immutable.
     private final Supplier<Scenario> scenario;
 
-    @SuppressWarnings("ImmutableEnumChecker") // The lambda has no state.
+    @SuppressWarnings("ImmutableEnumChecker") // The lambda has no state, so the enum stays immutable.
     private final Consumer<World> schedule;
 
     Script() {

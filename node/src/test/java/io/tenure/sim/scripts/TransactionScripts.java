@@ -172,7 +172,7 @@ final class TransactionScripts {
         startInTheLatestFormat(world);
         long committed = Script.log(world, 0).lastIndex();
         world.filter((from, to, message) -> from != 0 && to != 0);
-        // These put the lock's entry beyond the end of the later log, where applying never reaches it.
+        // These writes put the lock's entry at an index that the next leader's log never reaches.
         for (int number = 10; number < 20; number++) {
             send(world, 0, step(StepKind.SET, 1, 1).toBuilder().setNumber(number));
         }

@@ -5,15 +5,15 @@ import io.tenure.raft.PeerMessage;
 
 /** Extracts lease requests, lease replies and entries from the different kinds of peer messages. */
 public final class PeerMessages {
-    /** A request for a promise. */
+    /** A request for a lease promise. */
     public record LeaseRequest(long term, long epoch, long seq, long leaseMillis) {}
 
-    /** A reply to a request for a promise. */
+    /** A reply to a request for a lease promise. */
     public record LeaseReply(long term, long seq, boolean granted) {}
 
     private PeerMessages() {}
 
-    /** The request in a message, null if there is none. */
+    /** Returns the lease request in a message, or null. */
     public static LeaseRequest leaseRequestIn(PeerMessage message) {
         if (message instanceof Message.AppendEntry append) {
             return new LeaseRequest(append.term(), append.leaseEpoch(), append.seq(), append.leaseMillis());
@@ -27,7 +27,7 @@ public final class PeerMessages {
         return null;
     }
 
-    /** The answer in a message, null if there is none. */
+    /** Returns the lease reply in a message, or null. */
     public static LeaseReply leaseReplyIn(PeerMessage message) {
         if (message instanceof Message.AppendEntryReply reply) {
             return new LeaseReply(reply.term(), reply.seq(), reply.leaseGranted());

@@ -91,7 +91,10 @@ public final class Scenario {
     /** Whether early commit and read leases for prefixes are used for certain, rather than by chance. */
     public boolean geoWrites;
 
-    /** Whether leaders skip the prediction of the gain, which seldom reaches its threshold on the simulated network. */
+    /**
+     * Whether leaders use early commit regardless of the predicted latency gain, which is seldom large enough on the
+     * simulated network.
+     */
     private boolean offersAtAnyDistance;
 
     /** The nodes without support for early commit, like version 0.2.0, as a bit mask. */

@@ -17,7 +17,7 @@ public final class SendQueue {
     private long queuedBytes;
     private long sentBytes;
 
-    /** Numbers the timers, so that one that was set for an earlier bandwidth does nothing. */
+    /** Identifies the current timer, so that timers set before a bandwidth change are ignored. */
     private long timer;
 
     SendQueue(Timeline timeline) {

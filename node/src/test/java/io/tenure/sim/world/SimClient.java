@@ -97,7 +97,7 @@ public final class SimClient {
         transactions = new SimTransactions(world, this);
         watcher = new SimWatcher(world, this);
         if (world.scenario().earlyCommit) {
-            // Most clients know their node, like a forwarder. The others find it by measuring, like the SDK.
+            // Most clients are told their nearest node. The others find it by measuring latency, as the SDK does.
             int home = id % world.scenario().nodes;
             world.network().moveTo(world.endpointOf(this), home);
             if (id % 4 != 3) {

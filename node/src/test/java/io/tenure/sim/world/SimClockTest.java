@@ -11,7 +11,7 @@ class SimClockTest {
     private final Timeline timeline = new Timeline();
 
     @Test
-    void runsAtItsRateAndIsInvertible() {
+    void theClockRunsAtItsRateAndConvertsBackToRealTime() {
         SplittableRandom random = new SplittableRandom(7);
         for (int i = 0; i < 1000; i++) {
             SimClock clock = new SimClock(timeline, 0.9 + 0.2 * random.nextDouble(), random.nextLong(1L << 50));

@@ -72,7 +72,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aSyncCountsOnlyWhenItIsDone() throws IOException {
+    void dataIsDurableOnlyOnceItsSyncHasCompleted() throws IOException {
         DiskFile file = createSynced("f", "A");
         file.write(1, bytes("B"));
         long begin = timeline.now();
@@ -132,7 +132,7 @@ class SimDiskTest {
     }
 
     @Test
-    void namesSurviveOnlyIfTheirDirectoryWasSynced() throws IOException {
+    void fileNamesSurviveOnlyIfTheirDirectoryWasSynced() throws IOException {
         TreeSet<String> outcomes = new TreeSet<>();
         for (int seed = 0; seed < 200; seed++) {
             fresh(seed);

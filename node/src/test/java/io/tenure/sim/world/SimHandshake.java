@@ -90,7 +90,7 @@ public final class SimHandshake {
         open = false;
     }
 
-    /** Whether this node keeps a connection to that one. */
+    /** Returns whether this node keeps a connection to {@code peer}. */
     boolean dials(int peer) {
         return peers.contains(peer);
     }
@@ -149,7 +149,7 @@ public final class SimHandshake {
         return from.dials(node.id) && world.stateLoss().mayMeet(node.id, from.nodeId()) && shakeHands(from);
     }
 
-    /** A node connects to this one, and learns from the response. */
+    /** Handles a connecting node's handshake, and passes the response back to that node. */
     HelloReply respondTo(Membership caller) {
         int revisionBefore = caller.known().revision();
         HelloReply reply = validator.validatePeer(
@@ -174,7 +174,7 @@ public final class SimHandshake {
     private boolean shakeHands(SimHandshake from) {
         Hello hello = hello(from.membership, node.id);
         HelloReply reply = respondTo(from.membership);
-        // A frame stands for a connection that may have been made before a link was cut.
+        // Treat the peer as reachable, because its connection may have been made before the link was cut.
         if (connectBack(from.nodeId(), true) && from.dials(node.id)) {
             reply = respondTo(from.membership);
         }
@@ -203,7 +203,10 @@ public final class SimHandshake {
         return reason == null;
     }
 
-    /** A rejoin does not wait for removed nodes. After a restart, the member dials them until it knows that the removal is committed. */
+    /**
+     * Returns whether this node refuses a member only because it was removed and so missed that member's rejoin. A
+     * restarted member still dials removed nodes until it knows that the removal is committed.
+     */
     private boolean hasMissedRejoin(SimHandshake member, String reason) {
         return reason.startsWith("node " + member.nodeId() + " connected with a different data directory")
                 && !member.isUnaware()

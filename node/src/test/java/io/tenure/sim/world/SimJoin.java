@@ -49,7 +49,7 @@ public final class SimJoin {
         if (reply.getJoinedId() != node.id) {
             throw new Violation("ChangesAreAskedFor", node + " has joined as node " + reply.getJoinedId());
         }
-        // A new node could not tell that a member has come back with an old data directory.
+        // Delay the join while a member runs on an outdated data directory, which a new node could not detect.
         if (world.stateLoss().isAnyUnaware() || node.disk.isMounted()) {
             world.timeline().in(RETRY_NANOS, () -> complete(reply, then));
             return;

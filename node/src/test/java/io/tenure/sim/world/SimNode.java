@@ -49,7 +49,7 @@ public final class SimNode {
     /** The newest configuration before the node's latest turn. */
     public Roster rosterBeforeTurn;
 
-    /** The members as its process has published them. */
+    /** The membership that the running process has published. */
     public Supplier<MemberView> members;
 
     /** The settings of the latest boot. */
@@ -146,7 +146,7 @@ public final class SimNode {
         return rolled.matches() ? Long.parseLong(rolled.group(1)) : 0;
     }
 
-    /** Index, term and offset after which the log's files begin, as the metadata has it. */
+    /** Returns the index, term and offset after which the log files begin, according to the metadata. */
     public long[] logStart() {
         Matcher found = LOG_START.matcher(durableMetadata());
         long[] start = {0, -1, 0};

@@ -31,7 +31,7 @@ public final class SimPeerTransport {
     private final List<Runnable> held = new ArrayList<>();
     private boolean delaysLeaseMessages;
 
-    /** The nodes that are asked for no promises, as a bit mask. */
+    /** The nodes that are asked for no lease promises, as a bit mask. */
     private int withoutPromises;
 
     SimPeerTransport(World world, RandomGenerator random) {
@@ -44,12 +44,15 @@ public final class SimPeerTransport {
         filter = newFilter;
     }
 
-    /** Sets whether promises and releases are sometimes delayed, and releases duplicated. */
+    /** Sets whether lease promises and releases are sometimes delayed, and releases duplicated. */
     void delayLeaseMessages(boolean delays) {
         delaysLeaseMessages = delays;
     }
 
-    /** These nodes, a bit mask, acknowledge entries but promise nothing, so that no promise hides a mistake in an election. */
+    /**
+     * Makes these nodes (a bit mask) acknowledge entries without promising leases, so that the wait for a lease cannot
+     * hide an election bug.
+     */
     public void askNoPromisesOf(int nodes) {
         withoutPromises = nodes;
     }
@@ -109,12 +112,15 @@ public final class SimPeerTransport {
                 append.usesDiskReserve());
     }
 
-    /** The simulated old version has neither offers nor pulses. */
+    /** Returns whether both nodes support the control connection, which the simulated old version lacks. */
     private boolean haveControlConnection(int from, int to) {
         return world.scenario().knowsOffers(from) && world.scenario().knowsOffers(to);
     }
 
-    /** A node sends an old version nothing of a newer format, and no pulses, offers or reports. */
+    /**
+     * Returns whether the receiver's version is too old for the message: a newer storage format, a lease pulse or an
+     * early-commit message.
+     */
     private boolean isUnreadable(int from, int to, PeerMessage message) {
         if (message instanceof Message.Pulse) {
             return !haveControlConnection(from, to);

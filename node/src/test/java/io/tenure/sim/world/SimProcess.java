@@ -191,7 +191,7 @@ public final class SimProcess {
         return handshake;
     }
 
-    /** Whether its peer port is open, and it responds there. */
+    /** Returns whether the process accepts and answers peer connections. */
     boolean takesConnections() {
         return serving && isRunnable();
     }
@@ -357,7 +357,7 @@ public final class SimProcess {
         if (isRaft) {
             afterRaftTurn();
         } else if (thread == historyThread) {
-            // Files are rolled and deleted between the steps of a reader.
+            // Stay busy, so that log files can be rolled and deleted between the steps of a history read.
             thread.stayBusyUntil(world.now() + 1_000_000);
         } else if (thread == checkThread) {
             // Real hashing takes a while, during which the store changes.

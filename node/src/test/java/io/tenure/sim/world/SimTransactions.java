@@ -26,7 +26,7 @@ import java.util.random.RandomGenerator;
 
 /** The part of a {@link SimClient} that sends every kind of condition and step, reads of many keys, scans, and plain SETs between them. */
 public final class SimTransactions {
-    /** Longer than any run. */
+    /** A duration that is longer than any run. */
     public static final long LONG_MILLIS = 1L << 40;
 
     /** The remaining TTLs that conditions compare with. Steps set the same TTLs, to hit the boundaries. */
@@ -241,7 +241,10 @@ public final class SimTransactions {
                 });
     }
 
-    /** Takes or renews a key that nothing else overwrites, so that it lives to its deadline through faults. */
+    /**
+     * Picks a transaction that creates or renews a key with a TTL. Nothing else overwrites the key, so it must survive
+     * all faults until it expires.
+     */
     private TransactionRequest drawExpiring() {
         int which = random.nextInt(3);
         KeyStep.Builder step = KeyStep.newBuilder()

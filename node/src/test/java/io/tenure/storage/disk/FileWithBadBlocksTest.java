@@ -78,7 +78,7 @@ final class FileWithBadBlocksTest {
     }
 
     @Test
-    void everyOtherErrorIsPassedOn() {
+    void errorsOtherThanBadBlocksArePropagated() {
         makeUnreadable(0);
         for (IOException other : List.of(new ClosedChannelException(), new IOException("Stale file handle"))) {
             badDisk.error = other;

@@ -55,12 +55,12 @@ public final class MemoryDisk implements Disk {
 
         @Override
         public void sync() {
-            // As durable as it will ever be.
+            // An in-memory file has nothing to sync.
         }
 
         @Override
         public void close() {
-            // Whoever opens the file next finds it.
+            // The content stays available for the next open.
         }
     }
 
@@ -116,7 +116,7 @@ public final class MemoryDisk implements Disk {
 
     @Override
     public void syncDirectory(String path) {
-        // As the files.
+        // An in-memory directory has nothing to sync.
     }
 
     @Override

@@ -133,7 +133,7 @@ final class LineFormatTest {
 
     /** Eight bytes are checked at once, so every pair of adjacent bytes is tested at every position. */
     @Test
-    void findsTheFirstByteThatIsNotPlain() {
+    void findsTheFirstByteThatMayNeedEscaping() {
         byte[] bytes = new byte[20];
         for (int at = 0; at < bytes.length - 1; at++) {
             for (int pair = 0; pair <= 0xffff; pair++) {
@@ -270,7 +270,7 @@ final class LineFormatTest {
     }
 
     @Test
-    void batchSharesOneArray() {
+    void theEntriesOfABatchShareOneArray() {
         encoder.begin();
         for (int i = 0; i < 1000; i++) {
             append("key" + i, "value " + i, i + 1, i, 2, i % 2 == 0);

@@ -60,7 +60,7 @@ final class LongLinesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {300, 1000, 10_000})
-    void theMemoryOfAnEntryCountsOnlyTheChangesThatItHas(int count) {
+    void theMemoryEstimateOfATransactionCountsItsChangesEvenIfKeysLookLikeKeywords(int count) {
         String[] kinds = {" SET SET DEL", " DEL EXPIRE", " EXPIRE DEL 5", " SET key " + "v".repeat(100) + " UNTIL 5"};
         String changes =
                 IntStream.range(0, count).mapToObj(i -> kinds[i % kinds.length]).collect(Collectors.joining());

@@ -74,7 +74,7 @@ final class PrefixesTest {
         "a/, c0, false",
         "c/, , false"
     })
-    void aRangeMustLieUnderOnePrefix(String start, String end, boolean isCovered) {
+    void aRangeIsCoveredOnlyIfItLiesUnderASinglePrefix(String start, String end, boolean isCovered) {
         assertThat(PrefixText.parse(List.of("a/", "c/"))
                         .coversRange(start.getBytes(UTF_8), end == null ? null : end.getBytes(UTF_8)))
                 .isEqualTo(isCovered);

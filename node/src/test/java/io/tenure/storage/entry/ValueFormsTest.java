@@ -35,7 +35,8 @@ final class ValueFormsTest {
 
     @Test
     void base64IsUsedOnlyIfItIsStrictlyShorter() {
-        // In Base64, 12 bytes take 18 characters. Two escaped bytes make that a tie, and a space breaks it.
+        // In Base64, 12 bytes take 18 characters, the same as with two escaped bytes. An escaped space makes Base64
+        // shorter.
         assertThat(check(HexFormat.of().parseHex("ffff" + "61".repeat(10)))).isFalse();
         assertThat(check(HexFormat.of().parseHex("ffff20" + "61".repeat(9)))).isTrue();
         assertThat(check(new byte[100])).as("NUL is valid UTF-8").isFalse();
@@ -43,7 +44,7 @@ final class ValueFormsTest {
     }
 
     @Test
-    void valuesMayEndAtAnyBoundaryOfABlockOrStep() {
+    void valuesRoundTripAtEveryBoundaryOfAnEncodingBlockOrStep() {
         for (int blocks : new int[] {1, 32}) {
             for (int extra = -12; extra <= 4; extra++) {
                 byte[] value = new byte[blocks * Base64Field.BLOCK_BYTES + extra];
@@ -112,12 +113,12 @@ final class ValueFormsTest {
     }
 
     @Test
-    void paddingIsRefusedAtTheEndOfAnInnerBlock() {
+    void base64PaddingIsRefusedAtTheEndOfAnInnerBlock() {
         assertRefused("SET k " + base64(new byte[Base64Field.BLOCK_BYTES - 1]) + "AAAA");
     }
 
     @Test
-    void aTransactionMixesBothFormsAndKeepsEscapesInKeys() {
+    void aTransactionMixesBase64AndEscapedValuesButAlwaysEscapesKeys() {
         String line = "TXN SET \\xff\\xff\\xff \\b//// UNTIL 5 SET a b\\sc" + " DEL d".repeat(1000) + " 1\n";
         parser.parse(entry(line.getBytes(UTF_8)));
         assertThat(parser.format()).isEqualTo(Format.FOURTH);

@@ -36,7 +36,7 @@ final class MembersFileTest {
     }
 
     @Test
-    void refusesAListThatDiffersFromTheStoredOne() throws IOException {
+    void refusesAMemberListThatDiffersFromTheStoredOne() throws IOException {
         assertThat(file.checkOrStore(THREE, "node0.yaml")).isEmpty();
         assertThat(path()).content().startsWith("members 0 1 2\n");
         file.checkOrStore(THREE, "node0.yaml");
@@ -51,7 +51,7 @@ final class MembersFileTest {
 
     /** A wrong list in the settings of a new node can be corrected. */
     @Test
-    void acceptsAnotherListUntilTheNodeHasParticipated() throws IOException {
+    void acceptsAnotherMemberListUntilTheNodeHasParticipated() throws IOException {
         file.checkOrStore(List.of(0, 1), "node0.yaml");
         writeMetadata(metadata().withBoot(0));
         new LogDirectory(disk, directory).createFiles();
@@ -69,7 +69,7 @@ final class MembersFileTest {
 
     /** A running node keeps using the list that it started with. */
     @Test
-    void keepsTheListWhileTheDirectoryIsLocked() throws IOException {
+    void keepsTheMemberListWhileTheDirectoryIsLocked() throws IOException {
         file.checkOrStore(List.of(0, 1), "node0.yaml");
         writeMetadata(metadata());
         try (Closeable running = disk.lock(directory)) {
@@ -104,7 +104,7 @@ final class MembersFileTest {
     }
 
     @Test
-    void refusesAListThatOmitsAKnownPeer() throws IOException {
+    void refusesAMemberListThatOmitsAKnownPeer() throws IOException {
         writeMetadata(
                 metadata().withCommitted(1).withPeers(List.of(new KnownPeer(1, 7, 1, 1), new KnownPeer(4, 7, 1, 1))));
         assertThatThrownBy(() -> file.checkOrStore(THREE, "node0.yaml")).hasMessageContaining("0 1 4 at least");
@@ -113,7 +113,7 @@ final class MembersFileTest {
 
     /** A rejoining node has lost its list of peers, so an empty list proves nothing. */
     @Test
-    void acceptsAnyListWhileRejoining() throws IOException {
+    void acceptsAnyMemberListWhileRejoining() throws IOException {
         writeMetadata(metadata().withCommitted(1).withHardState(HardState.forgotten(10_000)));
         file.checkOrStore(THREE, "node0.yaml");
     }

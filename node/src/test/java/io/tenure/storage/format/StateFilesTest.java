@@ -55,9 +55,9 @@ final class StateFilesTest {
         assertThat(stateFiles.verify()).isEmpty();
     }
 
-    /** A time that is too high would make keys expire early. */
+    /** Restoring an outdated, higher cluster time would make keys expire early. */
     @Test
-    void aRepairKeepsWhatWasWrittenAfterTheScrubLooked() throws IOException {
+    void aRepairKeepsWhatWasWrittenAfterTheScrubCheckedTheFile() throws IOException {
         Path file = Files.writeString(directory.resolve("time.txt"), "x");
         assertThat(stateFiles.verify()).hasSize(1);
         stateFiles.time().write(TimeReading.of(2, 3000));
@@ -67,7 +67,7 @@ final class StateFilesTest {
 
     /** Without the file, a node that has joined but has no log yet would take the members in its settings for the founders. */
     @Test
-    void aConfigurationThatWasCorruptAtTheStartStillShowsThatTheMembersHaveChanged() throws IOException {
+    void aConfigurationFileThatWasCorruptAtStartupIsRepairedAsEmptyRatherThanDeleted() throws IOException {
         Files.writeString(directory.resolve("configuration.txt"), "x");
         stateFiles = StateFiles.of(new FileDisk(), directory.toString(), 0);
         assertThat(stateFiles.verify()).hasSize(1);

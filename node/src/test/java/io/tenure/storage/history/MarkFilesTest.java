@@ -17,7 +17,7 @@ final class MarkFilesTest {
     }
 
     @Test
-    void anIdleNodeStoresOneMarkAMinuteAndBothSidesOfAChange() {
+    void aTimeMarkIsStoredEveryIdleMinuteAndJustBeforeAndAfterAChange() {
         MarkFiles files = open(1 << 20);
         for (long second = 0; second < 140; second++) {
             files.add(new Mark(1000 * second, second < 130 ? 1 : 2, 0), false);
@@ -29,7 +29,7 @@ final class MarkFilesTest {
     }
 
     @Test
-    void timesResolveAcrossFilesAndTheOldestFileGoesFirst() {
+    void timesResolveToIndexesAcrossFilesAndTheOldestFileIsDeletedFirst() {
         MarkFiles files = open(500_000);
         long end = 2L * MarkFiles.MARKS_PER_FILE;
         for (long second = 0; second < end + 5; second++) {

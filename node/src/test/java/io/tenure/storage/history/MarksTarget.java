@@ -9,7 +9,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
 
-/** Fuzzes a file of time marks, as it is and with valid checksums. No mark may be invented, and no time may get a later mark. */
+/**
+ * Fuzzes a file of marks, which map times to revisions, both unchanged and with valid checksums. The parser must invent
+ * no mark, and no time may resolve to a later mark.
+ */
 public final class MarksTarget {
     private MarksTarget() {}
 

@@ -75,7 +75,7 @@ final class LostMetadataTest {
 
     @ParameterizedTest
     @CsvSource({"snapshot.txt, 2", "snapshot.txt, 10", "logs.idx, 2"})
-    void theLossOfAnotherFileIsReportedWithoutCountingToTheFirstIndex(String file, int entries) throws IOException {
+    void aSecondLostFileIsReportedPromptlyEvenIfTheLogStartsAtAHugeIndex(String file, int entries) throws IOException {
         loseMetadata(RESTORED, 0, entries);
         disk.setContent(DIRECTORY + '/' + file, new byte[0]);
         if (file.equals("snapshot.txt")) {

@@ -86,7 +86,7 @@ final class OperatorMistakeTest {
     }
 
     @Test
-    void noFileIsChangedUntilPeersHaveTheLostData() {
+    void noFileIsChangedUntilPeersConfirmThatTheyHaveTheLostData() {
         assertThat(mistakes()).allSatisfy(mistake -> {
             CrashDisk disk = good.afterCrash(Unsynced.SURVIVES, new Random(1));
             Map<String, byte[]> copies = new TreeMap<>();
@@ -150,7 +150,7 @@ final class OperatorMistakeTest {
 
     /** New leaders appended NO-OPs to the emptied file. The node was then stopped, and the older copy was put back. */
     @Test
-    void noOpsWrittenSinceTheCopyAreReconstructed() {
+    void noOpsWrittenAfterARestoredLogCopyWasTakenAreReconstructed() {
         CrashDisk disk = good.afterCrash(Unsynced.SURVIVES, new Random(1));
         byte[] copy = disk.content(JournalFixture.TEXT);
         Journal journal = JournalFixture.open(disk);

@@ -42,35 +42,35 @@ final class RepairAgreementTest {
     }
 
     @Test
-    void olderEntriesAfterSeveralReplacementsAreNotKept() {
+    void entriesOfAnOlderTermThatFollowSeveralRepairedEntriesAreTruncated() {
         write(1, 1, 2, 2, 3, 3);
         corrupt(3);
         assertThat(repaired(6, 1, 1, 4, 4, 4, 4)).startsWith(1L, 1L, 4L, 4L).allMatch(term -> term != 3);
     }
 
     @Test
-    void aReplacementIsRefusedIfTheNextEntriesDiffer() {
+    void aPeersCopyOfACorruptEntryIsRefusedIfTheNextEntriesDiffer() {
         write(1, 1, 2, 4, 4);
         corruptAllButChecksum(3);
         assertThat(repaired(5, 1, 1, 3, 5, 5)).isEmpty();
     }
 
     @Test
-    void aReplacementIsRefusedIfThePeerLacksTheNextEntry() {
+    void aPeersCopyOfACorruptEntryIsRefusedIfThePeerLacksTheNextEntry() {
         write(1, 1, 2, 2, 4, 4);
         corrupt(3);
         assertThat(repaired(4, 1, 1, 3, 3)).isEmpty();
     }
 
     @Test
-    void aMatchingNextEntryProvesAgreementEvenIfUncommitted() {
+    void aMatchingNextEntryProvesThatTheLogsAgreeEvenIfUncommitted() {
         write(1, 1, 2, 2, 3, 3);
         corrupt(3);
         assertThat(repaired(4, 1, 1, 2, 2, 3)).containsExactly(1L, 1L, 2L, 2L, 3L, 3L);
     }
 
     @Test
-    void aNextEntryOfTheSameTermProvesAgreement() {
+    void aNextEntryOfTheSameTermProvesThatTheLogsAgree() {
         write(1, 1, 2, 2, 2, 2);
         corrupt(3);
         assertThat(repaired(4, 1, 1, 2, 2)).containsExactly(1L, 1L, 2L, 2L, 2L, 2L);

@@ -52,7 +52,7 @@ final class RepairPeerTest {
     }
 
     @Test
-    void aRefusalIsKeptUntilItIsCleared() {
+    void aPeersRefusalIsRememberedUntilItIsCleared() {
         RepairMessage.Reply reply = new RepairMessage.Reply(
                 3, 7, new RepairMessage.Entries(5, 1, List.of()), null, new RepairMessage.Copy(false, false, 0));
         peer.onRefusal(reply, 5, millis(10));

@@ -61,7 +61,7 @@ final class RepairTailTest {
 
     @Test
     @Tag("full")
-    void linesWithoutRecordsAfterACorruptEntryAreKept() {
+    void linesWithoutIndexRecordsAfterACorruptEntryAreKept() {
         int flips = 0;
         for (String file : List.of("logs.txt", "logs.idx")) {
             int bits = entries.stream()
@@ -140,7 +140,7 @@ final class RepairTailTest {
 
     /** The length in a corrupt record is ignored once the record is replaced. */
     @Test
-    void entriesAfterACorruptRecordAreKept() {
+    void entriesAfterACorruptIndexRecordAreKept() {
         byte[] records = crashed.content(DIRECTORY + "/logs.idx");
         for (int at = 2 * 48; at < 2 * 48 + 16; at++) {
             records[at] ^= 0x55;

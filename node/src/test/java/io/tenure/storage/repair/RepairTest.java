@@ -245,7 +245,7 @@ final class RepairTest {
     }
 
     @Test
-    void everyFlippedBitIsHarmlessOrRepaired() {
+    void everyFlippedBitLeavesTheDataIntactOrIsRepaired() {
         int stride = Integer.getInteger("journal.flip.stride", 13);
         int flips = 0;
         int repaired = 0;

@@ -77,7 +77,7 @@ final class ReplacementsTest {
     }
 
     @Test
-    void rangesAreASet() {
+    void entryRangesBehaveLikeASetOfIndexes() {
         Random random = new Random(3);
         for (int round = 0; round < 200; round++) {
             List<EntryRanges> ranges = List.of(new EntryRanges(), new EntryRanges());

@@ -208,7 +208,7 @@ final class UnreadableBlocksTest {
     }
 
     @Test
-    void whileAThirdVoterIsBeingAddedThePeersAreAskedFirst() {
+    void whileAThirdVoterIsBeingAddedThePeersAreAskedBeforeTheLogIsTruncated() {
         CrashDisk files = disk.afterCrash(Unsynced.SURVIVES, new Random(1));
         BadBlocksDisk left = new BadBlocksDisk(files);
         left.makeUnreadable(TEXT, disk.content(TEXT).length / BLOCK);
@@ -236,7 +236,7 @@ final class UnreadableBlocksTest {
 
     /** After the last proven fsync, an unreadable record is treated like one that never reached the disk. */
     @Test
-    void linesWithoutReadableRecordsAreKept() {
+    void linesWithoutReadableIndexRecordsAreKept() {
         int blocks = disk.content(INDEX).length / BLOCK + 1;
         for (int block = 0; block < blocks; block++) {
             BadBlocksDisk left = copy();

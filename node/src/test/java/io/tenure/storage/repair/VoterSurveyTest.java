@@ -17,7 +17,7 @@ final class VoterSurveyTest {
     private final VoterSurvey survey = new VoterSurvey(1, TWO);
 
     @Test
-    void onlyTheWholeLogOfAHealthyVoterCounts() {
+    void theSurveyConcludesOnlyAfterSeeingTheWholeLogOfAHealthyVoter() {
         reply(0, 3, false);
         assertThat(survey.indexToAsk(0, 3)).isEqualTo(6);
         reply(0, 6, true);
@@ -27,7 +27,7 @@ final class VoterSurveyTest {
     }
 
     @Test
-    void aChangeThatNoPeerHasCompletedNeedsThisNode() {
+    void thePeersNeedThisNodesVoteIfNoneHasCompletedTheMembershipChange() {
         show(0, Member.Role.INCOMING);
         assertThat(survey.areOthersDependent(TWO)).isFalse();
         show(2, Member.Role.INCOMING);
@@ -35,7 +35,7 @@ final class VoterSurveyTest {
     }
 
     @Test
-    void theNewVoterAloneMayKnowThatTheChangeHasEnded() {
+    void thePeersCanElectALeaderEvenIfOnlyTheNewVoterHasTheFinalConfiguration() {
         show(0, Member.Role.INCOMING);
         show(2, Member.Role.VOTER);
         assertThat(survey.areOthersDependent(TWO)).isFalse();

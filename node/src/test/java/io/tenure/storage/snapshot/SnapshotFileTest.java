@@ -234,7 +234,7 @@ public final class SnapshotFileTest {
                 .hasMessageEndingWith("there is data after the end line");
     }
 
-    /** Good checksums alone are not enough. */
+    /** Malformed contents are rejected even if their checksums are valid. */
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -37,7 +37,7 @@ final class ThirdFormatTest {
     Path directory;
 
     @Test
-    void aSnapshotKeepsTheMembersAndTheLatestLineOfEachUser() throws IOException {
+    void aSnapshotKeepsTheMembersAndTheLatestRecordOfEachUser() throws IOException {
         List<Entry> entries = new ArrayList<>(List.of(
                 LineEncoder.formatUpgrade(Format.SECOND, 0),
                 LineEncoder.formatUpgrade(Format.THIRD, 0),
@@ -76,7 +76,7 @@ final class ThirdFormatTest {
     }
 
     @Test
-    void entriesAndSnapshotsReportTheFormatThatTheyNeed() {
+    void entriesAndSnapshotsReportTheStorageFormatThatTheyNeed() {
         assertThat(List.of(
                         LineEncoder.formatUpgrade(Format.THIRD, 0),
                         LineEncoder.members(MEMBERS, 0),

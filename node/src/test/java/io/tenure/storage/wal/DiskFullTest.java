@@ -238,7 +238,7 @@ final class DiskFullTest {
     }
 
     @Test
-    void votesAndAcceptedWritesMayUseTheReserve() {
+    void votesAndAcceptedWritesMayUseTheReservedDiskSpace() {
         Journal journal = JournalFixture.open(disk);
         disk.limitTo(RESERVE_BYTES - 1);
         LogAgent agent = agent(journal);
@@ -265,7 +265,7 @@ final class DiskFullTest {
 
     /** The blocked write may replace entries that the commit index would cover. */
     @Test
-    void noCommitIsRecordedWhileAWriteIsBlocked() {
+    void noCommitIndexIsRecordedWhileAWriteIsBlocked() {
         Journal journal = JournalFixture.open(disk);
         LogAgent agent = agent(journal);
         persists.offer(append(1, 1, set(1, 0), set(2, 0)));
@@ -285,7 +285,7 @@ final class DiskFullTest {
 
     /** A write that is queued behind the blocked group may replace entries too. */
     @Test
-    void noCommitIsRecordedUntilAllQueuedWritesAreDone() {
+    void noCommitIndexIsRecordedUntilAllQueuedWritesAreDone() {
         Journal journal = JournalFixture.open(disk);
         LogAgent agent = agent(journal);
         persists.offer(append(1, 1, set(1, 0), set(2, 0)));

@@ -23,7 +23,7 @@ final class DiskWatchTest {
     }
 
     @Test
-    void aRefusedWriteCountsAtOnce() {
+    void aRefusedWriteImmediatelyMarksTheDiskAsFull() {
         disk.limitTo(1L << 40);
         watch.check(true, false, false);
         watch.check(false, true, false);

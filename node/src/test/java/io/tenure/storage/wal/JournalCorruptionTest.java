@@ -74,9 +74,12 @@ final class JournalCorruptionTest {
         }
     }
 
-    /** The last group never reached the text file, and one of its records is corrupt. That must not count as proof of an fsync. */
+    /**
+     * The last group commit never reached the text file, and one of its index records is corrupt. That must not count
+     * as proof of an fsync.
+     */
     @Test
-    void oneCorruptRecordWithoutItsLineProvesNoFsync() {
+    void aCorruptIndexRecordWithoutItsLogLineIsNotTakenAsProofOfAnFsync() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, set(1, 0), set(2, 0)));
         write(journal, append(2, 3, set(3, 0)));
@@ -220,7 +223,7 @@ final class JournalCorruptionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/logs.txt", "/logs.idx"})
-    void missingFileIsNamed(String file) {
+    void theErrorNamesTheMissingFile(String file) {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, set(1, 0)));
         journal.close();
@@ -230,7 +233,7 @@ final class JournalCorruptionTest {
     }
 
     @Test
-    void checkReportsAndChangesNothing() {
+    void theJournalCheckReportsCorruptionWithoutChangingFiles() {
         Journal journal = JournalFixture.open(disk, new JournalLimits(60, 1 << 20));
         for (int i = 1; i <= 8; i++) {
             write(journal, append(i, i, i == 5 ? LineEncoder.noOp(1) : set(i, i / 5)));

@@ -134,7 +134,7 @@ final class JournalCrashTest {
 
     @Test
     @Tag("full")
-    void nothingAcknowledgedIsLostAtAnyCall() {
+    void nothingAcknowledgedIsLostInACrashAtAnyDiskCall() {
         assertThat(scenario.crashAtEveryCall()).isGreaterThan(200);
     }
 
@@ -143,7 +143,7 @@ final class JournalCrashTest {
      * start created the new segment, and a power failure then kept the new text file but undid the rename.
      */
     @Test
-    void aRollThatWasKilledIsDurableBeforeTheNextStep() {
+    void aKillDuringASegmentRollFollowedByAPowerFailureLosesNothing() {
         int partly = 0;
         CrashDisk whole = new CrashDisk();
         runWorkload(whole, new Known());
@@ -262,7 +262,7 @@ final class JournalCrashTest {
             if (persist.hardState() != null) {
                 possible.add(persist.hardState());
             }
-            // A first recovery may have taken its term from an entry that the second one does not find any more.
+            // An interrupted recovery may have persisted the term of an entry that the next crash then lost.
             persist.entries().stream()
                     .filter(entry -> entry.term() > known.hardState.term())
                     .forEach(entry -> possible.add(

@@ -77,7 +77,7 @@ final class JournalOnFilesTest {
     }
 
     @Test
-    void nodeInAnotherProcessIsNamed() throws IOException, InterruptedException {
+    void theErrorForALockedDirectoryNamesTheOtherProcess() throws IOException, InterruptedException {
         Files.createDirectories(Path.of(directory()));
         Process holder = new ProcessBuilder(List.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

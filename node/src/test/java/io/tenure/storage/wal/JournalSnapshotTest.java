@@ -153,7 +153,7 @@ final class JournalSnapshotTest {
     }
 
     @Test
-    void aLongLogIsDeletedInSeveralTurns() throws IOException {
+    void aLongLogIsDeletedInSeveralSteps() throws IOException {
         Journal journal = JournalFixture.open(disk, LIMITS);
         String value = "v".repeat((int) SnapshotWork.DROPPED_BYTES_PER_TURN / 2);
         for (int i = 1; i <= 7; i++) {
@@ -177,7 +177,7 @@ final class JournalSnapshotTest {
     }
 
     @Test
-    void truncationGoesBackOverRollsButNotIntoTheSnapshot() throws IOException {
+    void truncationCrossesSegmentBoundariesButNotTheSnapshot() throws IOException {
         Journal journal = journalOfTen();
         take(disk, 4, 0, "a");
         journal.adoptSnapshot();

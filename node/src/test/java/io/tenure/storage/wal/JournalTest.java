@@ -95,7 +95,7 @@ final class JournalTest {
         assertThat(left.content(INDEX)).isEmpty();
     }
 
-    /** A group that is larger than the buffer takes several writes. */
+    /** A group commit that is larger than the buffer takes several writes. */
     @Test
     void largeGroupCommitsAndEntriesSurviveReopening() {
         Journal journal = JournalFixture.open(disk);
@@ -177,7 +177,7 @@ final class JournalTest {
 
     /** Synced lines survive even if their index records never reached the disk. */
     @Test
-    void linesWithoutRecordsAreKeptWithoutRequestIds() {
+    void linesWithoutIndexRecordsAreKeptWithoutRequestIds() {
         Journal journal = JournalFixture.open(disk);
         write(journal, append(1, 1, LineEncoder.noOp(0), set(2, 0), set(3, 0)));
         journal.syncIndex();
@@ -203,7 +203,7 @@ final class JournalTest {
     }
 
     @Test
-    void truncationGoesBackOverRolls() {
+    void truncationCrossesSegmentBoundaries() {
         JournalLimits limits = new JournalLimits(50, 1 << 20);
         Journal journal = JournalFixture.open(disk, limits);
         for (int i = 1; i <= 9; i++) {
@@ -245,7 +245,7 @@ final class JournalTest {
     /** A failed fsync is never retried. */
     @ParameterizedTest
     @ValueSource(strings = {"sync", "write"})
-    void failureOfTheDiskIsFinal(String call) {
+    void theJournalStaysFailedAfterADiskError(String call) {
         Journal journal = JournalFixture.open(disk);
         disk.fail(call);
         assertThatThrownBy(() -> write(journal, append(1, 1, set(1, 0))))

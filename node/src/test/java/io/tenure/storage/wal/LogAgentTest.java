@@ -79,7 +79,7 @@ final class LogAgentTest {
     }
 
     @Test
-    void clusterTimeIsStoredBeforeEntriesOnlyIfItMovedBack() {
+    void theExpiryClockIsPersistedBeforeEntriesOnlyIfItMovedBackward() {
         time.offer(TimeReading.of(0, 5000));
         persists.offer(append(1, 1, set(1, 0)));
         agent.doWork();
@@ -113,7 +113,7 @@ final class LogAgentTest {
 
     /** A stale timer would make the disk thread spin until the next write. */
     @Test
-    void theStageSleepsIfTheCommitWasRecordedElsewhere() {
+    void theLogAgentSleepsIfTheCommitIndexIsAlreadyRecorded() {
         persists.offer(append(1, 1, set(1, 0)));
         agent.doWork();
         agent.doWork();
@@ -155,7 +155,7 @@ final class LogAgentTest {
 
     /** A read for a slow follower finds corruption. Nothing is sent, and the directory is unlocked for the repair. */
     @Test
-    void aReadThatFindsCorruptionStopsTheStage() throws Exception {
+    void aReadThatFindsCorruptionStopsTheLogAgent() throws Exception {
         persists.offer(append(1, 1, set(1, 0), set(2, 0), set(3, 0)));
         agent.doWork();
         String file = JournalFixture.DIRECTORY + "/logs.txt";
@@ -188,7 +188,7 @@ final class LogAgentTest {
     }
 
     @Test
-    void theCommitIsRecordedOnceASecondUntilItCoversTheLog() {
+    void theCommitIndexIsRecordedOnceASecondUntilItCoversTheLog() {
         persists.offer(append(1, 1, set(1, 0), set(2, 0)));
         agent.doWork();
         commit = 1;

@@ -128,7 +128,7 @@ class RejoinTest {
 
     /** A mount point can't be renamed, and a link should not be: the new files must be on the disk where the old ones are. */
     @Test
-    void aMountPointStaysWhereItIs() throws IOException {
+    void aDataDirectoryThatIsAMountPointIsResetInPlace() throws IOException {
         long incarnation = fill();
         String old = rejoin(disk(Integer.MAX_VALUE, true), 10_000);
         assertThat(old).isEqualTo(directory() + "/old-1");
@@ -138,7 +138,7 @@ class RejoinTest {
     }
 
     @Test
-    void aLinkStaysALink() throws IOException {
+    void aSymlinkedDataDirectoryIsStillASymlinkAfterTheReset() throws IOException {
         long incarnation = fill();
         Path other = Files.createDirectory(data.resolve("other disk")).resolve("node");
         Files.move(Path.of(directory()), other);

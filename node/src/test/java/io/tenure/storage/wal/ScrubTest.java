@@ -271,7 +271,7 @@ final class ScrubTest {
 
     /** Without metadata the start of the log is unknown, so the log is not verified. */
     @Test
-    void aPassWithoutMetadataDoesNotCountAsComplete() {
+    void aScrubPassWithoutMetadataDoesNotCountAsComplete() {
         try (Scrub scrub = scrub()) {
             assertThat(scrub.hasVerifiedAll()).isFalse();
             pass(scrub);

@@ -46,7 +46,7 @@ class SnapshotReceiptTest {
 
     /** Two leaders' snapshots of the same index may differ, because they evict sessions at different times. */
     @Test
-    void theSameSnapshotOfAnotherLeaderIsVerifiedToo() throws IOException {
+    void anotherLeadersSnapshotOfTheSameIndexIsAlsoVerified() throws IOException {
         byte[] first = snapshot(7);
         byte[] second = snapshot(1234);
 
@@ -65,7 +65,7 @@ class SnapshotReceiptTest {
 
     @ParameterizedTest
     @ValueSource(ints = {4099, 1 << 16, 1 << 18})
-    void littleIsLeftToVerifyAfterTheLastChunk(int chunkBytes) throws IOException {
+    void aSnapshotIsVerifiedIncrementallyAsItsChunksArrive(int chunkBytes) throws IOException {
         byte[] bytes = snapshot(7, manyValues());
         int offset = storeAllButLast(bytes, chunkBytes);
         // Corrupt the verified prefix, which would be noticed if it were read again.
