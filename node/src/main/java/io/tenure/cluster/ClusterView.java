@@ -24,7 +24,7 @@ public final class ClusterView {
         this.members = members;
     }
 
-    /** A view of voters that never change, with these client addresses. */
+    /** Creates a view of a fixed set of voters with these client addresses. */
     public ClusterView(String clusterId, int nodeId, SortedMap<Integer, HostPort> clientAddresses) {
         this(clusterId, nodeId, fixed(clientAddresses));
     }

@@ -24,8 +24,8 @@ import java.util.function.Supplier;
  */
 public final class KnownPeers {
     /**
-     * The boot ID in the record of a ban. Version 0.2.0 wrote 0, and also banned healthy members whose clone it had seen. Its bans
-     * therefore keep a peer away from this node only.
+     * The boot ID that marks a peer's ban as confirmed. Version 0.2.0 wrote 0, and also banned healthy members whose
+     * clone it had seen. Bans with boot ID 0 therefore keep a peer away from this node only.
      */
     private static final long CONFIRMED_BAN = 1;
 
@@ -133,7 +133,10 @@ public final class KnownPeers {
         return revision;
     }
 
-    /** Returns a revision that only handshakes which begin after this call will see. */
+    /**
+     * Advances the update counter, so that handshakes which begin after this call see a higher value than earlier
+     * handshakes.
+     */
     int nextRevision() {
         return ++revision;
     }
@@ -173,7 +176,7 @@ public final class KnownPeers {
                 : null;
     }
 
-    /** What the records say against the peer, or null. It changes nothing. */
+    /** Returns why the peer's recorded data directory or boot requires refusing it, or null. It changes nothing. */
     Objection objectionTo(KnownPeer peer, boolean isRejoining, int revisionBefore) {
         KnownPeer before = known.get(peer.id());
         if (before == null || peer.incarnation() == 0) {
@@ -182,7 +185,7 @@ public final class KnownPeers {
         boolean sameFolder = hasDirectory(peer);
         boolean isLate = revisions.getOrDefault(peer.id(), 0) > revisionBefore;
         if (isLate && (!sameFolder || isOlder(peer, before))) {
-            // Refusing is harmless, because a live peer sends a new handshake.
+            // Refusing is safe: if the peer is still running, it retries with a new handshake.
             return Objection.of("node " + peer.id() + " may have restarted since it sent this handshake");
         }
         if (!sameFolder && !isRejoining) {
@@ -207,7 +210,10 @@ public final class KnownPeers {
         return null;
     }
 
-    /** The ban is permanent, because the boot count of an old copy catches up if it is started often enough. */
+    /**
+     * Bans a peer that runs on an outdated copy of its data directory. The ban is permanent, because the boot count of
+     * an old copy catches up if it is started often enough.
+     */
     void banIfOld(KnownPeer peer, Objection objection) {
         if (objection != null && objection.kind() == PeerRefusal.OLD_DIRECTORY) {
             remember(new KnownPeer(peer.id(), peer.incarnation(), KnownPeer.SHUT_OUT, CONFIRMED_BAN));
@@ -219,7 +225,10 @@ public final class KnownPeers {
         return process.bootId() != 0 && process.equals(known.get(process.id()));
     }
 
-    /** Records the incarnation of a peer that has never connected before, and nothing of its boots. */
+    /**
+     * Records the data directory ID (incarnation) of a peer that has never connected before, but not its boot count or
+     * boot ID.
+     */
     void noteDirectory(KnownPeer peer) {
         if (peer.incarnation() != 0 && !known.containsKey(peer.id())) {
             remember(new KnownPeer(peer.id(), peer.incarnation(), 0, 0));

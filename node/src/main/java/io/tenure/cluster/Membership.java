@@ -106,7 +106,7 @@ public final class Membership {
         HostPort inLog = member == null || member.peerAddress().isEmpty() ? null : HostPort.parse(member.peerAddress());
         return Stream.of(listedAddresses.get(peer), inLog, stated.get(peer))
                 .filter(Objects::nonNull)
-                // A member that this node replaces may have had the same address.
+                // Never dial this node's own address, which a member that this node replaces may have had.
                 .filter(address -> peer == self.nodeId() || !address.equals(listedAddresses.get(self.nodeId())))
                 .distinct()
                 .toList();
@@ -118,7 +118,8 @@ public final class Membership {
     }
 
     /**
-     * Learns from the result of a connection to a peer who runs at its address, and whether this node may take part.
+     * Handles the result of dialing a peer, which shows which process runs at its address and whether it refuses this
+     * node.
      *
      * @param reply the response to the handshake, whether it accepts or not; null if there was none
      * @param revisionBefore {@link KnownPeers#revision()} when the connection was begun
@@ -156,7 +157,7 @@ public final class Membership {
                     "node " + process.id() + " is known at " + addressesOf(process.id())
                             + ", so this process may be a clone. It will be accepted in about ten seconds if nothing responds there");
         }
-        learnAddress(hello); // A member that is new or has moved can be confirmed only there.
+        learnAddress(hello); // A new or moved member can be confirmed only by dialing the address that it states.
         return objection;
     }
 
@@ -204,8 +205,8 @@ public final class Membership {
     }
 
     /**
-     * Why a peer that states these founding members must be refused, or null. An older release states none. The lists matter only while
-     * one of the two nodes could still be elected by its list.
+     * Why a peer that states these founding members must be refused, or null. An older release states none. The two
+     * lists must match only while one of the two nodes could still be elected by its own list of founders.
      */
     public String objectionToFounders(int peer, List<Integer> theirs, boolean hasChanged, boolean isRejoining) {
         List<Integer> founders = view.current().founders();
@@ -262,8 +263,9 @@ public final class Membership {
     }
 
     /**
-     * Why this node must not run, or null. The only founder of a cluster writes its first change itself. If a peer knows of a change and
-     * this node does not, then this node has started empty in the place of a member, and is serving as a second cluster.
+     * Why this node must not run, or null. The only founder of a cluster writes its first membership change itself. If
+     * a peer knows of a change and this node does not, then this node has started empty in the place of a member, and
+     * is serving as a second cluster.
      */
     public String objectionToOwnData(Hello hello) {
         boolean runsAlone = view.current().isFounding()
@@ -279,7 +281,10 @@ public final class Membership {
         return "node " + self.nodeId() + " has lost its data, and has started as a new cluster of one";
     }
 
-    /** Whether a refusal proves that this node was removed. That is final, so a node of a namesake cluster must not be believed. */
+    /**
+     * Whether a refusal proves that this node was removed. Removal is final, so a node of another cluster with the same
+     * name must not be believed.
+     */
     public boolean provesRemoval(HelloReply refusal) {
         boolean isOwnCluster = refusal.getClusterUid() == view.committed().clusterUid()
                 || (view.committed().isFounding() && known.mayBe(refusal.getNodeId(), refusal.getIncarnation()));

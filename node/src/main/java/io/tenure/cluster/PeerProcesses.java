@@ -12,10 +12,13 @@ import java.util.function.IntConsumer;
  * the member is the process that responds when this node connects to the member's address. Confined to the network thread.
  */
 public final class PeerProcesses {
-    /** A process that is forgotten costs one more connection when it returns. */
+    /**
+     * The most unconfirmed processes that are remembered. Forgetting a process only costs an extra connection when it
+     * returns.
+     */
     private static final int SIGHTINGS_MAX = 256;
 
-    /** {@code dialedAt} is the revision at which the connection was begun. */
+    /** {@code dialedAt} is the update counter of {@code KnownPeers} when the connection was begun. */
     private record Response(KnownPeer process, int dialedAt, boolean isAcceptable) {}
 
     private record Claim(KnownPeer process, int handshakes) {}
@@ -25,7 +28,7 @@ public final class PeerProcesses {
     /** The response to the latest connection to each peer, if there was one. */
     private final Map<Integer, Response> responses = new HashMap<>();
 
-    /** The revision at which each unconfirmed process first connected, oldest first. */
+    /** The update counter of {@code KnownPeers} when each unconfirmed process first connected, oldest first. */
     private final Map<KnownPeer, Integer> sightings = new LinkedHashMap<>();
 
     /** By peer, the latest process that has stated an unknown address since the peer last responded. */
@@ -37,17 +40,24 @@ public final class PeerProcesses {
         this.known = known;
     }
 
-    /** {@code listener} must make a new connection to the peer, even if one is established: that one may be dead. */
+    /**
+     * {@code listener} must make a new connection to the peer, even if one is established: the existing connection may
+     * be dead.
+     */
     public void onUnconfirmed(IntConsumer listener) {
         dial = listener;
     }
 
-    /** This process has responded at its member's address, to a connection that was begun at {@code revisionBefore}. */
+    /**
+     * Records that the process has responded at its member's address, to a connection that was begun at {@code
+     * revisionBefore}.
+     */
     public void onResponse(KnownPeer process, boolean isRejoining, int revisionBefore) {
         Objection objection = known.objectionTo(process, isRejoining, revisionBefore);
         Response earlier = responses.put(process.id(), new Response(process, revisionBefore, objection == null));
         if (earlier == null || !earlier.process().equals(process)) {
-            // Repairs have no boot ID, so the member's next repair would seem to have run beside this process.
+            // Forget earlier repair runs. All have boot ID 0, so the member's next repair would look like a concurrent
+            // clone.
             sightings.keySet().removeIf(seen -> seen.id() == process.id() && seen.bootId() == 0);
         }
         claims.remove(process.id());
@@ -91,7 +101,8 @@ public final class PeerProcesses {
         if (!responds(process.id())) {
             return admitWithoutRival(process, isRejoining, objection);
         }
-        // An earlier response may be from the process that this one has succeeded.
+        // Only a response to a later connection proves that two processes run. An earlier response may predate a
+        // restart.
         boolean bothAreRunning = response.dialedAt() >= firstSeenAt(process);
         return bothAreRunning ? objectionToSecond(process, response.process()) : confirm(process);
     }
@@ -99,14 +110,14 @@ public final class PeerProcesses {
     private Objection admitWithoutRival(KnownPeer process, boolean isRejoining, Objection objection) {
         if (objection == null && process.bootId() == 0 && !isRejoining) {
             known.noteDirectory(process);
-            return null; // It only repairs its files, and neither votes nor acknowledges.
+            return null; // Admit a process that only repairs its files: it neither votes nor acknowledges.
         }
         Objection unconfirmed = confirm(process);
         if (objection == null) {
             return unconfirmed;
         }
-        // An old directory is old wherever it runs. Another incarnation may be a healthy node of a cluster with the
-        // same name.
+        // Only an outdated directory makes the peer quarantine itself. A peer with a different directory ID may be a
+        // healthy node of another cluster with the same name, so it is just refused.
         return objection.kind() == PeerRefusal.OLD_DIRECTORY ? objection : Objection.of(objection.reason());
     }
 
@@ -126,7 +137,10 @@ public final class PeerProcesses {
                         + " will be accepted once it has responded at that member's peer address");
     }
 
-    /** A process that repairs its files has no boot ID, so a later repair by the member itself would look the same. */
+    /**
+     * Refuses a second process that claims a member's ID. A process that repairs its files is not declared a duplicate,
+     * because it has no boot ID to tell it from a later repair by the member itself.
+     */
     private static Objection objectionToSecond(KnownPeer second, KnownPeer first) {
         String reason =
                 "another process is already running as node " + second.id() + ", and responds at its peer address";

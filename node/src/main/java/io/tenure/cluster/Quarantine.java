@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Whether a peer has shown that this node's data directory must not be used. The node then has no connection to any peer, so it neither
- * votes nor acknowledges, not even for peers that know nothing of it. The network thread begins it, and any thread may read it.
+ * Whether a peer has shown that this node's data directory must not be used. The node then has no connection to any
+ * peer, so it neither votes nor acknowledges, not even for peers that know nothing of it. The network thread starts the
+ * quarantine, and any thread may read it.
  */
 public final class Quarantine {
     /**
@@ -36,7 +37,9 @@ public final class Quarantine {
     private final BooleanSupplier hasEmptyLog;
     private final Wakeable recorder;
 
-    /** The peers that know this node with another incarnation. Only the network thread uses it. */
+    /**
+     * The peers that know this node by a different data directory ID (incarnation). Only the network thread uses it.
+     */
     private final Set<Integer> doubters = new HashSet<>();
 
     private volatile Optional<Cause> cause;
@@ -54,7 +57,7 @@ public final class Quarantine {
         return cause;
     }
 
-    /** Whether the next start will know the cause. */
+    /** Whether the cause of the quarantine is on disk, so that it survives a restart. */
     public boolean isRecorded() {
         return isRecorded;
     }
@@ -69,8 +72,8 @@ public final class Quarantine {
         boolean isProven = switch (reply.getPeerRefusal()) {
             case DUPLICATE_PROCESS, OLD_DIRECTORY -> true;
             case OTHER_DIRECTORY -> {
-                // Incarnations have no order. A single peer may itself run on an old copy, from before this node
-                // rejoined.
+                // Directory IDs do not show which is newer, and a single peer's record may itself be outdated. So a
+                // node with a non-empty log believes only a quorum.
                 doubters.add(reply.getNodeId());
                 yield hasEmptyLog.getAsBoolean() || members.isQuorum(doubters::contains);
             }

@@ -23,7 +23,8 @@ public record RedisAddresses(HostPort plain, HostPort cluster) {
         try {
             return ADDRESS.matcher(told).matches() ? HostPort.parse(told) : null;
         } catch (IllegalArgumentException e) {
-            return null; // No reason to refuse a peer: this node forwards instead.
+            // An invalid address does not fail the handshake. Redis commands are forwarded instead of redirected.
+            return null;
         }
     }
 

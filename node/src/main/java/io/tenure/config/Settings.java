@@ -87,7 +87,10 @@ public record Settings(
             int priority,
             boolean readLease,
             KeyPrefixes readLeasePrefixes) {
-        /** The same member as the founding configuration lists it. It has no read lease, because only the log can give one. */
+        /**
+         * Returns this member as the founding configuration lists it. It has no read lease, because only the log can
+         * grant a read lease.
+         */
         public io.tenure.raft.Member asVoter() {
             return new io.tenure.raft.Member(
                     id,
@@ -100,7 +103,7 @@ public record Settings(
                     false);
         }
 
-        /** The same member once the log has given it the read lease that the settings ask for, if any. */
+        /** Returns this member as it is once the log has given it the read lease that the settings ask for, if any. */
         public io.tenure.raft.Member asVoterWithReadLease() {
             return readLease ? asVoter().withReadLease(readLeasePrefixes) : asVoter();
         }

@@ -1,7 +1,7 @@
 package io.tenure.config;
 
 /**
- * How much of its past a node keeps ({@code history}).
+ * How much history a node keeps for reads of past revisions ({@code history}).
  *
  * @param bytesMax the disk space for old log segments, snapshots and times; 0 keeps none
  */

@@ -9,7 +9,7 @@ public final class SettingsIoThreads {
     private static final String ALLOWED = "auto, 0..64";
     /** With fewer cores, I/O threads would only compete with the network thread and the log writer. */
     private static final int CORES_MIN = 4;
-    /** The network thread cannot keep more threads busy. */
+    /** The most I/O threads by default. The single network thread cannot keep more of them busy. */
     private static final int DEFAULT_MAX = 8;
 
     private SettingsIoThreads() {}

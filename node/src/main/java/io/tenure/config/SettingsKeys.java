@@ -81,7 +81,7 @@ public final class SettingsKeys {
 
     private SettingsKeys() {}
 
-    /** The settings of a group are named once, by the record that they are read into. */
+    /** Returns the names of a group's settings, which are the component names of its record. */
     private static List<String> componentsOf(Class<? extends Record> group) {
         return Stream.of(group.getRecordComponents())
                 .map(RecordComponent::getName)
@@ -106,7 +106,7 @@ public final class SettingsKeys {
             return nestingAdvice(parent, key.substring(dot + 1));
         }
         for (var group : GROUPS.entrySet()) {
-            // A misplaced "port" more likely means the peer or client port.
+            // Suggest no group for a misplaced "port", which more likely means the peer or client port.
             if (group.getValue().contains(key) && !key.equals("port")) {
                 return group.getKey().isEmpty()
                         ? "did you mean " + key + " at the top level?"
@@ -120,7 +120,9 @@ public final class SettingsKeys {
         return "allowed: " + String.join(", ", known);
     }
 
-    /** Messages and the manual join names with a dot, but YAML does not. */
+    /**
+     * Explains how to nest a setting in YAML, for a user who has copied its dotted name from a message or the manual.
+     */
     private static String nestingAdvice(String group, String key) {
         List<String> known = GROUPS.get(group + ".");
         String name = known.contains(key) ? key : nearest(key, known);

@@ -66,7 +66,7 @@ public record SettingsLimits(
     private static final int MIB = 1 << 20;
     private static final long GIB = 1L << 30;
 
-    /** More than any disk has. */
+    /** The value for "no disk quota", which is more bytes than any disk has. */
     public static final long NO_QUOTA = 1024 * 1024 * GIB;
 
     /** A byte of a key or value takes up to six in its log line, when written as an escape. */

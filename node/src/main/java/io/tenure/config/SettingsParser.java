@@ -23,7 +23,9 @@ import java.util.regex.Pattern;
 
 /** Parses text into {@link Settings}. It checks types and ranges first, then the rules between settings. */
 final class SettingsParser {
-    /** Covers the 8.33 % by which chrony may correct a clock by default, and the monotonic clock with it. */
+    /**
+     * The default bound on clock drift. It covers the 8.33% by which chrony may slew the monotonic clock by default.
+     */
     private static final double CLOCK_DRIFT_MAX = 0.1;
 
     private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");

@@ -30,7 +30,7 @@ final class SettingsPaths {
      * shell's pipe have no directory, so their paths are relative to the working directory.
      */
     static String file(SettingsSection section, String key) {
-        // A key that was pasted in place of its path must not be quoted.
+        // A private key that was pasted in place of its path must not appear in the error message.
         if (section.contains(key, "-----BEGIN")) {
             throw section.refuse(key, "PEM text", null, "the path of a PEM file");
         }

@@ -56,7 +56,10 @@ public record SettingsRedis(
                 section.bytes("scriptMemoryBytesMax", 64 << 20, 8 << 20, 1 << 30));
     }
 
-    /** A command outlasts a failover. On a LAN, it also fails before Jedis gives up after 2 s and sends it again. */
+    /**
+     * Returns a command timeout that outlasts a failover. On a LAN, it is also below the 2 s after which Jedis resends
+     * a command.
+     */
     private static int defaultTimeoutMillis(Settings.Profile profile) {
         return switch (profile) {
             case LAN -> 1_500;

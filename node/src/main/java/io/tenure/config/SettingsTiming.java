@@ -65,7 +65,10 @@ public final class SettingsTiming {
         return adaptive;
     }
 
-    /** A leader that can't count on two heartbeats of its lease would flap (docs/internals/lease.md, 11). */
+    /**
+     * Requires the usable lease to span two heartbeats, or the leader would keep losing it (docs/internals/lease.md,
+     * 11).
+     */
     private void checkLease(int lease, int heartbeat) {
         if (fits(lease, heartbeat)) {
             return;

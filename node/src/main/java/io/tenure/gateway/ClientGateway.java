@@ -482,7 +482,7 @@ public final class ClientGateway implements Stage {
 
     private void submitForPublish(GatewayClient host, ClientRequest deciding) {
         if (deciding.hasTransaction()) {
-            // The messages leave only after the leader has committed, so no follower can confirm this write.
+            // Disable early commit: Pub/Sub messages are delivered only after the leader itself has committed.
             onTransaction(host, deciding, SetFrame.NO_NODE);
         } else {
             host.connection.onQueued();

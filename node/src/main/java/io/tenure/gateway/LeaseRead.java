@@ -101,7 +101,10 @@ public final class LeaseRead {
         return index >= lease.readIndexFloor() && hasAppliedOffers() ? Step.READ_MAP : Step.NOT_COVERED;
     }
 
-    /** A follower may already have shown an offered write to its clients. */
+    /**
+     * Whether the key's writes that followers may commit early are applied here. A follower's clients may already have
+     * seen them.
+     */
     private boolean hasAppliedOffers() {
         return index >= lease.offered().lastIndex() || index >= lease.offered().indexOf(keyHash.applyAsLong(key));
     }

@@ -31,7 +31,7 @@ public final class OpenPoll {
 
             @Override
             public void onChanges(long index, WatchReply reply) {
-                // Another node may have compacted less of its log.
+                // Null means that this node cannot serve the watch. Another node may still have the compacted entries.
                 onEnd.accept(reply.getCompacted() ? null : responses.changes(0, index, reply));
             }
 
@@ -48,7 +48,9 @@ public final class OpenPoll {
         }
     }
 
-    /** Returns the log index up to which nothing has changed, or {@link #NO_PROGRESS} if this node cannot tell. */
+    /**
+     * Returns the log index up to which no watched key has changed, or {@link #NO_PROGRESS} if this node cannot tell.
+     */
     public long progress() {
         return poll == null || responses.isRemoved() ? NO_PROGRESS : watches.progressOf(poll);
     }

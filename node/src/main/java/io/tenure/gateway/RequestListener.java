@@ -6,7 +6,10 @@ public interface RequestListener {
     /** A longer value is truncated before it is decoded. This is a little more than a line of {@code dump.txt} shows. */
     int VALUE_BYTES_MAX = 8200;
 
-    /** A value of more bytes is long. Only some of those are shown each second, and the others are truncated to this length. */
+    /**
+     * Only a limited number of values above this size are shown in full each second, and the others are truncated to
+     * this length.
+     */
     int SHORT_BYTES_MAX = 512;
 
     /** Whether the rate limit of {@code dump.txt} grants one more line. Call {@link #received} only if this returns true. */

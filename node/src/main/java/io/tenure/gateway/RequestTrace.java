@@ -19,7 +19,10 @@ final class RequestTrace {
 
     private final RequestListener listener;
 
-    /** Whether a write of this frame was over the rate limit. The others then are too, which saves a reading of the clock for each. */
+    /**
+     * Whether a write of this frame was over the rate limit. The frame's later writes are then skipped too, which saves
+     * a reading of the clock for each.
+     */
     private boolean isFrameOverLimit;
 
     RequestTrace(RequestListener listener) {
@@ -96,7 +99,7 @@ final class RequestTrace {
         }
         int end = RequestListener.SHORT_BYTES_MAX;
         while (end > 0 && (value.getByte(end) & 0xc0) == 0x80) {
-            end--; // The last character must stay whole.
+            end--; // Do not cut a UTF-8 character in half.
         }
         return value.getStringWithoutLengthUtf8(0, end) + "...";
     }

@@ -32,7 +32,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class RequestValidator {
     private static final int MEMBERS_BYTES_MAX = 4096;
 
-    /** Shorter text is not worth the object that exposes its array. */
+    /**
+     * Text longer than this is validated in its backing array. For shorter text, exposing the array costs more than it
+     * saves.
+     */
     private static final int SHORT_TEXT_BYTES_MAX = 256;
 
     private final GatewayLimits limits;

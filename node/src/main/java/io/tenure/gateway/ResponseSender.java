@@ -146,7 +146,10 @@ final class ResponseSender {
         }
     }
 
-    /** A provisional response is optional, so a client that is behind with reading gets none. */
+    /**
+     * Tells a client where its uncommitted write was appended. This response is optional, so a client that reads slowly
+     * gets none.
+     */
     private void onProvisional(Response.Provisional appended) {
         Tickets.Slot slot = tickets.find(appended.ticket());
         if (slot != null && slot.client.connection.hasRoom()) {

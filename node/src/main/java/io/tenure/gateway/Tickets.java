@@ -34,7 +34,10 @@ final class Tickets {
 
     /** What is needed to respond to one frame. A slot is allocated on first use, and reused once all its requests have ended. */
     static final class Slot {
-        /** The ticket of the first request. Further writes count up from it, and from {@link #requestId}. */
+        /**
+         * The handle (ticket) of the frame's first request. Later writes have consecutive tickets, and consecutive IDs
+         * after {@link #requestId}.
+         */
         long ticket;
 
         /** A bit for the position of each request that has not ended. */
@@ -107,7 +110,10 @@ final class Tickets {
         return slot;
     }
 
-    /** Adds the next write of a frame to the slot of the previous one. Returns false if that has ended, or the table is full. */
+    /**
+     * Adds the next write of a frame to the slot of the previous one. Returns false if the previous write has ended, or
+     * the table is full.
+     */
     boolean takeAfter(long previous) {
         Slot slot = used == slots.length ? null : find(previous);
         if (slot != null) {

@@ -13,7 +13,7 @@ final class WriteIntake {
     private final RequestTrace trace;
     private final ReadPrefetch comparePrefetch;
 
-    // The frame that is being received.
+    // The following fields describe the frame of writes that is being received.
     private boolean leads;
     private boolean wantsProvisional;
     private long lastId;
@@ -69,7 +69,7 @@ final class WriteIntake {
     }
 
     private long admit(GatewayClient client, long id, long usersVersion) {
-        // A slot derives request IDs from tickets, so the write after a refused one needs a new slot.
+        // Writes that share a slot need consecutive request IDs, so a write after a refused write gets a new slot.
         long previous = id == lastId + 1 ? lastTicket : Tickets.NONE;
         lastId = id;
         lastTicket = backpressure.admitWrite(client, id, usersVersion, previous, wantsProvisional);

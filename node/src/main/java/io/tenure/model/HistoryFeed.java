@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * Producers never wait; entries that are not taken in time are dropped and later read from the files. Thread-safe.
  */
 public final class HistoryFeed {
-    /** What {@link #takeQuestion} returns if nothing is asked. */
+    /** What {@link #takeQuestion} returns if no read of the log files is requested. */
     public static final long NO_QUESTION = 0;
 
     /** The size of one read of the log files. Log writes wait during the read. */
@@ -37,7 +37,7 @@ public final class HistoryFeed {
     private volatile boolean isWanted;
     private final AtomicLong purgedIndex = new AtomicLong();
 
-    /** Makes one in which about {@code keptBytesMax} wait at most. */
+    /** Creates a feed that queues at most about {@code keptBytesMax} bytes of entries. */
     public HistoryFeed(long keptBytesMax, Wakeable watches, Wakeable logStage) {
         this.keptBytesMax = keptBytesMax;
         this.watches = watches;
@@ -108,7 +108,10 @@ public final class HistoryFeed {
         return question.get() == NO_QUESTION ? NO_QUESTION : question.getAndSet(NO_QUESTION);
     }
 
-    /** None if they are not durable yet; none and a later index than was asked for if the log begins only there. */
+    /**
+     * Delivers the entries read from the log files. The list is empty if they are not durable yet, or if they were
+     * compacted, in which case its first index is where the log now begins.
+     */
     public void answer(Entries read) {
         answer.set(read);
         watches.wake();

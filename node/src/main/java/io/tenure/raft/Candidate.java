@@ -95,7 +95,8 @@ final class Candidate implements RoleState {
         }
         wait.heardFrom(from);
         if (reply.time().term() == node.log.last().term()) {
-            // A node that was down while nothing was written has the whole log, but an outdated cluster time.
+            // Adopt the voter's time: a node that was down while nothing was written has the whole log, but an outdated
+            // cluster time.
             node.time.catchUp(reply.time().term(), reply.time().millis());
         }
         if (reply.granted()) {

@@ -37,7 +37,8 @@ final class CommitWatchdog {
         for (Progress follower : followers.voters()) {
             // The bytes are summed, so that progress in any snapshot transfer counts.
             stored += follower.sending() == null ? 0 : follower.sending().storedBytes();
-            // Pulses keep the lease while the main connection is stalled, so an old report explains no delay.
+            // Only a recent report of loading or a full disk excuses the delay, because heartbeats on the control
+            // connection (pulses) keep the lease even if the main connection stalls.
             loads |= follower.isReachable()
                     && follower.hasReportedSince(recentNanos)
                     && (follower.isLoading() || follower.isDiskFull());

@@ -4,9 +4,15 @@ import io.tenure.raft.lease.KeyPrefixes;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** Finds the uncommitted entries that concern a read lease for prefixes. It examines each entry once. Confined to the core's thread. */
+/**
+ * Finds the uncommitted entries that affect the key prefixes of a read lease. It examines each entry once. Confined to
+ * the core's thread.
+ */
 final class ConcerningEntries {
-    /** The most bytes of transactions that one update scans. Further transactions are assumed to concern the holder. */
+    /**
+     * The most bytes of transactions that one update scans. Further transactions are assumed to affect the read lease's
+     * prefixes.
+     */
     private static final int SCANNED_BYTES_MAX = 256 << 10;
 
     private final RaftLog log;
@@ -23,7 +29,10 @@ final class ConcerningEntries {
         return prefixes;
     }
 
-    /** Returns the indexes of such entries after the commit index. The set is valid until the next call, and must not be changed. */
+    /**
+     * Returns the indexes of the entries that affect the prefixes after the commit index. The set is valid until the
+     * next call, and must not be changed.
+     */
     NavigableSet<Long> after(long commitIndex) {
         if (!log.holds(examined)) {
             indexes.clear();

@@ -24,7 +24,7 @@ public final class EarlyCommitCounts {
         failedReads += hasFailed ? 1 : 0;
     }
 
-    /** The offers that this node has sent as the leader, counting each recipient. */
+    /** The number of early-commit offers that this node has sent as the leader, counting each recipient. */
     public long offers() {
         return offers;
     }
@@ -34,17 +34,17 @@ public final class EarlyCommitCounts {
         return committedEntries;
     }
 
-    /** The reads that have waited for an offered entry. */
+    /** The number of reads that have waited for an entry that followers were allowed to commit early. */
     public long readWaits() {
         return readWaits;
     }
 
-    /** The total time of those waits. */
+    /** The total time that reads have waited for entries that followers were allowed to commit early. */
     public long readWaitNanos() {
         return readWaitNanos;
     }
 
-    /** The waits that a timeout or a change of leader has ended. */
+    /** The number of reads whose wait for an early-commit entry ended in a timeout or a change of leader. */
     public long failedReads() {
         return failedReads;
     }

@@ -25,7 +25,10 @@ public record EntryRange(EntryBatch batch, int firstSlot, int size) {
         return to - from == size ? this : new EntryRange(batch, firstSlot + from, to - from);
     }
 
-    /** Like {@link #part}, for a caller that discards the other entries. No limit counts their memory, so the result does not retain it. */
+    /**
+     * Like {@link #part}, for a caller that discards the other entries. The result does not retain the discarded
+     * entries' memory, because no limit would count that memory.
+     */
     EntryRange keepOnly(int from, int to) {
         return to - from == size ? this : new EntryRange(batch.copy(slot(from), to - from), 0, to - from);
     }

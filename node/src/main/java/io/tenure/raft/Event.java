@@ -7,7 +7,9 @@ package io.tenure.raft;
  * @param term the term concerned, if the message names one
  */
 public record Event(Kind kind, int node, long term) {
-    /** A statement goes to {@code dump.txt}, and any other kind only to the server log. */
+    /**
+     * The kinds of events. Those marked as statements go to {@code dump.txt}, and the others only to the server log.
+     */
     public enum Kind {
         HEARTBEAT(true),
         LEASE_RENEWAL_FAILED(true),

@@ -17,7 +17,7 @@ final class Follower implements RoleState {
     /** The leader's commit index from a ReadIndex reply. It may be beyond the end of this log. */
     private long confirmedCommit;
 
-    /** The offers and reports of this term; null until the first one arrives. */
+    /** This term's early-commit offers and the other followers' fsync reports; null until the first arrives. */
     private SyncReports reports;
 
     Follower(NodeState node) {
@@ -76,7 +76,7 @@ final class Follower implements RoleState {
         }
     }
 
-    /** Records an offer or a report of this term. */
+    /** Records the leader's early-commit offer, or another follower's fsync report, of this term. */
     void onSynced(int from, Message.Synced synced) {
         if (reports == null) {
             reports = new SyncReports(node);
@@ -84,7 +84,10 @@ final class Follower implements RoleState {
         reports.onSynced(from, synced);
     }
 
-    /** Reports and commits what the leader's offers allow. Called once per turn. */
+    /**
+     * Reports this node's synced index, and commits as far as the leader's early-commit offers allow. Called once per
+     * turn.
+     */
     void commitEarly() {
         if (reports != null && !node.isInstalling()) {
             reports.report(acknowledgedIndex);
@@ -137,7 +140,10 @@ final class Follower implements RoleState {
         return true;
     }
 
-    /** Renews the promise and the election timer. Cluster time and local reads depend on the log, so they are left alone. */
+    /**
+     * Handles a pulse (a heartbeat without a log position): renews the lease promise and resets the election timer.
+     * Cluster time and local reads depend on the log, so they are left alone.
+     */
     void onPulse(int from, Message.Pulse pulse) {
         node.adaptiveTiming.follow(pulse.leaseMillis());
         resetElectionTimer();

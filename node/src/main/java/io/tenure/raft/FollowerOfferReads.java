@@ -3,15 +3,16 @@ package io.tenure.raft;
 import java.util.ArrayDeque;
 
 /**
- * The last step of a follower's linearizable read, if the leader has offered entries beyond its commit index. Another follower may have
- * committed those. So the read waits until this log has them, and then until the last one that changes its key is committed here.
+ * The last step of a follower's linearizable read, if the leader has offered entries beyond its commit index for early
+ * commit. Another follower may have committed those. So the read waits until this log has them, and then until the last
+ * one that changes its key is committed here.
  */
 final class FollowerOfferReads {
     private record Unverified(long ticket, long keyHash, long offeredIndex, long sinceNanos) {}
 
     private final NodeState node;
 
-    /** Reads for which the offered entries have yet to arrive, oldest first. */
+    /** Reads that wait for this log to receive the entries offered for early commit, oldest first. */
     private final ArrayDeque<Unverified> unverified = new ArrayDeque<>();
 
     private final OfferWaits<Long> waits;
@@ -85,7 +86,7 @@ final class FollowerOfferReads {
             index = Math.min(index, entries.keys().indexOf(read.keyHash));
         }
         if (index <= node.commitIndex() && read.sinceNanos == node.now) {
-            complete(read.ticket); // It has not waited, so the metrics must not count it.
+            complete(read.ticket); // The read has not waited, so keep it out of the wait metrics.
         } else {
             waits.add(read.ticket, index, read.sinceNanos);
         }

@@ -8,7 +8,10 @@ import java.util.Set;
 
 /** Decides, from the log and the configuration, when a follower may use its {@link ReadLease}, and for which keys. */
 final class HeldLease {
-    /** The most bytes of uncommitted transactions that a holder parses, which it does whenever its log changes. */
+    /**
+     * The most bytes of uncommitted transactions that a read-lease holder parses, which it does whenever its log
+     * changes.
+     */
     private static final long PARSED_BYTES_MAX = 32 << 10;
 
     private final int self;
@@ -18,7 +21,7 @@ final class HeldLease {
     private final RaftLog log;
     private final LimboKeys keys;
 
-    /** Null until a lease has prefixes. */
+    /** Tracks the uncommitted entries under the read lease's prefixes; null until a read lease has prefixes. */
     private ConcerningEntries concerning;
 
     /** Caches the keys of uncommitted entries, with the commit index and last entry for which they were computed. */
@@ -69,7 +72,7 @@ final class HeldLease {
         return new Lease(term, 0, lease.endNanos(), commitIndex, limbo, OfferedKeys.NONE, prefixes);
     }
 
-    /** Returns the keys of the uncommitted entries that concern this node. */
+    /** Returns the keys of the uncommitted entries that affect this node's read-lease prefixes. */
     private Lease.Limbo keysUnder(KeyPrefixes prefixes, long commitIndex) {
         if (concerning == null || !concerning.prefixes().equals(prefixes)) {
             concerning = new ConcerningEntries(log, prefixes);

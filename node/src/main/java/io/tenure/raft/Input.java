@@ -39,7 +39,10 @@ public sealed interface Input {
     /** Makes a leader step down and leave the next election to the others. It still votes. */
     record StepAside() implements Input {}
 
-    /** Asks for a write that changes nothing, so that the caller can time the disk. A busy or full disk gets none. */
+    /**
+     * Asks for a disk write that changes nothing, so that the caller can time the disk. It is skipped if the disk is
+     * busy or full.
+     */
     record TestDisk() implements Input {}
 
     /** A peer says that a committed configuration has removed this node. */
@@ -84,7 +87,7 @@ public sealed interface Input {
      * @param within prefixes that cover all keys of the read. A read lease serves it only if these are still its prefixes.
      */
     record ReadHere(long ticket, long index, long keyHash, KeyPrefixes within) implements Input {
-        /** A read that can have any keys. */
+        /** Creates a read whose keys are not known to lie under any prefix. */
         public ReadHere(long ticket, long index, long keyHash) {
             this(ticket, index, keyHash, KeyPrefixes.ALL);
         }

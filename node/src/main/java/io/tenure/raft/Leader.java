@@ -33,7 +33,10 @@ final class Leader implements RoleState {
     private boolean ownCommitted;
     private Lease.Limbo limbo;
     private long readIndexFloor;
-    /** When the leader began to request promises or, after an aborted transfer, last reached a majority. See {@link #leaseBaseNanos}. */
+    /**
+     * When the leader began to request lease promises or, after an aborted transfer, last reached a majority. See
+     * {@link #leaseBaseNanos}.
+     */
     private long askedSinceNanos;
 
     private long heartbeatDueNanos;
@@ -223,7 +226,10 @@ final class Leader implements RoleState {
         }
     }
 
-    /** Whether the commit index and the offers are known to cover every write that any client has seen (docs/internals/lease.md, 8.4). */
+    /**
+     * Whether the commit index and the early-commit offers are known to cover every write that any client has seen
+     * (docs/internals/lease.md, 8.4).
+     */
     private boolean isCommitIndexCurrent() {
         return ownCommitted && currentLease() != null;
     }
@@ -362,13 +368,19 @@ final class Leader implements RoleState {
         return followers.all();
     }
 
-    /** Returns the IDs of the followers that get pulses. */
+    /**
+     * Returns the IDs of the followers whose main connection is congested, and which therefore get extra heartbeats
+     * (pulses).
+     */
     List<Integer> congestedFollowers() {
         return node.configuration()
                 .idsOf(member -> member.id() != node.self() && replication.isCongested(progressOf(member.id())));
     }
 
-    /** Whether the follower has promised a lease within the last election timeout, if only to a pulse. */
+    /**
+     * Whether the follower has promised a lease within the last election timeout, even if only in reply to a pulse (an
+     * out-of-band heartbeat).
+     */
     boolean hears(Progress follower) {
         return follower.isReachable()
                 && lease.hasPromisedSince(
@@ -536,7 +548,8 @@ final class Leader implements RoleState {
             node.adaptiveTiming.fit(node.now, roundTrips);
             heartbeatDueNanos = node.now + node.timing().heartbeatNanos();
             if (isCommitIndexCurrent()) {
-                // This lets the node serve reads with bounded staleness if it is partitioned later.
+                // Record that the data is current now, so that the node can serve reads with bounded staleness if it is
+                // partitioned later.
                 node.stamps.onConfirmed(node.now, offers.committedOrOffered(), node.appliedIndex);
             }
         }

@@ -83,7 +83,10 @@ final class LeaderReads {
         }
     }
 
-    /** Adds a follower's request. It needs no round if {@code isConfirmed}. The leader waits in place of a follower that knows no offers. */
+    /**
+     * Adds a follower's ReadIndex request, which needs no heartbeat round if {@code isConfirmed}. For an older follower
+     * that does not support early commit, the leader delays its reply until the offered entries are committed.
+     */
     void addFor(int peer, Message.ReadIndex request, boolean isConfirmed) {
         Reader reader = new Reader(peer, request.number(), request.awaitsOffers() ? 0 : offers.uncommittedIndex());
         if (isConfirmed) {
@@ -186,7 +189,7 @@ final class LeaderReads {
             respond(reader, node.commitIndex());
         }
         for (Reader reader = offerWaits.pollExpired(); reader != null; reader = offerWaits.pollExpired()) {
-            // A follower's request has timed out at the follower too.
+            // Refuse only local reads. A follower's request has already timed out at the follower.
             if (reader.peer == NO_PEER) {
                 node.refuse(reader.number, Outcome.OFFER_UNCOMMITTED);
             }
@@ -205,7 +208,10 @@ final class LeaderReads {
         }
     }
 
-    /** The offered index has a field of its own, because a follower commits up to the read index. */
+    /**
+     * Responds to a confirmed read. A follower commits up to the read index, so the uncommitted early-commit index is
+     * sent separately.
+     */
     private void respond(Reader reader, long readIndex) {
         if (reader.peer == NO_PEER) {
             node.output.ready.add(new Output.Ready(reader.number, readIndex));

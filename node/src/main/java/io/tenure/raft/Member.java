@@ -80,7 +80,7 @@ public record Member(
         return new Member(id, role, peerAddress, clientAddress, region, priority, incarnation, true, prefixes);
     }
 
-    /** Whether both hold a read lease, but for different keys. */
+    /** Whether this member and the other both hold a read lease, but for different keys. */
     public boolean holdsOtherKeysThan(Member other) {
         return holdsReadLease && other.holdsReadLease && !readLeasePrefixes.equals(other.readLeasePrefixes);
     }

@@ -96,7 +96,7 @@ final class MemoryLimits {
         long bytesMax = ownBytesMax;
         List<Member> all = members.newest().members();
         for (int slot = 0; leads && slot < all.size(); slot++) {
-            // A learner with a small heap must not stop all writes.
+            // Skip learners, so that a learner with a small heap cannot stop all writes.
             Member member = all.get(slot);
             if (member.votes() && bytesMaxOf(member.id()) < bytesMax) {
                 least = member.id();

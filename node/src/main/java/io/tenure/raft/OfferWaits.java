@@ -6,8 +6,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Reads that wait until an offered entry is committed on this node, each for at most an election timeout. A read's index never changes,
- * so later writes to its key cannot starve it.
+ * Reads that wait until an entry offered for early commit is committed on this node, each for at most an election
+ * timeout. A read's index never changes, so later writes to its key cannot starve it.
  *
  * @param <T> identifies a read
  */

@@ -10,7 +10,10 @@ final class OfferedEntries {
     /** A longer transaction is not parsed at all. */
     private static final long ENTRY_BYTES_MAX = 256 << 10;
 
-    /** Keeps collisions rare with as many keys in flight as a lease can have in limbo. A node has 65,536 slots. */
+    /**
+     * Sizes the table of key hashes so that collisions are rare at the limit on uncommitted keys. A real node has
+     * 65,536 slots.
+     */
     private static final int SLOTS_PER_KEY = 8;
 
     private final NodeState node;
@@ -57,7 +60,7 @@ final class OfferedEntries {
         return index <= offeredIndex && parsedBytes >= STEP_BYTES;
     }
 
-    /** An entry without known keys counts for all keys. */
+    /** Records the keys of a multi-key entry. If they are unknown, the entry is assumed to change every key. */
     private void addMany(long[] keyHashes, long index) {
         if (keyHashes.length == 0) {
             keys.addAllKeys(index);

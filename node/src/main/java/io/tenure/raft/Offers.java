@@ -14,7 +14,7 @@ final class Offers {
     private final ReadHolders holders;
     private final OfferedEntries entries;
 
-    /** The last entry for which a client waits at a follower. */
+    /** The last entry that a client wants a follower to confirm by early commit. */
     private long wantedIndex;
 
     /** The log has been searched for administrative entries up to here. */
@@ -51,7 +51,10 @@ final class Offers {
         wantedIndex = Math.max(wantedIndex, Math.min(index, node.log.lastIndex()));
     }
 
-    /** Whether offers may be made now. The term's first commit shows that no earlier leader serves reads any more. */
+    /**
+     * Whether early-commit offers may be made now. The term's first commit shows that no earlier leader serves reads
+     * any more.
+     */
     boolean areAllowed() {
         boolean hasOwnCommit = node.log.term(node.commitIndex()) == node.term();
         return hasOwnCommit
@@ -61,7 +64,9 @@ final class Offers {
                 && !hasUnappliedAdministration();
     }
 
-    /** Sends the offers that have become possible. Called once per turn, after the entries have been sent. */
+    /**
+     * Sends the early-commit offers that have become possible. Called once per turn, after the entries have been sent.
+     */
     void send() {
         isParsing = false;
         if (wantedIndex <= node.commitIndex() || !areAllowed()) {
@@ -72,7 +77,7 @@ final class Offers {
         for (Progress follower : followers.all()) {
             highest = Math.max(highest, nextOffer(follower, syncedIndex));
         }
-        // Readers learn of the keys first, and no offer passes an entry whose keys they do not know.
+        // Publish the entries' keys to local readers first. Only entries whose keys are published may be offered.
         isParsing = entries.publish(node.commitIndexForFollowers(), highest, true);
         for (Progress follower : followers.all()) {
             long index = nextOffer(follower, Math.min(syncedIndex, keys().lastIndex()));
@@ -84,18 +89,21 @@ final class Offers {
         }
     }
 
-    /** Returns the new index that this follower can be offered, or 0. */
+    /** Returns the new index that this follower may be allowed to commit early, or 0. */
     private long nextOffer(Progress follower, long syncedIndex) {
         long index = holders.offerable(follower.peer, syncedIndex);
         return index > Math.max(follower.offeredIndex, node.commitIndex()) && follower.isReachable() ? index : 0;
     }
 
-    /** Requests another turn at once if an offer waits only for the keys of its entries. */
+    /** Requests another turn at once if an early-commit offer waits only for its entries' keys to be parsed. */
     long wakeAtNanos() {
         return isParsing ? node.now + 1 : Long.MAX_VALUE;
     }
 
-    /** An offered entry that no majority can store would block the reads of its keys. */
+    /**
+     * Whether low disk space rules out early commit: an offered entry that no majority can store would block reads of
+     * its keys.
+     */
     private boolean isAnyVoterShortOfSpace() {
         boolean isShort = node.diskFull || node.diskRoom != DiskRoom.PLENTY;
         for (Progress voter : followers.voters()) {
@@ -104,7 +112,10 @@ final class Offers {
         return isShort;
     }
 
-    /** Changes of the members, the users and the format concern more than keys, so no follower applies them before the leader. */
+    /**
+     * Whether a change of members, users or storage format is unapplied. No follower may apply such a change before the
+     * leader.
+     */
     private boolean hasUnappliedAdministration() {
         long appliedIndex = node.commitIndexForFollowers();
         if (appliedIndex + 1 < node.log.firstInWindow()) {

@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
 final class Progress {
     private static final int INFLIGHT_MESSAGES_MAX = 256;
 
-    /** This many more bytes of an unfinished frame count as progress. */
+    /** A partly received frame counts as replication progress each time this many more of its bytes arrive. */
     private static final int PROGRESS_BYTES_MIN = 64 << 10;
 
     private record Inflight(long lastIndex, long bytes) {}
@@ -23,7 +23,7 @@ final class Progress {
     /** When this leader began to replicate to the follower. */
     long addedNanos;
 
-    /** The highest index that the follower was offered (see {@link Offers}). */
+    /** The highest index that the follower was allowed to commit early (see {@link Offers}). */
     long offeredIndex;
 
     private final long inflightBytesMax;

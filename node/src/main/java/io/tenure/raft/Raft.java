@@ -253,12 +253,14 @@ public final class Raft {
         return role instanceof Leader leader ? leader.awaitedHolder() : ReadGrants.NOBODY;
     }
 
-    /** Whether this node leads, and would act on an {@link Input.Offer} now. */
+    /** Whether this node leads, and would allow early commit on an {@link Input.Offer} now. */
     public boolean mayOffer() {
         return role instanceof Leader leader && leader.offers().areAllowed();
     }
 
-    /** Returns what this node has offered since it became the leader; nothing if it does not lead. */
+    /**
+     * Returns the keys of the entries that this leader has offered for early commit; none if this node does not lead.
+     */
     public OfferedKeys offeredKeys() {
         return role instanceof Leader leader ? leader.offers().keys() : OfferedKeys.NONE;
     }
@@ -488,7 +490,8 @@ public final class Raft {
             if (role instanceof Follower follower) {
                 follower.resetElectionTimer();
             } else {
-                // This node was in a pre-vote, because a real candidate or a leader would have voted for itself.
+                // Abandon the pre-vote. This node can only have been in a pre-vote, because a real candidate or a
+                // leader would have voted for itself.
                 role = new Follower(node);
             }
         }
@@ -635,7 +638,7 @@ public final class Raft {
     }
 
     private void onLeaseRelease(Release release) {
-        // Unlike the sender of TimeoutNow, this sender will never lead that term again.
+        // Release all leases of that term: unlike the sender of TimeoutNow, this sender will never lead it again.
         node.releases.add(new Release(release.holder(), release.term(), Release.ALL_EPOCHS), node.term());
         if (release.term() >= node.term()) {
             onPeerGone(release.holder());
@@ -701,7 +704,7 @@ public final class Raft {
         }
         if (reason == Event.Kind.COMMITS_NOTHING) {
             node.event(reason, node.self(), node.term());
-            // Otherwise this node could be elected again, and still commit nothing.
+            // Postpone the next election, or this node could win it and again commit nothing.
             ((Follower) role).postponeElection(CommitWatchdog.timeoutNanos(node));
         }
     }

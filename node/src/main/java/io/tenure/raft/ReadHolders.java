@@ -13,13 +13,17 @@ final class ReadHolders {
     private final Followers followers;
     private final ReadGrants grants;
 
-    /** For each holder of prefixes, by node ID. A grant keeps the prefixes of the configuration that named it, even after a removal. */
+    /**
+     * The entries that affect each read lease with prefixes, by the holder's node ID. A granted lease keeps its
+     * prefixes even after its holder is removed.
+     */
     private final Map<Integer, ConcerningEntries> concerning = new HashMap<>();
 
     ReadHolders(NodeState node, Followers followers) {
         this.node = node;
         this.followers = followers;
-        // Until the newest configuration is committed, a follower may still use a read lease under the previous one.
+        // Until the newest configuration is committed, a follower may still use a read lease under the previous
+        // configuration.
         SortedSet<Integer> presumed = new TreeSet<>();
         for (Configuration each : node.members.inForce()) {
             for (int holder : each.idsOf(member -> member.id() != node.self() && each.isHolder(member.id()))) {
@@ -39,7 +43,7 @@ final class ReadHolders {
         }
     }
 
-    /** Holders usually have the same prefixes, and then share the work. */
+    /** Returns the tracker of entries for these prefixes. Read-lease holders with equal prefixes share one tracker. */
     private ConcerningEntries entriesFor(KeyPrefixes prefixes) {
         for (ConcerningEntries known : concerning.values()) {
             if (known.prefixes().equals(prefixes)) {
@@ -49,7 +53,10 @@ final class ReadHolders {
         return new ConcerningEntries(node.log, prefixes);
     }
 
-    /** Returns the index before the first entry that concerns the holder and that it lacks. */
+    /**
+     * Returns how far a read-lease holder allows commits: up to just before the first entry that affects its keys and
+     * that it lacks.
+     */
     private long allowedBy(int holder) {
         ConcerningEntries entries = concerning.get(holder);
         if (entries == null) {
@@ -59,7 +66,10 @@ final class ReadHolders {
         return lacking == null ? node.log.lastIndex() : lacking - 1;
     }
 
-    /** Returns the follower's match index, or 0 if it was removed. A removed learner is not told, so its grant must run out. */
+    /**
+     * Returns the follower's match index, or 0 if it was removed. A removed learner is not told, so the leader must
+     * wait for its read lease to expire.
+     */
     private long matchIndexOf(int holder) {
         Progress follower = followers.of(holder);
         return follower == null ? 0 : follower.matchIndex();
@@ -91,7 +101,7 @@ final class ReadHolders {
         return grants.committable(node.now, majorityIndex, node.commitIndex(), this::onSuspended);
     }
 
-    /** Returns the highest index up to {@code index} that read leases allow to offer to this follower. */
+    /** Returns the highest index up to {@code index} that read leases allow this follower to commit early. */
     long offerable(int recipient, long index) {
         return grants.offerable(node.now, recipient, index, node.commitIndex());
     }

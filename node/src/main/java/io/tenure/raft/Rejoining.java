@@ -49,7 +49,10 @@ final class Rejoining {
     /** The configurations that each peer has reported with its latest answer, the newest last. */
     private final Map<Integer, List<Configuration>> replies = new TreeMap<>();
 
-    /** Peers that have connected. They may be the only ones left that this node can ask. */
+    /**
+     * Peers that have connected to this node. They are asked for their terms too, because all members that it knows may
+     * be gone.
+     */
     private final Set<Integer> connected = new TreeSet<>();
 
     private List<Integer> awaited = List.of();

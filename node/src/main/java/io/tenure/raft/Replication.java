@@ -59,7 +59,7 @@ final class Replication {
         return follower.isOverdueSince(node.now - node.timing().leaseMillis() * Timing.NANOS_PER_MILLI / 3);
     }
 
-    /** Sends a pulse if the next heartbeat may get stuck behind entries. */
+    /** Sends a pulse (a heartbeat on the control connection) if the next heartbeat may get stuck behind entries. */
     void pulseIfCongested(Progress follower) {
         if (isCongested(follower)) {
             long askedMillis = askedLeaseMillis();

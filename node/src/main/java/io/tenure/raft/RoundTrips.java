@@ -15,7 +15,10 @@ final class RoundTrips {
     private static final int SAMPLES_MIN = 8;
     private static final long SPACING_NANOS = 20 * Timing.NANOS_PER_MILLI;
 
-    /** Samples this much older than the member's newest are ignored if enough remain. With rare heartbeats they would count for minutes. */
+    /**
+     * Samples this much older than the member's newest are ignored if enough remain. Otherwise, with rare heartbeats,
+     * they would affect the p99 for minutes.
+     */
     private static final long AGE_NANOS_MAX = 16_000 * Timing.NANOS_PER_MILLI;
 
     private long[][] samples;

@@ -71,7 +71,8 @@ final class Stamps {
         if (newest != null && sinceNanos - newest.sinceNanos() <= 0) {
             return;
         }
-        // An offered index may lie beyond the next leader's log, and must not keep later confirmations from being used.
+        // Drop earlier confirmations with a higher index. An index offered for early commit may lie beyond the next
+        // leader's log, and would block later confirmations.
         while (!confirmed.isEmpty() && confirmed.peekLast().index() > index) {
             confirmed.removeLast();
         }

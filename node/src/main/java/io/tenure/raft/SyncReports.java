@@ -14,7 +14,10 @@ final class SyncReports {
 
     private final NodeState node;
 
-    /** The highest report of each other member. The leader's offer counts as its report. */
+    /**
+     * The highest synced index that each other member has reported. For the leader, that is the index of its
+     * early-commit offer.
+     */
     private final Map<Integer, Long> syncedByMember = new TreeMap<>();
 
     private int leader = NodeState.NO_LEADER;

@@ -11,7 +11,7 @@ public record Timing(
         long heartbeatNanos, long leaseMillis, long electionTimeoutMinNanos, long electionTimeoutMaxNanos) {
     static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** Caps the planned round trip, so that a lease lasts at most 4 s. */
+    /** Caps the round-trip estimate from which the timing is derived, so that a lease lasts at most 4 s. */
     static final long ROUND_TRIP_NANOS_MAX = 1000 * NANOS_PER_MILLI;
 
     private static final long HEARTBEAT_NANOS_MIN = 25 * NANOS_PER_MILLI;

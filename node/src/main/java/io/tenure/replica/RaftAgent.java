@@ -156,7 +156,8 @@ final class RaftAgent implements Stage {
         takeInputs();
         now = clock.nanoTime();
         meter.beginTurn(now);
-        // Handle side messages first, so that no response refers to entries that this turn is about to commit.
+        // Handle the messages that bypass the core first, so that no response refers to entries that this turn is about
+        // to commit.
         sideMessages.forEach(this::onSideMessage);
         sideMessages.clear();
         for (Input input : inputs) {
@@ -261,8 +262,8 @@ final class RaftAgent implements Stage {
 
     private void onSideMessage(SideMessage side) {
         if (side.message instanceof RepairMessage.Request request) {
-            // Offer only entries that are both committed and synced here. Where a committed entry is not written yet,
-            // the file may still hold an entry from an older term.
+            // Give a repairing peer only entries that are both committed and synced here. Where a committed entry is
+            // not written yet, the file may still hold an entry from an older term.
             long committed = Math.min(raft.commitIndex(), raft.durableIndex());
             queues.log().repairs.ask(new PeerRepairs.Question(side.from, request, committed));
             snapshots.onWanted(request.lowestIndex());

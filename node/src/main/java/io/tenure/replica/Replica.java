@@ -107,7 +107,8 @@ public final class Replica {
                 this::offerOptional,
                 responses,
                 storage.history,
-                new Inbox<>(RaftQueues.APPLY_BATCHES_MAX, () -> {}), // The write's response wakes the gateway.
+                // Commit timings need no wake-up, because the write's response wakes the gateway.
+                new Inbox<>(RaftQueues.APPLY_BATCHES_MAX, () -> {}),
                 storage.backupReads,
                 new Inbox<>(RaftQueues.MEMBER_CALLS_MAX, wakeups.raft),
                 storage.past.requests);

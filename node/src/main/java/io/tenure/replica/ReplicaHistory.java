@@ -11,7 +11,10 @@ import io.tenure.storage.history.Retention;
 import io.tenure.storage.history.SharedFiles;
 import io.tenure.storage.wal.Journal;
 
-/** Wires the history of a replica: the log stage's share, the history stage, and the queue of its requests. */
+/**
+ * Connects the parts that serve past revisions: file retention in the log stage, the history stage, and its request
+ * queue.
+ */
 final class ReplicaHistory {
     final Retention retention;
     final Inbox<HistoryCall> requests;

@@ -101,7 +101,7 @@ final class ReplicaStorage {
     /** The members and users after the previous batch. Only the applier's thread uses it. */
     private ClusterState lastAppliedCluster = ClusterState.NONE;
 
-    /** Whether the settings ask for format 4, and already did when this node founded the cluster. */
+    /** Whether the settings ask for storage format 4, and already did when this node founded the cluster. */
     final FoundingMark founding;
 
     final Applier applier;
@@ -205,7 +205,7 @@ final class ReplicaStorage {
         ClusterState cluster = store.cluster();
         if (cluster != lastAppliedCluster) {
             lastAppliedCluster = cluster;
-            wakeups.gateway.wake(); // The gateway closes the connections of removed users.
+            wakeups.gateway.wake(); // Let the gateway close the connections of removed users.
         }
     }
 

@@ -96,7 +96,7 @@ final class ScrubStage implements Stage {
         dueNanos = beginNanos
                 + Math.max(TimeUnit.MILLISECONDS.toNanos(settings.everyMillis()), PERIOD_FACTOR * readNanos());
         if (!scrub.hasVerifiedAll()) {
-            return; // An incomplete pass does not count, even though it found no corruption.
+            return; // Only a pass that covered all files counts as completed.
         }
         boolean first = passes.getAndIncrement() == 0;
         if (first || now - loggedAtNanos >= LOG_INTERVAL_NANOS) {

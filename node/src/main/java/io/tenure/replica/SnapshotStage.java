@@ -248,7 +248,7 @@ final class SnapshotStage implements Stage {
     private record Loading(StoreLoader loader) implements SnapshotVisitor {
         @Override
         public void begin(SnapshotHeader header) {
-            // The applier has cleared the state already.
+            // The applier has already emptied the store.
         }
 
         @Override

@@ -8,10 +8,13 @@ import java.util.function.Supplier;
 
 /** Decides what a caller may do, for every request on every port. Any thread may call it. */
 public final class Access {
-    /** For a node that is starting or repairing its files. Only the root, monitor and node certificates work then. */
+    /**
+     * The access control of a node that is starting or repairing its files. Only the root, monitor and node
+     * certificates work then.
+     */
     public static final Access WITHOUT_USERS = new Access(() -> Users.NONE, Audit.NONE);
 
-    /** Ends a registration. */
+    /** A handle to cancel a callback that was registered for a user's revocation. */
     public interface Registration {
         void cancel();
     }

@@ -3,7 +3,10 @@ package io.tenure.security;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** The users as of the applied index. It parses the lines again only after they have changed. Any thread may call it. */
+/**
+ * The users as of the applied index. It parses the {@code USER} entries again only after they have changed. Any thread
+ * may call it.
+ */
 public final class AppliedUsers implements Supplier<Users> {
     private record Parsed(Map<String, String> lines, Users users) {}
 
@@ -16,7 +19,7 @@ public final class AppliedUsers implements Supplier<Users> {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // This runs for each request, and an equal map does no harm.
+    @SuppressWarnings("ReferenceEquality") // Comparing references is fast, and at worst causes a needless update.
     public Users get() {
         Map<String, String> current = lines.get();
         Parsed known = latest;

@@ -14,6 +14,6 @@ public interface Audit {
     /** A request or a login was refused. */
     void refused(Caller caller, String action, String reason);
 
-    /** An administrative request was let in. It may still fail. */
+    /** Records that an administrative request was authorized. It may still fail. */
     void allowed(Caller caller, String action);
 }

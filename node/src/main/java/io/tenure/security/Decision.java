@@ -20,7 +20,7 @@ final class Decision implements Needs.Visitor {
     private final boolean hasAllKeys;
     private boolean hasDeclared;
 
-    /** The first need that is not met, or null. */
+    /** The first required permission that the caller lacks, or null. */
     private String lack;
 
     private Decision(Identity identity, User user) {
@@ -123,7 +123,7 @@ final class Decision implements Needs.Visitor {
         }
     }
 
-    /** Notes a need, and returns whether it is the first one that is not met. */
+    /** Records a required permission, and returns whether it is the first that the caller lacks. */
     private boolean isUnmet(boolean isMet) {
         hasDeclared = true;
         return !isMet && lack == null;

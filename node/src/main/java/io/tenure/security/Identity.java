@@ -15,9 +15,12 @@ public record Identity(Kind kind, String user, ByteString tokenHash) {
     public enum Kind {
         /** Any caller of a node without the {@code security} setting. It may do everything but manage users. */
         UNSECURED,
-        /** A caller without TLS in the stages accept and connect. It may do everything but manage users. */
+        /**
+         * A caller without TLS while the TLS migration stage is {@code accept} or {@code connect}. It may do everything
+         * but manage users.
+         */
         PLAINTEXT,
-        /** A caller without TLS in the stage require. It may do nothing. */
+        /** A caller without TLS while the TLS migration stage is {@code require}. It may do nothing. */
         NEEDS_TLS,
         /** A caller with TLS that has shown neither a certificate nor a token. It may do nothing. */
         NOBODY,

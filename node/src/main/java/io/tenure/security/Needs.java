@@ -14,7 +14,7 @@ import io.tenure.protocol.proto.TransactionRequest;
  */
 @FunctionalInterface
 public interface Needs {
-    /** Reports each need, some perhaps more than once. A request that reports none is refused. */
+    /** Reports each required permission, some perhaps more than once. A request that reports none is refused. */
     void declare(Visitor visitor);
 
     /** Whether the request needs rights to keys and nothing else. Checking it then allocates nothing for a caller who has all keys. */
@@ -22,7 +22,7 @@ public interface Needs {
         return false;
     }
 
-    /** Receives the needs of a request. */
+    /** Receives the permissions that a request requires. */
     interface Visitor {
         void needs(Privilege privilege);
 
@@ -42,7 +42,10 @@ public interface Needs {
         return visitor -> visitor.needs(privilege);
     }
 
-    /** The switch has no default, so a new operation does not compile until it declares its needs. */
+    /**
+     * Returns the permissions that a request requires. The switch has no default, so a new operation must be added here
+     * to compile.
+     */
     static Needs of(ClientRequest request) {
         return switch (request.getOperationCase()) {
             case SET -> visitor -> visitor.writes(request.getSet().getKey());
@@ -52,7 +55,7 @@ public interface Needs {
             case WATCH -> visitor -> visitor.readsRange(request.getWatch().getSpan());
             case HISTORY -> of(request.getHistory());
             case TRANSACTION -> of(request.getTransaction());
-            case SCRIPT -> of(Privilege.SCRIPTS); // Its keys are checked as it uses them.
+            case SCRIPT -> of(Privilege.SCRIPTS); // A script's keys are checked as it runs.
             case PUBLISH ->
                 visitor -> {
                     of(request.getPublish().getTransaction()).declare(visitor);
@@ -97,7 +100,10 @@ public interface Needs {
         };
     }
 
-    /** A step counts even if it would be skipped, because skipping reveals its condition. */
+    /**
+     * Returns the permissions for a transaction, including steps that would be skipped, because a skip reveals the
+     * result of a condition.
+     */
     static Needs of(TransactionRequest transaction) {
         return visitor -> {
             visitor.needs(transaction.getForScript() ? Privilege.SCRIPTS : Privilege.IDENTITY);
@@ -128,7 +134,10 @@ public interface Needs {
         return isChange(request) ? Privilege.MEMBERS : Privilege.MONITOR;
     }
 
-    /** Every field but {@code based_on} counts as a change, so that a new one is not open to monitors by mistake. */
+    /**
+     * Every field but {@code based_on} counts as a change, so that a field added later is not open to monitors by
+     * mistake.
+     */
     static boolean isChange(MembersRequest request) {
         return request.toBuilder().clearBasedOn().build().getSerializedSize() > 0;
     }

@@ -8,7 +8,9 @@ public enum Privilege {
     SCRIPTS,
     /** Metrics, slow writes, placement and the health of members. */
     MONITOR,
-    /** Changing the members. A node certificate may do that too, because {@code tenure join} has no other. */
+    /**
+     * Changing the members. A node certificate may do that too, because {@code tenure join} has no other credentials.
+     */
     MEMBERS,
     /** Leadership transfers, backups and consistency checks. */
     ADMIN,

@@ -26,7 +26,10 @@ public final class SessionIds {
 
     private SessionIds() {}
 
-    /** Returns an ID, which is never 0. It is unique because a term has one leader, and the leader counts. */
+    /**
+     * Returns an ID, which is never 0. It is unique because a term has one leader, and that leader never repeats a
+     * counter value.
+     */
     public static long of(int owner, long term, long counter) {
         return owner == NO_USER
                 ? (term + 1) << 32 | counter

@@ -19,7 +19,10 @@ public record User(int number, long version, UserRecord record, boolean isRemove
         return record.getName();
     }
 
-    /** Writing includes reading, because conditions, sums and lengths reveal a value anyway. */
+    /**
+     * Whether the user may read the key. Write permission implies read permission, because conditions, sums and lengths
+     * reveal a value anyway.
+     */
     boolean mayRead(ByteString key) {
         return mayWrite(key) || covers(record.getReadPrefixesList(), key);
     }
@@ -67,7 +70,7 @@ public record User(int number, long version, UserRecord record, boolean isRemove
                                 <= 0);
     }
 
-    /** It never shows the token hashes. */
+    /** Describes the user without the token hashes. */
     @Override
     public String toString() {
         return "user " + name();

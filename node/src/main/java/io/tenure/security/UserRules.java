@@ -9,7 +9,7 @@ import io.tenure.protocol.tls.Tokens;
 
 /** The limits on users. Each method returns what is wrong, as a sentence for the client, or null. */
 public final class UserRules {
-    /** All users fit one response, and the table is rebuilt on the network thread. */
+    /** The most users. The list must fit into one response, and be quick to rebuild on the network thread. */
     public static final int USERS_MAX = 1000;
 
     private static final int RECORD_BYTES_MAX = 4096;

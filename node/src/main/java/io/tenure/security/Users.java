@@ -14,7 +14,7 @@ public final class Users {
     /** In place of a version: the caller is not a user, so changes to users do not concern its request. */
     public static final long ANY_VERSION = -1;
 
-    /** What each line says, so that a change need not parse the other lines again. */
+    /** Caches the parsed form of each {@code USER} line, so that changing one user does not parse the others again. */
     private final Map<String, Optional<User>> parsed = new HashMap<>();
 
     private final Map<String, User> byName = new HashMap<>();
@@ -84,7 +84,7 @@ public final class Users {
         return byName.size();
     }
 
-    /** In the order of their names. */
+    /** Returns all users, sorted by name. */
     public List<User> all() {
         return byName.values().stream().sorted(Comparator.comparing(User::name)).toList();
     }

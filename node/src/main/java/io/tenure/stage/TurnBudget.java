@@ -12,12 +12,15 @@ public final class TurnBudget {
     /** Long work is cut into steps of about this many bytes, and the clock is read after each. */
     public static final int STEP_BYTES = 32 << 10;
 
-    /** What handling a request, a log entry or a key costs apart from its bytes. */
+    /** The fixed cost of handling a request, a log entry or a key, expressed in bytes of work. */
     public static final int ITEM_BYTES = 128;
 
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** This also bounds what a turn hands to the next stage, and covers a large first step, whose start is not timed. */
+    /**
+     * The most bytes of work in a turn. It bounds what the next stage receives, and catches a large first step, which
+     * is not timed.
+     */
     private static final int TURN_BYTES = 1 << 20;
 
     private final Clock clock;

@@ -17,12 +17,18 @@ public interface ChannelSecurity {
         return security == null ? UNSECURED : security;
     }
 
-    /** The identity without a token. It is final once the first bytes have reached the port's handlers, and anonymous before. */
+    /**
+     * Returns the identity that the connection itself proves, ignoring any token. It is final once the first bytes have
+     * reached the port's handlers, and anonymous before.
+     */
     Identity identity();
 
     /** Lifts the limits on time and bytes that hold before authentication. A port calls it once it has accepted a token. */
     default void onAuthenticated() {}
 
-    /** Ends the output of TLS, so that the client can tell its end from a cut. A port calls it before it shuts down the socket's output. */
+    /**
+     * Sends the TLS close_notify, so that the client can tell a clean end from a broken connection. A port calls it
+     * before it shuts down the socket's output.
+     */
     default void beforeOutputShutdown() {}
 }

@@ -19,7 +19,10 @@ import org.slf4j.LoggerFactory;
  * authenticated go first if they use much together. Thread-safe.
  */
 public final class ClientMemory {
-    /** Closing connections frees this share of the budget, so that the accounts are seldom recounted. */
+    /**
+     * When the budget is exceeded, connections are closed until 1/8 of it is free, so that recounting all connections
+     * is rare.
+     */
     private static final int FREED_SHARE = 8;
 
     private static final AttributeKey<Account> ACCOUNT = AttributeKey.valueOf(ClientMemory.class, "account");
@@ -43,7 +46,7 @@ public final class ClientMemory {
         return bytesMax;
     }
 
-    /** The bytes that were counted last. */
+    /** Returns the memory held for all clients, as last counted. */
     public long usedBytes() {
         return usedBytes.get();
     }
@@ -94,7 +97,8 @@ public final class ClientMemory {
         if (usedBytes.get() <= bytesMax) {
             return;
         }
-        // Responses leave without notice, so an account may be smaller than it was at its last count.
+        // Recount first: sending a response does not update its connection's account, so the last count may be too
+        // high.
         List<Usage> usages = accounts.stream()
                 .map(account -> new Usage(account, account.recount(), account.isStranger))
                 .toList();
@@ -180,7 +184,10 @@ public final class ClientMemory {
             isStranger = false;
         }
 
-        /** Counts the connection again. Any thread may call it. It may close this connection or others. */
+        /**
+         * Recounts this connection's memory and enforces the budget. Any thread may call it. It may close this
+         * connection or others.
+         */
         void enforce() {
             recount();
             if (usedBytes.get() > bytesMax) {

@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
  * loop has served its timers and peers. Confined to the event loop.
  */
 public final class ClientTurns {
-    /** Well below the shortest heartbeat interval, and long enough that the pause after it costs no throughput. */
+    /**
+     * The time slice for all clients together. It is well below the shortest heartbeat interval, and long enough that
+     * the pause after it costs no throughput.
+     */
     public static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final ScheduledExecutorService loop;
@@ -70,7 +73,7 @@ public final class ClientTurns {
     private void scheduleSlice() {
         if (!isSliceScheduled && !waiting.isEmpty()) {
             isSliceScheduled = true;
-            // Unlike a task, a timer that a timer has set runs only after the loop has polled its sockets.
+            // Use a timer, not a task, so that the event loop polls its sockets before the next time slice.
             loop.schedule(this::runSlice, 0, TimeUnit.NANOSECONDS);
         }
     }

@@ -43,7 +43,10 @@ public final class HandshakeValidator {
                 .build();
     }
 
-    /** Until the quarantine is on disk, the peer must still ban an old directory itself. */
+    /**
+     * Refuses a peer because this node is quarantined. The reply claims self-quarantine only once that is on disk,
+     * because until then the peer must still ban this node's outdated directory itself.
+     */
     private Objection objectionToSelf(Quarantine quarantine) {
         String reason = "node " + self.nodeId() + " is refused until it rejoins; see its log";
         return quarantine.isRecorded() ? new Objection(PeerRefusal.SELF_QUARANTINED, reason) : Objection.of(reason);

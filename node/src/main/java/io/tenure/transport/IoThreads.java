@@ -40,7 +40,7 @@ public final class IoThreads implements AutoCloseable {
         try {
             for (int i = 0; i < count; i++) {
                 EventLoop loop = network.transport().newGroup(1, threads).next();
-                // The first task starts the thread. Later, the system may have none left.
+                // Start the thread now with an empty task. Later, the system may be unable to create a thread.
                 loop.execute(() -> {});
                 lanes.add(new Lane(loop, new Mailbox(loop, onFailure).from(network.loop()), handlers.from(loop)));
                 loop.terminationFuture().addListener(ended -> {

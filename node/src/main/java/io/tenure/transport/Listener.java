@@ -50,7 +50,8 @@ public final class Listener {
 
     private static Consumer<Channel> secured(Network network, NodeTls tls, PortRules rules, Consumer<Channel> setUp) {
         RateLimitedLog log = new RateLimitedLog(LoggerFactory.getLogger(Listener.class), network.clock());
-        // A flood of strangers must not hide why a handshake has failed.
+        // Evictions have their own rate limit, so that a flood of unauthenticated connections cannot hide handshake
+        // errors.
         RateLimitedLog evictions = new RateLimitedLog(LoggerFactory.getLogger(Strangers.class), network.clock());
         SecuredConnection.Port port =
                 new SecuredConnection.Port(network, tls, rules, new Strangers(rules, evictions), log, setUp);

@@ -9,7 +9,8 @@ import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 
 /**
  * Carries tasks to one event loop from others, in the order of each sender. Waking a thread costs as much as several
- * requests, so a sender wakes the receiver only once for a whole batch. The credits of the connections bound the queue.
+ * requests, so a sender wakes the receiver only once for a whole batch. Each connection's flow control bounds the
+ * queue.
  */
 final class Mailbox {
     /** After this time, the receiver serves its sockets and timers before it continues. */

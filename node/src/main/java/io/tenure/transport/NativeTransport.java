@@ -9,7 +9,9 @@ import org.slf4j.LoggerFactory;
 public final class NativeTransport {
     private static final Logger LOGGER = LoggerFactory.getLogger(NativeTransport.class);
 
-    /** Netty unpacks the library there, and deletes it once it is loaded. */
+    /**
+     * The system property for the directory into which Netty unpacks the library, which it deletes once it is loaded.
+     */
     private static final String DIRECTORY_PROPERTY = "io.netty.native.workdir";
 
     private NativeTransport() {}

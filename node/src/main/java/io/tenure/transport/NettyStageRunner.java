@@ -107,7 +107,7 @@ public final class NettyStageRunner implements Wakeable {
             wake();
         } else if (wakeupFlag.set()) {
             turnsInARow = 0;
-            // Unlike a task, a timer runs only after the sockets were looked at.
+            // Use a timer, not a task, so that the event loop polls its sockets before the next turn.
             var unused = loop.schedule(turn, 0, TimeUnit.NANOSECONDS);
         }
     }

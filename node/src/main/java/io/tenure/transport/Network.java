@@ -82,7 +82,10 @@ public record Network(
         return new Network(loop, transport, clock, resolver, turns, memory, traffic, tls, onConnected, used);
     }
 
-    /** Why others refuse the node's certificate by now. It is empty without TLS. Any thread may call it. */
+    /**
+     * Returns an explanation if the node's certificate or its CA has expired or is not valid yet. It is empty without
+     * TLS. Any thread may call it.
+     */
     public Optional<String> whyCertificateIsOutOfDate() {
         return tls.flatMap(node -> node.keys().whyOutOfDate());
     }

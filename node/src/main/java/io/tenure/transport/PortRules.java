@@ -19,9 +19,9 @@ public record PortRules(
     public enum Kind {
         /** Only a node's certificate authenticates. */
         PEERS,
-        /** The port sees only the first few bytes, which must have the token. */
+        /** Before authentication, the port's handlers get only the first few bytes, which must contain the token. */
         CLIENTS,
-        /** The port itself limits the headers, which must have the token, and keeps no body without one. */
+        /** The HTTP port limits the size of the headers itself, and buffers no body unless the headers have a token. */
         HTTP
     }
 

@@ -8,8 +8,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One direction of a {@link RelayedChannel}: the messages between the two threads, and the credit that they use. One
- * thread adds and one polls, but any thread may {@link #discard}, so freeing memory never waits for a busy thread.
+ * One direction of a {@link RelayedChannel}: the messages between the two threads, and their size for flow control
+ * (credit). One thread adds and one polls, but any thread may {@link #discard}, so freeing memory never waits for a
+ * busy thread.
  */
 final class RelayQueue {
     /** The memory of a message apart from its bytes, including the unused part of a small buffer. */
@@ -50,7 +51,9 @@ final class RelayQueue {
         return usedBytes.get();
     }
 
-    /** Drops all present and future items. Their credit is not returned, so the sender stops. */
+    /**
+     * Drops all present and future items. Their bytes still count against the flow-control limit, so the sender stops.
+     */
     void discard() {
         isDiscarded = true;
         for (Item item = items.poll(); item != null; item = items.poll()) {

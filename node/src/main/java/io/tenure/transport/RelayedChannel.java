@@ -32,7 +32,10 @@ final class RelayedChannel extends AbstractChannel {
     /** The I/O thread stops reading when this much input waits for the handlers. */
     static final int READ_AHEAD_BYTES = 64 << 10;
 
-    /** A port's lower marks do not apply: they spare the network thread, and would leave the I/O thread idle. */
+    /**
+     * The write buffer limits. A port's own lower limits are ignored: they protect the network thread, and would leave
+     * the I/O thread idle.
+     */
     private static final WriteBufferWaterMark WATER_MARK = Channels.ACCEPTED_WATER_MARK;
 
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);
@@ -85,7 +88,7 @@ final class RelayedChannel extends AbstractChannel {
         readAheadBytes = bytes;
     }
 
-    /** Any thread may call it. */
+    /** Whether the I/O thread may read more input from the socket. Any thread may call it. */
     boolean hasInputCredit() {
         return input.usedBytes() < readAheadBytes;
     }
@@ -95,13 +98,19 @@ final class RelayedChannel extends AbstractChannel {
         return input.usedBytes() + output.usedBytes();
     }
 
-    /** Frees what waits between the threads. Any thread may call it, and must also close the channel. */
+    /**
+     * Frees the input and output that is queued between the threads. Any thread may call it, and must also close the
+     * channel.
+     */
     void discardQueued() {
         input.discard();
         output.discard();
     }
 
-    /** Passes the waiting input to the handlers. The credit returns only afterwards, which bounds the loop. */
+    /**
+     * Passes the waiting input to the handlers. The I/O thread may read more only afterwards, so the loop cannot run
+     * forever.
+     */
     void deliver() {
         long readBytes = 0;
         for (RelayQueue.Item item = pollInput(); item != null; item = pollInput()) {
@@ -122,7 +131,10 @@ final class RelayedChannel extends AbstractChannel {
         }
     }
 
-    /** As with epoll, the end of the input overrides a pause, so the handlers notice that a client has gone. */
+    /**
+     * Returns the next input, or null. As with epoll, input is delivered despite a pause once it has ended, so the
+     * handlers notice that a client has gone.
+     */
     private RelayQueue.Item pollInput() {
         isDeliveryPaused = !options.isAutoRead() && !relay.hasInputEnded;
         return isDeliveryPaused ? null : input.poll();
@@ -164,7 +176,7 @@ final class RelayedChannel extends AbstractChannel {
     protected void doBeginRead() {
         if (isDeliveryPaused && options.isAutoRead()) {
             isDeliveryPaused = false;
-            // The handler that resumes reading does not expect input within that call.
+            // Deliver in a new task, because the handler that resumes reading does not expect input within that call.
             eventLoop().execute(this::deliver);
         }
     }
@@ -259,7 +271,7 @@ final class RelayedChannel extends AbstractChannel {
         private final Runnable flush = relay::flush;
 
         @Override
-        @SuppressWarnings("FutureReturnValueIgnored") // The future is the promise.
+        @SuppressWarnings("FutureReturnValueIgnored") // The ignored future is the caller's promise.
         public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
             if (!isOpen) {
                 ctx.write(message, promise); // Netty releases the message and fails the promise.

@@ -28,7 +28,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     static final long STRANGER_MILLIS_MAX = 10_000;
     static final int STRANGER_BYTES_MAX = 4 << 10;
 
-    /** A client may send requests right after its token. They wait this long for the port to get to the token. */
+    /** How long requests that a client has pipelined after its token may wait for the port to check that token. */
     private static final long EXCESS_MILLIS_MAX = 2_000;
 
     /** What the connections of a port share. */
@@ -54,7 +54,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     /** Null on the peer port, whose connections the budget for clients must never close. */
     private final ClientMemory.Account memory;
 
-    /** Bytes that the port's handlers may not have yet. */
+    /** Received bytes that are withheld from the port's handlers for now. */
     private final ArrayDeque<ByteBuf> held = new ArrayDeque<>(1);
 
     private ChannelHandlerContext context;
@@ -105,7 +105,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // The socket's output ends whether or not this is sent.
+    @SuppressWarnings("FutureReturnValueIgnored") // The output is shut down even if close_notify fails.
     public void beforeOutputShutdown() {
         if (channel.pipeline().context(SslHandler.class) != null) {
             channel.pipeline().get(SslHandler.class).closeOutbound();
@@ -116,10 +116,10 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
         channel.attr(KEY).set(this);
-        // A client may close its side before the port has said whether it allows that.
+        // Allow half-closure for now: a client may close its side before the port's handlers have set this option.
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         port.strangers().add(channel);
-        // While plaintext is accepted, an idle connection in a client's pool stays open, as it did before.
+        // While plaintext is accepted, an idle connection in a client's pool stays open, as it does without TLS.
         if (!port.tls().rules().acceptsPlaintext()) {
             setDeadline(STRANGER_MILLIS_MAX);
         }
@@ -189,7 +189,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
                             channel.remoteAddress(),
                             port.rules().who(),
                             cause.getMessage());
-            // A handshake closes the connection itself, after its alert.
+            // A failed TLS handshake closes the connection itself, after sending its alert.
             if (state != State.IN_HANDSHAKE) {
                 close();
             }
@@ -217,8 +217,8 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
 
     private void onTlsDetected() {
         state = State.IN_HANDSHAKE;
-        // The wait for a handshake thread is not held against the client, or a burst on a slow machine would shut out
-        // all of them.
+        // Pause the deadline while waiting for a handshake thread, or a burst on a slow machine would time out every
+        // client.
         leftMillis = deadline == null ? STRANGER_MILLIS_MAX : deadline.getDelay(TimeUnit.MILLISECONDS) + 1;
         cancelDeadline();
     }
@@ -234,7 +234,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
         }
         if (channel.isOpen()) {
             port.strangers().beforeServing(channel);
-            // By then, the port has heard of a connection that was closed to make room for this one.
+            // Serve in a new task, so that the port first learns of any connection that was closed to make room.
             channel.eventLoop().execute(this::serve);
         }
     }
@@ -272,7 +272,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
         }
     }
 
-    /** Gives the port the bytes that it may have, and then the end of the input. */
+    /** Passes on as many withheld bytes as the port's handlers are allowed to see, and then any end of the input. */
     private void deliver() {
         while (!held.isEmpty() && allowedBytes > 0) {
             ByteBuf next = held.peek();
@@ -323,7 +323,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
 
     private void count() {
         if (memory != null) {
-            // An I/O thread counts the TLS of its own sockets.
+            // An I/O thread counts the TLS memory of its own sockets.
             long bytes = heldBytes + (channel instanceof RelayedChannel ? 0 : NodeTls.heldBytes(channel));
             if (bytes != countedBytes) {
                 long addedBytes = bytes - countedBytes;

@@ -15,7 +15,10 @@ import java.util.function.Consumer;
 final class SocketRelay extends ChannelInboundHandlerAdapter {
     /** The network thread is told of sent bytes in steps of this size, so a small response does not wake it. */
     private static final int CREDIT_STEP_BYTES = 32 << 10;
-    /** Less input is counted by the network thread, so small requests do not make threads contend for the budget. */
+    /**
+     * Input below this size is charged to the memory budget later, by the network thread, so that small requests cause
+     * no contention.
+     */
     private static final int COUNTED_AT_ONCE_BYTES = 4 << 10;
 
     private final SocketChannel socket;
@@ -26,7 +29,7 @@ final class SocketRelay extends ChannelInboundHandlerAdapter {
     private long unreportedBytes;
     private long tlsBytes;
 
-    /** Whether reading has stopped for lack of credit. The network thread reads it. */
+    /** Whether reading has stopped because too much input waits for the handlers. The network thread reads it. */
     volatile boolean awaitsCredit;
     /** Whether the socket has reached the end of its input, failed or closed. The network thread reads it. */
     volatile boolean hasInputEnded;

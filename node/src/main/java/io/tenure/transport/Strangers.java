@@ -14,13 +14,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The connections of one port that have not authenticated. An old one is closed whenever a new connection needs its place, so they can
- * keep nobody out. Confined to the event loop.
+ * The connections of one port that have not authenticated. An old connection is closed whenever a new connection needs
+ * its place, so that they cannot lock out legitimate clients. Confined to the event loop.
  */
 final class Strangers {
     static final int IN_ALL_MAX = 1_024;
 
-    /** Enough for the clients behind one NAT gateway, when they all reconnect at once. */
+    /**
+     * The most unauthenticated connections from one address. It is enough for the clients behind one NAT gateway, when
+     * they all reconnect at once.
+     */
     static final int PER_ADDRESS_MAX = 768;
 
     private final PortRules rules;
@@ -56,7 +59,8 @@ final class Strangers {
         if (neighbors.size() > PER_ADDRESS_MAX) {
             evict(neighbors.iterator().next());
         } else if (all.size() > IN_ALL_MAX || (openCount >= rules.openMax() && all.size() > 1)) {
-            // An address that has most of the places cannot push out the others.
+            // If one address has most of the connections, evict from that address, so that it cannot push out the
+            // others.
             Set<Channel> candidates = byOrigin.values().stream()
                     .filter(ofOne -> 2 * ofOne.size() > all.size())
                     .findAny()
@@ -65,7 +69,7 @@ final class Strangers {
         }
     }
 
-    /** Makes room among the connections that the port serves, before it gets this one. */
+    /** If the port is at its connection limit, closes an unauthenticated connection to make room for this channel. */
     void beforeServing(Channel channel) {
         if (served.size() >= rules.connectionsMax()) {
             all.keySet().stream().filter(served::contains).findFirst().ifPresent(this::evict);
@@ -73,7 +77,7 @@ final class Strangers {
         served.add(channel);
     }
 
-    /** The connection has authenticated or closed. */
+    /** Stops tracking a connection that has authenticated or closed. */
     void remove(Channel channel) {
         Object origin = all.remove(channel);
         if (origin != null) {
@@ -94,7 +98,10 @@ final class Strangers {
         channel.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
 
-    /** One IPv6 host usually has a whole /64 network. */
+    /**
+     * Returns the remote address by which connections are grouped. For IPv6 that is the /64 network, which one host
+     * usually owns.
+     */
     private static Object originOf(Channel channel) {
         if (!(channel.remoteAddress() instanceof InetSocketAddress remote)) {
             return channel;

@@ -21,7 +21,7 @@ public final class Traffic extends ChannelDuplexHandler {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // It is the promise.
+    @SuppressWarnings("FutureReturnValueIgnored") // The ignored future is the caller's promise.
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
         sentBytes += message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
         ctx.write(message, promise);

@@ -37,7 +37,7 @@ final class EscapeSample {
     private void sample(byte[] bytes, int from, int to, boolean isValue) {
         untilNext = EVERY - 1;
         int end = from + Math.min(to - from, SAMPLE_BYTES_MAX);
-        // Half a character would make text look binary.
+        // Extend the sample to a UTF-8 boundary, because half a character would make text look binary.
         for (int i = 0; i < CONTINUATION_BYTES_MAX && end < to && (bytes[end] & 0xc0) == 0x80; i++) {
             end++;
         }

@@ -144,7 +144,7 @@ public final class HashJob {
 
     private void end(State last) {
         image.close();
-        image = null; // A closed image would still keep replaced slabs in memory.
+        image = null; // A reference to the closed image would keep replaced slabs in memory.
         state = last;
     }
 }

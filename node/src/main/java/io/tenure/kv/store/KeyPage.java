@@ -123,7 +123,7 @@ final class KeyPage {
     /** Drops the keys from that position on. */
     void truncateAt(int position) {
         if (position == count - 1) {
-            remove(position); // The common case while a snapshot loads.
+            remove(position); // Dropping only the last key is the common case while a snapshot loads.
             return;
         }
         KeyPage before = new KeyPage();

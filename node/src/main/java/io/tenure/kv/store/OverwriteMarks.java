@@ -4,8 +4,9 @@ import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Lets a reader notice that a record was overwritten while it was being copied (a sequence lock). A mark is raised before and after each
- * overwrite, so it is odd during one. Keys share the marks by their hashes. One thread writes and never waits; any thread may read.
+ * Lets a reader notice that a record was overwritten while it was being copied (a sequence lock). A mark is raised
+ * before and after each overwrite, so it is odd during an overwrite. Keys share the marks by their hashes. One thread
+ * writes and never waits; any thread may read.
  */
 final class OverwriteMarks {
     private static final int MARKS = 256;

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class ProposedValues {
     private static final long BYTES_MAX = 8 << 20;
 
-    /** The values and their lines may use the memory for data divided by this. */
+    /** The cached values and their log lines may use at most the data memory limit divided by this number. */
     private static final int MEMORY_SHARE = 32;
 
     private record Proposed(long index, Entry entry, Change set) {
@@ -45,7 +45,7 @@ public final class ProposedValues {
     byte[] find(long index, Entry committed) {
         forgetUpTo(index - 1);
         Proposed next = queue.peek();
-        // The index is not enough, because another leader may have replaced the proposed entry.
+        // Compare the bytes as well as the index, because another leader may have replaced the proposed entry.
         return next != null && next.entry.bytes() == committed.bytes() ? next.set.keyValue() : null;
     }
 

@@ -307,7 +307,8 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     }
 
     private void beginEntry(long index) {
-        // Snapshots of the first format have no revisions, and all nodes must report the same revision.
+        // Use revision 0 in storage format 1: its snapshots store no revisions, and all nodes must report the same
+        // revision.
         revision = switchIndex == 0 ? 0 : index;
     }
 

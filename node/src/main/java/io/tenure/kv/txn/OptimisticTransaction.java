@@ -234,7 +234,7 @@ public final class OptimisticTransaction extends KeySource {
                         condition.setRevision(copy.read.getRevision()).build());
             }
             if (copy.isValidated && copy.read.hasValue()) {
-                // EXPIRE and PERSIST do not change the revision.
+                // Also check the expiry time, because EXPIRE and PERSIST do not change the revision.
                 commit.addConditions(condition
                         .setDeadlineMillis(copy.read.getDeadlineMillis())
                         .build());

@@ -34,7 +34,8 @@ final class Sums {
                 .add(new BigDecimal(amount.toStringUtf8()))
                 .setScale(DECIMAL_PLACES, RoundingMode.HALF_EVEN)
                 .toPlainString();
-        // BigDecimal.stripTrailingZeros divides once for each zero, and there may be over a hundred.
+        // Strip zeros from the text: BigDecimal.stripTrailingZeros divides once per zero, and there may be over a
+        // hundred.
         int end = digits.length();
         while (digits.charAt(end - 1) == '0') {
             end--;

@@ -296,7 +296,7 @@ public final class Watches {
     /** Parses entries that were read from the log files. Returns false if the budget ran out first. */
     private boolean parseFiles(HistoryFeed.Entries read) {
         parsing.beginTurn();
-        // The files may be ahead of what is applied.
+        // Stop at the applied index, because the log files may be ahead of it.
         long lastIndex = Math.min(read.firstIndex() + read.entries().size() - 1, recent.lastIndex());
         while (fromFiles.lastIndex() < lastIndex) {
             Entry entry = read.entries().get((int) (fromFiles.lastIndex() + 1 - read.firstIndex()));

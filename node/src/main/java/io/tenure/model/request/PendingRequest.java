@@ -1,6 +1,9 @@
 package io.tenure.model.request;
 
-/** What the Raft agent keeps for a request until the core allows the response: a read's query, a transaction's result, or one of these. */
+/**
+ * What the Raft agent keeps for a request until the core allows the response: a read's query, a transaction's result,
+ * or one of the records below.
+ */
 public sealed interface PendingRequest
         permits Query,
                 TxnResult,

@@ -37,7 +37,7 @@ public record TxnResult(
     }
 
     /** Returns whether this result was created by {@link #oneSet}. */
-    @SuppressWarnings("ReferenceEquality") // Nothing else has this list.
+    @SuppressWarnings("ReferenceEquality") // Only oneSet uses this list instance.
     public boolean isOneSet() {
         return steps == ONE_SET;
     }

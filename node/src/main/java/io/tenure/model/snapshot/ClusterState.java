@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What formats 3 and 4 replicate besides the keys. Immutable.
+ * The state that storage formats 3 and 4 replicate besides the keys. Immutable.
  *
  * @param upgradeIndex the index of the upgrade to format 3; 0 if there is none
  * @param fourthIndex the index of the upgrade to format 4; 0 if there is none

@@ -7,7 +7,10 @@ package io.tenure.model.snapshot;
 public interface SnapshotVisitor {
     void begin(SnapshotHeader header);
 
-    /** How many values a large snapshot claims to have, before the first; not verified yet. */
+    /**
+     * Announces, before the first value, how many values a large snapshot claims to have. The count is not verified
+     * yet.
+     */
     default void expect(long values) {}
 
     void session(SessionRecord session);

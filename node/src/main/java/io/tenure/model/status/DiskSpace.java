@@ -26,7 +26,10 @@ public record DiskSpace(String folder, long lookedNanos, long usableBytes, long 
         return usableBytes < reserveBytes;
     }
 
-    /** What a full disk can still give to writes that hold up a change of members. A quarter of the reserve stays free for votes. */
+    /**
+     * Returns how much of a full disk's reserve may go to writes that block a membership change. A quarter stays free
+     * for votes.
+     */
     public long spareBytes() {
         return Math.max(0, usableBytes - reserveBytes / 4);
     }
@@ -36,7 +39,7 @@ public record DiskSpace(String folder, long lookedNanos, long usableBytes, long 
         return !isFull() && usableBytes - reserveBytes < wayOutBytes;
     }
 
-    /** How much more free space the disk needs to have plenty; at most 0 if it has. */
+    /** Returns how many more free bytes the disk needs to count as {@code PLENTY}; 0 or less if it has enough. */
     public long lackingBytes() {
         return reserveBytes + TIGHT_TIMES * wayOutBytes - usableBytes;
     }

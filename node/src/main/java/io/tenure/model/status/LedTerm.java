@@ -11,7 +11,7 @@ import io.tenure.raft.Role;
 public record LedTerm(long term, boolean isOver) {
     public static final LedTerm NONE = new LedTerm(-1, true);
 
-    /** Returns the value that replaces this one, or null if nothing has changed. */
+    /** Returns the updated record for the current Raft state, or null if nothing has changed. */
     public LedTerm next(Raft raft) {
         boolean leads = raft.role() == Role.LEADER;
         if (leads && raft.currentTerm() == term) {

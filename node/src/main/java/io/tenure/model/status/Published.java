@@ -138,7 +138,10 @@ public final class Published {
         this.confirmingNodes = confirmingNodes;
     }
 
-    /** Returns the latest measurement. The status has one only once the disk has begun to fill up. */
+    /**
+     * Returns the latest measurement of free disk space. The node status includes it only once the disk has begun to
+     * fill up.
+     */
     public DiskSpace disk() {
         return disk;
     }

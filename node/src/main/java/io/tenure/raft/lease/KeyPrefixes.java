@@ -66,7 +66,9 @@ public final class KeyPrefixes {
         for (byte[] prefix : prefixes) {
             if (end != null && begins(start, 0, start.length, prefix)) {
                 byte[] after = prefix.clone();
-                after[after.length - 1]++; // Text never ends in 0xff, and an overflow would only refuse the range.
+                // The increment cannot overflow, as UTF-8 has no byte 0xff. If it did, the range would just count as
+                // not covered.
+                after[after.length - 1]++;
                 if (Arrays.compareUnsigned(end, after) <= 0) {
                     return true;
                 }

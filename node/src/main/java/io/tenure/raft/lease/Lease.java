@@ -26,7 +26,7 @@ public record Lease(
         this(term, epoch, endNanos, readIndexFloor, limbo, offered, KeyPrefixes.ALL);
     }
 
-    /** Creates a lease without offers. */
+    /** Creates a lease with no entries offered for early commit. */
     public Lease(long term, long epoch, long endNanos, long readIndexFloor, Limbo limbo) {
         this(term, epoch, endNanos, readIndexFloor, limbo, OfferedKeys.NONE);
     }

@@ -9,14 +9,14 @@ import java.lang.invoke.VarHandle;
  * and any thread may read.
  */
 public final class OfferedKeys {
-    /** Stands for a term without offers. Nothing may be added to it. */
+    /** Stands for a term without early commit. Nothing may be added to it. */
     public static final OfferedKeys NONE = new OfferedKeys(0);
 
     private static final VarHandle SLOTS = MethodHandles.arrayElementVarHandle(long[].class);
 
     private final long[] slots;
 
-    /** The last entry whose keys are unknown, and which therefore counts for every key. */
+    /** The last entry whose keys are unknown, and which therefore is assumed to change every key. */
     private volatile long allKeysIndex;
 
     private volatile long lastIndex;
@@ -41,7 +41,7 @@ public final class OfferedKeys {
         lastIndex = index;
     }
 
-    /** Returns the offered index, or 0 if nothing was offered. */
+    /** Returns the highest index offered for early commit, or 0 if there is none. */
     public long lastIndex() {
         return lastIndex;
     }

@@ -136,7 +136,10 @@ public final class ReadGrants {
         return limit;
     }
 
-    /** Returns how far the other holders allow {@code recipient} to commit by itself, up to {@code index}. It commits only entries that it has. */
+    /**
+     * Returns how far the other read-lease holders allow {@code recipient} to commit by itself, up to {@code index}.
+     * The recipient's own read lease is ignored, because it commits only entries that it has.
+     */
     public long offerable(long now, int recipient, long index, long commitIndex) {
         long limit = index;
         for (Grant grant : grants) {
@@ -170,7 +173,7 @@ public final class ReadGrants {
         return grant == null ? Long.MAX_VALUE : grant.endNanos;
     }
 
-    /** For how long commits would still wait for this follower; 0 or less if they would not. */
+    /** For how long commits would still wait for this follower's read lease; 0 or less if they would not. */
     public long leftNanos(int holder, long now) {
         Grant grant = grantOf(holder);
         return grant == null ? 0 : grant.endNanos - now;

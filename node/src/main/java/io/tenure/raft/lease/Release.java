@@ -11,7 +11,7 @@ public record Release(int holder, long term, long epochUpTo) {
     /** Releases all leases of the term, in which that leader will never lead again. */
     public static final long ALL_EPOCHS = Long.MAX_VALUE;
 
-    /** Whether this release ends the lease with the given term and number within that term. */
+    /** Whether this lease release ends the lease with the given term and number within that term. */
     public boolean covers(long promisedTerm, long promisedEpoch) {
         return promisedTerm < term || (promisedTerm == term && promisedEpoch <= epochUpTo);
     }

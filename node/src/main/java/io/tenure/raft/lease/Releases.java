@@ -11,9 +11,9 @@ public final class Releases {
     private final Map<Integer, Release> byHolder = new TreeMap<>();
 
     /**
-     * Records a release, unless a later one is known. It is capped at {@code ownTerm}, beyond which this node has promised nothing. The
-     * releasing node may have campaigned alone in a later term, and could still lead that term after it loses its data directory and
-     * rejoins.
+     * Records a lease release, unless a later release is known. It is capped at {@code ownTerm}, beyond which this node
+     * has promised nothing. The releasing node may have campaigned alone in a later term, and could still lead that
+     * term after it loses its data directory and rejoins.
      */
     public void add(Release release, long ownTerm) {
         boolean isAhead = release.term() > ownTerm;

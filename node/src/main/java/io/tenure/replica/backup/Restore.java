@@ -186,7 +186,10 @@ public final class Restore {
         return new Created(state.store().size(), base.index(), namesOf(usersOf(state)));
     }
 
-    /** Only data of format 4 gives a cluster of format 4, so that a restore does not end the option to roll back. */
+    /**
+     * Returns the index of the upgrade to storage format 4 only if the old data had that format, so that a restore
+     * keeps downgrades possible.
+     */
     private static long fourthIndex(SavedState state, EntryId base) {
         return state.store().format() >= Format.FOURTH ? base.index() : 0;
     }

@@ -199,7 +199,8 @@ public final class ConsistencyCheck {
     }
 
     private void onResult(CheckFrame frame) {
-        // If this process has not hashed for the check, the result may be about the data that it had before a restart.
+        // Ignore a repeated result. And if this process has not hashed for the check, the result may be about the data
+        // that it had before a restart.
         if (frame.getNumber() <= resultNumber || frame.getNumber() > jobNumber) {
             return;
         }

@@ -175,7 +175,7 @@ public final class AuditLog implements Audit, Stage {
     public void onClose() {
         write(clock.nanoTime(), true);
         if (unwritten.isEmpty()) {
-            write(clock.nanoTime(), true); // The first call may only have retried older lines.
+            write(clock.nanoTime(), true); // Write again, because the first call may only have retried older lines.
         }
         try {
             file.close();

@@ -114,7 +114,8 @@ public final class DumpStatements {
         byte[] line = entry.bytes();
         boolean isUser = Operation.USER.begins(entry);
         int at = start;
-        // How many fields of the current change are still to come. A key can be spelled like a keyword.
+        // How many fields of the current change are still to come. They are counted because a key may look like a
+        // keyword.
         int fieldsLeft = 0;
         boolean isSet = false;
         for (int from = entry.offset(); from < end; ) {
@@ -180,7 +181,7 @@ public final class DumpStatements {
     /** Escapes the text as in {@code logs.txt}, but only as much of it as a line can show. */
     private byte[] field(String text) {
         byte[] raw = bytes(text);
-        // A character that is split here lies beyond the end of the line.
+        // Splitting a UTF-8 character here is safe, because the line is truncated before that point.
         int length = Math.min(raw.length, RequestListener.VALUE_BYTES_MAX);
         byte[] escaped = new byte[requestField.encodeValue(raw, 0, length, Format.FIRST)];
         requestField.copyTo(escaped, 0);

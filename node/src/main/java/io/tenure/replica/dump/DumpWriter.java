@@ -51,7 +51,7 @@ public final class DumpWriter implements NodeListener, Stage {
     private static final int CHUNK_BYTES = 64 << 10;
     private static final int STATEMENT = 1;
 
-    /** The limit on lines per second, divided by this, is the limit on long lines. */
+    /** Of the lines allowed per second, one in this many may be long. */
     private static final int LONG_LINE_SHARE = 20;
 
     /** The space in each chunk that is reserved for the summary of dropped lines. */

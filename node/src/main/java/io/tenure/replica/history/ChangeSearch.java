@@ -31,17 +31,20 @@ final class ChangeSearch {
     private final ChangesReply.Builder page = ChangesReply.newBuilder();
     private long pageBytes;
     private boolean isFull;
-    /** The newest entry whose changes are not all listed, and how many of them are. */
+    /**
+     * Where the search continues: the newest entry that is not fully listed, and how many of its changes are already
+     * listed.
+     */
     private long untilRevision;
 
     private int listed;
 
-    /** Null unless the request asks for origins. */
+    /** The client sessions whose changes are wanted; null unless the request filters by session. */
     private final Set<Long> sessions;
 
     private boolean lacksSession;
 
-    /** The request's last revision must be settled. */
+    /** Starts a search. The last revision that the request asks for must be committed and on this node's disk. */
     ChangeSearch(ReadableFiles files, Times times, HistoryCall call) {
         HistoryRequest query = call.request();
         this.userNames = call.userNames();
@@ -58,7 +61,9 @@ final class ChangeSearch {
         return query.hasOrigins() ? query.getOrigins().getChanges() : query.getChanges();
     }
 
-    /** Whether it has found a change that may or may not be from the requested sessions. The page is then invalid. */
+    /**
+     * Whether the search found a change whose client session is unknown, so that a page filtered by session is invalid.
+     */
     boolean lacksSession() {
         return lacksSession;
     }
@@ -71,7 +76,7 @@ final class ChangeSearch {
         return isFull || untilRevision < request.getUntilRevision();
     }
 
-    /** Returns false while it waits for a file. */
+    /** Searches the next part of the log. Returns false while waiting for the log stage to open a file. */
     boolean step() {
         return cursor.readSegment(untilRevision, this::searchWindow);
     }

@@ -30,7 +30,7 @@ final class FileCursor {
         return isBroken;
     }
 
-    /** How long it has been waiting for the log stage to open a file. */
+    /** How long this cursor has been waiting for the log stage to open a file. */
     long waitedNanos(long now) {
         return opening == null || opening.isDone() ? 0 : now - orderedNanos;
     }
@@ -71,14 +71,16 @@ final class FileCursor {
                 step.read(file);
             }
         } catch (IOException | RuntimeException e) {
-            // Whatever is wrong with an old file, it must not stop the node.
+            // Treat any error as a gap in the history, because a bad history file must not stop the node.
             isBroken = true;
             files.onFailure(id, e instanceof CompletionException ? e.getCause() : e);
         }
         return true;
     }
 
-    /** A file that is deleted keeps its disk space until it is closed. */
+    /**
+     * Closes the open file if it is being discarded, because a deleted file keeps its disk space until it is closed.
+     */
     void onDiscarded(HistoryFile.Id discarded) {
         if (discarded.equals(id)) {
             isBroken = true;

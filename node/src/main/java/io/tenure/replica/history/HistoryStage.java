@@ -26,10 +26,13 @@ import java.util.function.Supplier;
 public final class HistoryStage implements Stage {
     /** The limit on queued requests, and that on requests in progress. */
     public static final int REQUESTS_MAX = 16;
-    /** Each slice and the search for changes read a segment of two files. One more file has the marks. */
+    /**
+     * The most open files: two (text and index) for each past scan and for the search for changes, and one for the time
+     * samples.
+     */
     public static final int OPEN_FILES_MAX = 2 * (Slices.COUNT_MAX + 1) + 1;
 
-    /** A step that took longer than this was probably waiting for the disk or a CPU. */
+    /** Caps the pause after a step. A step that took longer than this was probably waiting for the disk or a CPU. */
     private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
     /** How often a waiting request looks at the applied index. The write path does not wake this stage. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -127,7 +130,10 @@ public final class HistoryStage implements Stage {
         return oldestRevision;
     }
 
-    /** The oldest wall-clock time that means {@link #oldestRevision} or a later one; 0 if there is none. Any thread may call it. */
+    /**
+     * The oldest wall-clock time that maps to {@link #oldestRevision} or a later revision; 0 if there is none. Any
+     * thread may call it.
+     */
     public long oldestMillis() {
         return oldestMillis;
     }

@@ -12,7 +12,7 @@ import java.util.Arrays;
 /** A key range that can shrink, and that tests keys where they are, without a copy. */
 final class KeyFilter implements KeyValueSink {
     private byte[] start;
-    /** Null if there is no end. */
+    /** The exclusive end of the key range, or null if it is unbounded. */
     private byte[] end;
 
     private boolean isMatch;

@@ -8,7 +8,10 @@ import io.tenure.storage.history.Mark;
 import io.tenure.storage.history.Times;
 import java.util.Optional;
 
-/** Resolves times, and builds the responses that name the nearest readable states instead of a missing one. */
+/**
+ * Converts wall-clock times to revisions. If a revision is not kept, it builds a response that names the nearest
+ * readable revisions.
+ */
 final class Moments {
     private final Times times;
 
@@ -38,7 +41,10 @@ final class Moments {
         return HistoryReply.newBuilder().setGap(gap).build();
     }
 
-    /** Either revision may be {@link Catalog#NONE}. */
+    /**
+     * Builds the response for a gap in the history, with the readable revisions around it. Either revision may be
+     * {@link Catalog#NONE}.
+     */
     HistoryReply gap(HistoryGap.Cause cause, long before, long after) {
         HistoryGap.Builder gap = HistoryGap.newBuilder().setCause(cause);
         if (before != Catalog.NONE) {

@@ -19,7 +19,10 @@ final class Pass extends SnapshotReader.Ignoring {
     private double loadedShare;
     private long replayedIndex;
 
-    /** The revision must be settled, and readable from {@code base}. */
+    /**
+     * Starts a replay from the snapshot at {@code base}. The log on disk must continue from there to the requested,
+     * committed revision.
+     */
     Pass(ReadableFiles files, long base, PastScanRequest request, long bytesMax) {
         this.slice = new Slice(request, bytesMax);
         this.cursor = new FileCursor(files);
@@ -33,7 +36,7 @@ final class Pass extends SnapshotReader.Ignoring {
         return isLoaded && replayedIndex == revision && !cursor.isBroken();
     }
 
-    /** The snapshot and the log count as one half each. */
+    /** Returns the progress in percent. Loading the snapshot is the first half, and replaying the log the second. */
     int percent() {
         return (int)
                 (50 * (isLoaded ? 1 + (replayedIndex - base) / (revision - base + 1.0) : Math.min(1, loadedShare)));
@@ -43,7 +46,7 @@ final class Pass extends SnapshotReader.Ignoring {
         return header == null ? 0 : header.timeMillis();
     }
 
-    /** Returns false while it waits for a file. */
+    /** Reads the next part of the snapshot or log. Returns false while waiting for the log stage to open a file. */
     boolean step() {
         boolean hasRead =
                 isLoaded ? cursor.readSegment(replayedIndex + 1, this::replay) : cursor.readSnapshot(base, this::load);
@@ -70,7 +73,10 @@ final class Pass extends SnapshotReader.Ignoring {
         }
     }
 
-    /** Each part of a snapshot has its own checksum, so the rest need not be read. Format 1 sorts keys differently from a scan. */
+    /**
+     * Whether the snapshot has been read past the key range. Each part has its own checksum, so the rest can be
+     * skipped, except in storage format 1, which sorts keys differently from a scan.
+     */
     private boolean hasPassedRange() {
         return lastLoaded != null && header.switchIndex() > 0 && slice.range.endsBefore(lastLoaded);
     }

@@ -27,9 +27,15 @@ final class PastReads {
     private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     /** If the log stage has opened no file for this long, readers are sent to other nodes. */
     private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(5);
-    /** A time this far ahead is waited for, because the client's clock may be slightly ahead of the node's. */
+    /**
+     * A request for a time up to this far in the future waits, because the client's clock may be slightly ahead of the
+     * node's.
+     */
     private static final long AHEAD_MILLIS_MAX = 1_000;
-    /** A page counts as its client's memory only once the gateway has taken it, so few may wait for that. */
+    /**
+     * The most result pages that may wait for the gateway. It is low, because queued pages are outside the clients'
+     * memory budget.
+     */
     private static final int QUEUED_PAGES_MAX = 2;
 
     private record Waiting(HistoryCall call, long sinceNanos) {}
@@ -44,7 +50,7 @@ final class PastReads {
     private final Purge purge;
     private final List<Waiting> waiting = new ArrayList<>();
     private final AtomicInteger queuedPages = new AtomicInteger();
-    /** One search runs at a time. It is null if there is none. */
+    /** The running search for changes, or null. Only one runs at a time. */
     private ChangeSearch search;
 
     private long searchTicket;
@@ -112,7 +118,7 @@ final class PastReads {
         long revision = request.hasScan()
                 ? request.getScan().getRevision()
                 : ChangeSearch.changesOf(request).getUntilRevision();
-        // Rights are checked against the applied users, so a later entry may have been written after a revocation.
+        // Serve nothing beyond the applied index: an unapplied entry may have revoked the caller's rights.
         long appliedIndex = present.appliedIndex().getAsLong();
         long newest = Math.min(appliedIndex, files.shared.settledIndex());
         if (revision > newest) {
@@ -162,7 +168,7 @@ final class PastReads {
         return page(call, takePage(pass, request));
     }
 
-    /** Frees the slice if the next page is not in it. */
+    /** Returns the requested page, and frees the replayed keys (the slice) unless they include the next page. */
     private PastScanReply.Builder takePage(Pass pass, PastScanRequest request) {
         long revision = request.getRevision();
         long nowMillis = present.clusterMillis().getAsLong();

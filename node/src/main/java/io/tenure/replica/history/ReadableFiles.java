@@ -17,7 +17,10 @@ import org.slf4j.LoggerFactory;
 final class ReadableFiles {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReadableFiles.class);
 
-    /** An error other than corruption may pass, as when the process has run out of file descriptors. */
+    /**
+     * How long a file is avoided after an error other than corruption. Such an error may be temporary, like a lack of
+     * file descriptors.
+     */
     private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     final SharedFiles shared;

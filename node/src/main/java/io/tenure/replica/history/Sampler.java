@@ -12,7 +12,9 @@ import java.util.concurrent.TimeUnit;
 final class Sampler {
     private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
-    /** The shortest time between two samples: after one that did not count, or when a reader waits for one. */
+    /**
+     * The shortest time between two samples: it applies after a discarded sample, or while a reader waits for a sample.
+     */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     /** If the wall clock and the monotonic clock move apart by more than this between two samples, the wall clock was set. */
     private static final long JUMP_MILLIS = 1_000;
@@ -46,7 +48,10 @@ final class Sampler {
         return isMissing;
     }
 
-    /** The index is read first, so that it has no write after the time. The age is measured last, so that a pause counts toward it. */
+    /**
+     * Records the applied index with the current time. The index is read first, so that it includes no write after that
+     * time. The data's age is measured last, so that a pause makes it look older.
+     */
     void sample() {
         long index = present.appliedIndex().getAsLong();
         long clusterMillis = present.clusterMillis().getAsLong();

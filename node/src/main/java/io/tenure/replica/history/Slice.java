@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * the key that the scan would reach last, and its range shrinks for good. So it is always complete within its range.
  */
 final class Slice {
-    /** The map's node, and the header and padding of the array. */
+    /** The memory overhead of a key: its map node, and its array's header and padding. */
     private static final int KEY_OVERHEAD_BYTES = 64;
 
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();

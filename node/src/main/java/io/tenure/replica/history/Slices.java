@@ -8,11 +8,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** The slices of a node, complete or in progress. It counts their memory, and gives the place of an idle one to a new reader. */
+/**
+ * Holds the key ranges that were or are being rebuilt at a past revision (slices). It counts their memory, and evicts
+ * an idle slice for a new reader.
+ */
 final class Slices {
     static final int COUNT_MAX = 2;
 
-    /** A client that is alive asks again at once. A pass that nobody has asked for during this time stops, and may be replaced. */
+    /**
+     * A replay that no client has polled for this long stops, and may be evicted. A live client polls again at once.
+     */
     private static final long ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
@@ -21,7 +26,7 @@ final class Slices {
         final Pass pass;
         final long startNanos;
         long usedNanos;
-        /** For this long after its last use, no other reader may replace it. */
+        /** For this long after its last use, the slice cannot be evicted for another reader. */
         long protectedNanos = ABANDONED_NANOS;
 
         long countedBytes;
@@ -42,13 +47,14 @@ final class Slices {
         this.resources = resources;
     }
 
-    /** Returns the pass whose slice has the requested page or will have it, or null. */
+    /** Returns the replay that has produced or will produce the requested page, or null. */
     Pass find(PastScanRequest request, long now) {
         for (Held each : held) {
             if (!each.pass.cursor.isBroken() && each.pass.slice.covers(request)) {
                 each.usedNanos = now;
                 if (each.pass.isComplete()) {
-                    // Many readers want only one page, so others wait no longer than a new pass would take.
+                    // Many readers want only one page, so protect a finished slice from eviction no longer than it took
+                    // to build.
                     each.protectedNanos = Math.min(each.protectedNanos, now - each.startNanos);
                 }
                 return each.pass;
@@ -57,7 +63,7 @@ final class Slices {
         return null;
     }
 
-    /** Starts a pass, or returns null if other readers use all slices. */
+    /** Starts a replay up to the requested revision, or returns null if other readers occupy all slices. */
     Pass start(long base, PastScanRequest request, long now) {
         if (held.size() == COUNT_MAX) {
             held.stream()
@@ -73,7 +79,7 @@ final class Slices {
         return pass;
     }
 
-    /** Advances each pass by one step, and returns whether any has read something. */
+    /** Advances each replay by one step, and returns whether any has read something. */
     boolean step(long now) {
         boolean hasRead = false;
         for (Held each : held) {
@@ -86,7 +92,10 @@ final class Slices {
         return hasRead;
     }
 
-    /** An incomplete pass has a file open, whose space compaction cannot free. */
+    /**
+     * Returns how long an unused replay is kept. On a nearly full disk an unfinished replay ends sooner, because its
+     * open file pins space.
+     */
     private long idleNanosMax(Pass pass) {
         return files.shared.isDiskShort() && !pass.isComplete() ? ABANDONED_NANOS : IDLE_NANOS_MAX;
     }

@@ -202,7 +202,7 @@ final class ChangePlan {
                 members.put(id, current.member(id).as(Member.Role.INCOMING));
             }
         }
-        // A replacement is one step. So if the new node votes and the old one remains, this cannot be a retry.
+        // A member is replaced atomically. So if the new node votes and the old node remains, this cannot be a retry.
         boolean addsNobody =
                 request.getAddCount() > 0 && request.getAddList().stream().allMatch(current::isVoter);
         for (int id : request.getRemoveList()) {

@@ -56,7 +56,7 @@ public final class FormatUpgrade {
         return store.format();
     }
 
-    /** The format that a new member must allow. It counts an upgrade that is not applied yet. */
+    /** The storage format that a new member must allow. This includes an upgrade that is not applied yet. */
     int formatForNewMembers() {
         return fourthTerm == raft.currentTerm() ? Format.FOURTH : Math.max(Format.THIRD, store.format());
     }

@@ -57,7 +57,7 @@ public final class MemberRequests {
 
     private boolean hasWarnedOfFormat;
 
-    /** The first term in which this process has had a vote on record. */
+    /** The first term in which this process has seen this node's vote recorded. */
     private long firstVoteTerm = Long.MAX_VALUE;
 
     /**
@@ -162,7 +162,7 @@ public final class MemberRequests {
         applyReadLeases(step);
     }
 
-    /** A node whose first vote came after the term of the first entry has found a cluster that began without it. */
+    /** Confirms that this node founded the cluster if it voted no later than the term of the first log entry. */
     private void confirmFounding() {
         if (raft.votedFor() >= 0) {
             firstVoteTerm = Math.min(firstVoteTerm, raft.currentTerm());
@@ -285,7 +285,7 @@ public final class MemberRequests {
     private boolean hasLeft(Member member, String address) {
         String stated = statedAddress.apply(member.id());
         if (address.equals(stated)) {
-            return false; // This node's settings may be older than the member's move.
+            return false; // The handshake overrides this node's settings, which may be outdated.
         }
         return (!stated.isEmpty() && address.equals(member.peerAddress()))
                 || listed.stream()

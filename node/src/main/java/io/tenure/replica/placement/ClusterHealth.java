@@ -46,7 +46,10 @@ record ClusterHealth(List<Integer> voters, List<Integer> learners, Map<Integer, 
         return more > 0 ? Standing.REACHES_MORE : more < 0 ? Standing.WORSE : Standing.EQUAL;
     }
 
-    /** A member that only the rival reaches counts only over a good link, because a bad one may fail next. */
+    /**
+     * Returns how many more members the rival reaches than the leader. An extra member needs a good link, because a bad
+     * link may soon fail.
+     */
     private int extraReach(int rival, int leader, List<Integer> members) {
         int more = 0;
         for (int member : members) {
@@ -96,7 +99,10 @@ record ClusterHealth(List<Integer> voters, List<Integer> learners, Map<Integer, 
                 .toList();
     }
 
-    /** The worse of what the two ends report. If only one sees the link flap, the other has restarted or paused. */
+    /**
+     * Returns the worse of the link states that the two ends report. If only one end sees the link flap, the other has
+     * restarted or paused.
+     */
     private LinkState link(int from, int to) {
         if (from == to) {
             return LinkState.GOOD;

@@ -29,7 +29,7 @@ public final class ConfirmingNodes {
         if (!isOn) {
             return;
         }
-        // Most writes do not concern the holder of a read lease for prefixes.
+        // Ignore read leases that are limited to prefixes, because most writes do not wait for them.
         Layout layout = new Layout(
                 placement.monitor().distances(), members.voters(), self, Layout.holdersOfAllKeys(members), true);
         published.setConfirmingNodes(Set.copyOf(members.idsOf(

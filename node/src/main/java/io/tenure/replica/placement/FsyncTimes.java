@@ -14,7 +14,7 @@ public final class FsyncTimes {
 
     private static final int SAMPLES = 5;
     private static final int SAMPLES_MIN = 3;
-    /** The hard state is in two files, and their directory is synced too. */
+    /** Writing the term and vote takes this many fsyncs: two files and their directory. */
     private static final int FSYNCS_OF_HARD_STATE = 3;
 
     private static final long TEST_EVERY_NANOS = 1_000_000_000;
@@ -59,7 +59,7 @@ public final class FsyncTimes {
         return count > 0 && samples[(int) ((count - 1) % SAMPLES)] > SLOW_NANOS && medianNanos() <= SLOW_NANOS;
     }
 
-    /** Whether nothing has been written for so long that only a test would show a change. */
+    /** Whether nothing has been written for so long that a test write is needed to measure the disk. */
     boolean isOutdated(long now) {
         return isIdle() && (count == 0 || now - sinceNanos >= TEST_EVERY_NANOS);
     }

@@ -14,7 +14,10 @@ final class HealthChoice {
     /** The leader should step down, and leave the choice to an election. */
     static final int RESIGN = -2;
 
-    /** This outlasts the time by which two members may differ in noticing that a third has stopped or started. */
+    /**
+     * How long a voter must reach more members than the leader before it takes over. This exceeds the time by which two
+     * members may differ in noticing that a third has stopped or started.
+     */
     private static final long REACH_NANOS = 3_000_000_000L;
 
     private static final long HEALTH_NANOS = 5_000_000_000L;
@@ -27,7 +30,7 @@ final class HealthChoice {
     private final LeaderChoice choice;
     private final Map<Integer, Long> betterSinceNanos = new HashMap<>();
     private boolean isHealthy = true;
-    /** The transfers that have failed or found no successor since the leader became unhealthy. */
+    /** The number of leadership transfers that have failed or found no successor since the leader became unhealthy. */
     private int failures;
 
     private long retryAtNanos;
@@ -76,7 +79,8 @@ final class HealthChoice {
             if (standing.isBetter()) {
                 betterSinceNanos.putIfAbsent(voter, now);
             } else if (isHealthy || standing != Standing.UNKNOWN) {
-                // The reports that an unhealthy leader misses must not keep it in place.
+                // An unhealthy leader may miss reports, so for it a missing report does not reset the timer for handing
+                // over.
                 betterSinceNanos.remove(voter);
             }
             if (!standing.isNoWorse()) {
@@ -96,7 +100,10 @@ final class HealthChoice {
         return standing.isBetter() || (standing == Standing.EQUAL && choice.prefers(voter, other));
     }
 
-    /** An unhealthy leader is the likely cause itself, so its first failures do not count against the successor. */
+    /**
+     * Records a failed leadership transfer. An unhealthy leader is the likely cause, so its first failures are not
+     * blamed on the successor.
+     */
     void onFailedTransfer(long now, int successor) {
         if (isHealthy || failures >= FAILURES_TO_RESIGN) {
             choice.onFailure(now, successor);
@@ -110,7 +117,7 @@ final class HealthChoice {
         retryAtNanos = now + RETRY_NANOS;
     }
 
-    /** Forgets for how long voters have been better, because they are not being compared. */
+    /** Resets how long each voter has been a better choice than the leader, while comparisons are suspended. */
     void pause() {
         betterSinceNanos.clear();
     }

@@ -95,7 +95,10 @@ public final class HealthMonitor {
         return health;
     }
 
-    /** An old voter reports nothing, and as leader it would hand leadership back to a preferred but unhealthy node. */
+    /**
+     * Whether health may move leadership. It may not while a voter runs an older version, which reports no health and
+     * as leader would hand leadership back to a preferred but unhealthy node.
+     */
     boolean decidesPlacement() {
         return byHealth && health.voters().stream().noneMatch(pings::isOld);
     }

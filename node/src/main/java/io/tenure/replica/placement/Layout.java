@@ -13,7 +13,7 @@ import java.util.function.ToLongFunction;
  */
 public record Layout(
         Distances distances, List<Integer> voters, int leader, List<Integer> holders, boolean earlyCommit) {
-    /** For a smaller gain, the leader does not use early commit. */
+    /** The leader uses early commit only if it saves at least this much latency. */
     private static final long GAIN_NANOS_MIN = 10_000_000;
 
     /** Stands for an unknown round trip. It sorts last, and sums of it do not overflow. */
@@ -55,7 +55,8 @@ public record Layout(
 
     /** The time from the leader's append until this member has the entry, and knows that a majority has it. */
     private long confirmationNanos(int near) {
-        // An offer waits for all holders but its recipient, so only the farthest holder gets it sooner than the others.
+        // An early-commit offer waits for all read-lease holders but its recipient, so only the farthest holder gets it
+        // sooner.
         int farthest = holders.stream()
                 .max(Comparator.comparingLong(holder -> trip(leader, holder)))
                 .orElse(leader);

@@ -6,7 +6,10 @@ import io.tenure.raft.Member;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Forecasts the cluster's own layout and those in docs/regions.md, all with the present leader. */
+/**
+ * Predicts client latency for the current arrangement of members and for the alternatives in docs/regions.md, with the
+ * current leader.
+ */
 final class LayoutForecasts {
     private static final String ALL_KEYS = "all";
     private static final String LEASED_KEYS = "leased";
@@ -23,7 +26,7 @@ final class LayoutForecasts {
         this.leader = leader;
     }
 
-    /** Returns none for a single node, which has no choice. */
+    /** Returns one forecast per arrangement of members, or none for a single-node cluster. */
     static List<Placement.LayoutForecast> of(
             Configuration members, Distances distances, int leader, boolean earlyCommit) {
         List<Integer> all = members.ids();

@@ -20,7 +20,7 @@ final class LeaderChoice {
 
     private static final int DOUBLINGS_MAX = 6;
 
-    /** Older failures do not delay a move for reach or health. */
+    /** Only a member's failures as leader within this time delay a transfer to it for better connectivity or health. */
     private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     /** A member counts as faster only if it would reduce client latency to at most this fraction of the latency with the current leader. */

@@ -89,7 +89,7 @@ public final class LeaderPlacement {
         return monitor;
     }
 
-    /** Call it once in each turn. Returns null if leadership stays. */
+    /** Decides whether to move leadership, and returns null if not. Call it once in each turn. */
     public Move turn(long now, Raft raft) {
         if (ids.size() > 1) {
             leadership.turn(now, raft);

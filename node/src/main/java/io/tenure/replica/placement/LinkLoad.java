@@ -2,11 +2,11 @@ package io.tenure.replica.placement;
 
 import java.util.function.LongSupplier;
 
-/** Measures the traffic on the link to one peer, and whether it has to wait. This class has no clock. */
+/** Measures the traffic on the link to one peer, and whether that traffic is queuing. This class has no clock. */
 final class LinkLoad {
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final long BUSY_BYTES = 128 << 10;
-    /** Traffic that waits for this long, in this node or in the network, is queued. */
+    /** Traffic that waits for this long, in this node or in the network, counts as queued. */
     private static final long QUEUED_NANOS = 40_000_000;
 
     private static final int LAST_FIVE = (1 << 5) - 1;
@@ -30,7 +30,10 @@ final class LinkLoad {
         sampledBytes = carriedBytes.getAsLong();
     }
 
-    /** Call it about once a second or more often, with the time by which the newest pong exceeded the distance. */
+    /**
+     * Call it about once a second or more often, with the time by which the newest ping's round trip exceeded the
+     * link's minimum.
+     */
     void sample(long now, long delayNanos) {
         if (now - sampledNanos < SECOND_NANOS) {
             return;

@@ -6,15 +6,15 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 
 /**
- * Times the pings to one peer, and derives the distance and the state of the link. TCP hides packet loss, but a
- * retransmission often takes 200 ms, so loss shows as late pongs. This class has no clock.
+ * Times the pings to one peer, and derives the minimum round-trip time (distance) and the state of the link. TCP hides
+ * packet loss, but a retransmission often takes 200 ms, so loss shows as late pongs. This class has no clock.
  */
 final class LinkProbe {
-    /** A link without a pong for this long is cut. */
+    /** A link without a pong for this long counts as down. */
     static final long SILENCE_NANOS_MAX = 3_000_000_000L;
 
     private static final long EVERY_NANOS = 1_000_000_000;
-    /** The pace after a late pong. One ping a second would often need over 30 s to detect a loss of 15%. */
+    /** The ping interval after a late pong. One ping a second would often need over 30 s to detect 15% packet loss. */
     private static final long SUSPICIOUS_EVERY_NANOS = 250_000_000;
 
     private static final long LATE_NANOS = 200_000_000;
@@ -22,12 +22,15 @@ final class LinkProbe {
     private static final int LATE_TO_BE_BAD = 3;
     private static final int PUNCTUAL_TO_RECOVER = 30;
 
-    /** A link that is cut again within this time is flapping, until it has worked for as long. */
+    /** A link that goes down twice within this time counts as flapping, until it has stayed up for this long. */
     private static final long STEADY_NANOS = 30_000_000_000L;
 
-    /** The distance is the minimum of this many round trips. */
+    /** The link's base latency (distance) is the minimum of this many round trips. */
     private static final int SAMPLES_MAX = 18;
-    /** Load delays pongs without changing the distance, so a busy link gets longer only slowly. */
+    /**
+     * The sampling interval of a busy link. It is long, so that queuing delays raise the estimated base latency only
+     * slowly.
+     */
     private static final long BUSY_SAMPLE_NANOS = 30_000_000_000L;
 
     private static final int PINGS_KEPT = 16;
@@ -43,7 +46,10 @@ final class LinkProbe {
 
     /** One bit for each recent pong, which is set if it was late. */
     private int latePongs;
-    /** Late pongs of pings from before this time have the same cause as one that was counted already. */
+    /**
+     * Late replies to pings sent before this time are ignored, because they share their cause with a late reply that
+     * was already counted.
+     */
     private long countsFromNanos;
 
     private int punctual;
@@ -75,7 +81,7 @@ final class LinkProbe {
         return answered < sent && !isSilent(now);
     }
 
-    /** This node did not run for a while, so the pings in flight and the silence say nothing about the link. */
+    /** Records a pause of this process, after which the pings in flight and the silence say nothing about the link. */
     void onPause(long now, long pauseNanos) {
         countsFromNanos = Math.max(countsFromNanos, now);
         heardNanos = Math.min(now, heardNanos + pauseNanos);
@@ -132,8 +138,8 @@ final class LinkProbe {
     }
 
     private void onLate(long now, long pingedNanos, boolean counts) {
-        // Even a pong whose delay is explained postpones the recovery. Otherwise load would make a lossy link look
-        // good.
+        // A late pong restarts the count of punctual pongs even if load explains it. Otherwise load would make a lossy
+        // link look good.
         punctual = 0;
         if (counts) {
             latePongs = ((latePongs << 1) | 1) & LAST_TWENTY;

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * thread.
  */
 final class PeerPings {
-    /** While this node watches for its own pauses, turns come at least this often. */
+    /** The longest interval between turns while this node checks for pauses of its own process, such as GC. */
     private static final long WATCH_NANOS = 50_000_000;
     /** A turn that is overdue by this much was delayed by a pause. */
     private static final long PAUSE_NANOS = 50_000_000;

@@ -230,7 +230,10 @@ final class ClientTransactions {
                 request.getNumber());
     }
 
-    /** The index of an empty transaction covers every acknowledged write. A range deletion spares all newer keys. */
+    /**
+     * Whether the transaction is empty, and only asks for an index that covers every acknowledged write. A range
+     * deletion uses that index to spare newer keys.
+     */
     private static boolean asksForIndex(TransactionRequest request) {
         return request.getStepsCount() == 0 && request.getConditionsCount() == 0;
     }

@@ -14,14 +14,18 @@ import java.util.ArrayDeque;
 import java.util.Iterator;
 
 /**
- * Finds the offered entry that a read at the leader must wait for (docs/internals/early-commit.md). Keys are looked up by their hashes.
- * Scans need the keys themselves, so the first scan that meets an offered entry parses it. Confined to the Raft agent's thread.
+ * Finds the entry offered for early commit that a read at the leader must wait for (docs/internals/early-commit.md).
+ * Keys are looked up by their hashes. Scans need the keys themselves, so the first scan that meets an offered entry
+ * parses it. Confined to the Raft agent's thread.
  */
 final class OfferedWrites {
-    /** With more uncommitted keys than this, a scan waits for all offered entries. */
+    /** With more uncommitted keys than this, a scan waits for all entries offered for early commit. */
     private static final int KEYS_MAX = 4096;
 
-    /** Likewise if it would have to parse more than this. The next scan continues the parsing. */
+    /**
+     * A scan that would have to parse more bytes than this waits for all early-commit entries. The next scan continues
+     * the parsing.
+     */
     private static final int PARSED_BYTES_MAX = 256 << 10;
 
     /** Comparing a key with a range takes about as long as copying this many bytes. */
@@ -30,7 +34,10 @@ final class OfferedWrites {
     private static final class Written {
         private final long index;
 
-        /** Null if the entry is too long to parse in one step, and so counts for every range. */
+        /**
+         * The written key; null if the entry is too long to parse in one step, and is assumed to affect every key
+         * range.
+         */
         private final byte[] key;
 
         Written(long index, byte[] key) {
@@ -66,7 +73,10 @@ final class OfferedWrites {
         }
     }
 
-    /** Returns the last offered entry that the read must reflect. The read need not wait unless that is beyond the commit index. */
+    /**
+     * Returns the last early-commit entry that the read must reflect. The read need not wait unless that entry is
+     * beyond the commit index.
+     */
     long lastIndexFor(Query query, ReadMode mode) {
         OfferedKeys offered = raft.offeredKeys();
         if (offered.lastIndex() <= raft.commitIndex() || mode == ReadMode.SESSION) {
@@ -79,13 +89,16 @@ final class OfferedWrites {
             }
             return index;
         }
-        // Clients take the index of a QUORUM scan for the newest revision, and its round takes as long as the commit.
+        // A QUORUM scan waits for all offered entries, because clients treat its index as the newest revision. Its
+        // ReadIndex round takes as long as their commit anyway.
         return query instanceof Query.Scan scan && mode != ReadMode.QUORUM && parseUpTo(offered.lastIndex())
                 ? lastIndexIn(scan.span())
                 : offered.lastIndex();
     }
 
-    /** Returns false if a limit is reached first. */
+    /**
+     * Collects the keys of the entries up to this index. Returns false if the limit on keys or bytes is reached first.
+     */
     private boolean parseUpTo(long offeredIndex) {
         long bytes = 0;
         parsedIndex = Math.max(parsedIndex, raft.commitIndex());

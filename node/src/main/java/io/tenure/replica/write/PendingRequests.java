@@ -104,7 +104,7 @@ public final class PendingRequests {
             batch.results()
                     .add(new Response.Evaluated(ticket, raft.currentTerm(), raft.leader(), ready.index(), result));
         } else if (request instanceof PendingRequest.AwaitApplied) {
-            long index = raft.commitIndex(); // The batch ends there.
+            long index = raft.commitIndex(); // The applier's batch ends at the commit index.
             batch.results().add(new Response.Applied(ticket, index, raft.log().term(index)));
         } else if (request instanceof PendingRequest.RetryAfterUpgrade) {
             batch.results().add(refusal(ticket, Outcome.BUSY));

@@ -84,7 +84,7 @@ final class Proposals {
             return;
         }
         if (raft.currentTerm() != write.term()) {
-            // The write was evaluated against the log of an earlier term, which may have changed.
+            // Drop the write: it was evaluated against the log of an earlier term, which may have changed.
             large = null;
             encoder.begin();
             pending.refuse(write.ticket(), Outcome.NOT_LEADER);
@@ -100,7 +100,8 @@ final class Proposals {
         long index = raft.log().lastIndex() + 1;
         EntryRange encoded = encoder.finish().range(0);
         propose(encoded);
-        // Before format 4, the applier must parse a value that may be binary, to learn whether an upgrade would pay.
+        // Before storage format 4, the applier must parse a value that may be binary, to learn whether an upgrade would
+        // save space.
         boolean needsParsing = store.format() < Format.FOURTH && SessionTag.isTransactional(encoded.session(0));
         if (raft.log().lastIndex() >= index && changes.size() == 1 && !needsParsing) {
             store.proposed().offer(index, encoded.entry(0), changes.get(0));

@@ -9,11 +9,14 @@ import java.util.function.Consumer;
 import org.agrona.collections.LongArrayList;
 
 /**
- * Tells far clients where their writes were appended, and has the core offer those entries, so that a follower can confirm them
- * (docs/internals/requests.md). Confined to the Raft agent's thread.
+ * Tells far clients where their writes were appended, and has the core offer those entries for early commit, so that a
+ * follower can confirm them (docs/internals/requests.md). Confined to the Raft agent's thread.
  */
 final class ProvisionalResponses {
-    /** A larger result is sent only once, because a second copy would delay the client's other responses. */
+    /**
+     * A transaction with a larger result gets no provisional response, because a second copy would delay the client's
+     * other responses.
+     */
     private static final int RESULT_BYTES_MAX = 64 << 10;
 
     private final Raft raft;

@@ -143,7 +143,7 @@ public final class FileDisk implements Disk {
     public DiskFile openForReading(String path) throws IOException {
         Path file = FileNames.path(path);
         if (Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
-            // Opening a pipe would wait for a writer, and a device may have no end.
+            // Do not open special files: a pipe would wait for a writer, and a device may have no end.
             if (unreadable.add(file)) {
                 LOGGER.warn(
                         "{} is a pipe, a socket or a device, not a regular file: it is read as an empty file", file);

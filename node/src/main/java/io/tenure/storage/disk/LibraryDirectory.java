@@ -29,7 +29,7 @@ public final class LibraryDirectory {
                 Files.delete(probe);
             }
         } catch (IOException | InvalidPathException e) {
-            return false; // The library could not be unpacked there either.
+            return false; // If the probe file fails, unpacking the library would fail too.
         }
     }
 }

@@ -37,7 +37,7 @@ public final class QuotaDisk extends ForwardingDisk {
         return Math.max(0, left);
     }
 
-    /** A file that is still in the directory itself uses no further space for its link. */
+    /** Returns the size of the history files, excluding hard links to live files, which use no extra space. */
     private synchronized long historyBytes() {
         if (historyBytes < 0) {
             Map<Object, Long> sizes = sizesByInode(history);
@@ -54,7 +54,7 @@ public final class QuotaDisk extends ForwardingDisk {
                 BasicFileAttributes attributes = Files.readAttributes(file.toPath(), BasicFileAttributes.class);
                 sizes.put(Objects.requireNonNullElse(attributes.fileKey(), file), attributes.size());
             } catch (IOException e) {
-                sizes.put(file, 0L); // Another thread has just renamed or deleted it.
+                sizes.put(file, 0L); // Another thread has just renamed or deleted the file.
             }
         }
         return sizes;

@@ -15,7 +15,7 @@ public final class Base64Field {
     static final int BLOCK_BYTES = 768;
     static final int BLOCK_CHARS = BLOCK_BYTES / 3 * 4;
 
-    /** Whole words are stored, so a target needs this much space after the output. */
+    /** The encoder stores eight bytes at a time, so the target array needs this much space after the output. */
     static final int SPARE_BYTES = Long.BYTES;
 
     private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
@@ -43,7 +43,7 @@ public final class Base64Field {
         return MARK_BYTES + (valueBytes + 2) / 3 * 4;
     }
 
-    /** Whether a well-formed entry has a value in this form. It searches the line without decoding it. */
+    /** Whether a well-formed entry has a value in Base64. It searches the line without decoding it. */
     public static boolean occursIn(Entry entry) {
         byte[] line = entry.bytes();
         int end = entry.offset() + entry.length();
@@ -55,7 +55,7 @@ public final class Base64Field {
         return false;
     }
 
-    /** Whether the field at {@code from} has the mark, and something after it. */
+    /** Whether the field at {@code from} starts with the Base64 marker, followed by at least one byte. */
     static boolean begins(byte[] line, int from, int end) {
         return end - from > MARK_BYTES && line[from] == '\\' && line[from + 1] == 'b' && line[from + MARK_BYTES] != ' ';
     }

@@ -70,7 +70,7 @@ final class LetterEscapes {
             long word = (long) LONGS.get(line, at);
             long starts = backslashes(word);
             long letters = starts << 8 | firstIsLetter;
-            // The lowest bit is set in an s, and not in an n.
+            // The lowest bit tells the escape letters apart: it is set in 's' (space) and clear in 'n' (line feed).
             long spaces = letters & word;
             long expected = letters * 'n' + spaces * ('s' - 'n');
             long unprintable = ((word + EACH) | (word - '!' * EACH)) & ~LOW_BITS;
@@ -124,12 +124,17 @@ final class LetterEscapes {
         return prepend(FORMS[source[at] & 0xff], text);
     }
 
-    /** A run has no NUL, so the text ends with the highest byte that is not zero. */
+    /**
+     * Returns the length of the text packed into a long. The text has no NUL, so it ends at the highest nonzero byte.
+     */
     private static int length(long text) {
         return Long.BYTES - (Long.numberOfLeadingZeros(text) >>> 3);
     }
 
-    /** A shift uses only the lowest six bits of its distance, which are the form's length. */
+    /**
+     * Puts a byte's escaped form before the packed text. The form serves as the shift distance, as its lowest six bits
+     * are its length.
+     */
     private static long prepend(long form, long text) {
         return text << form | form >>> 8;
     }
@@ -155,7 +160,7 @@ final class LetterEscapes {
         return written;
     }
 
-    /** Returns the set of the word's backslashes. */
+    /** Returns a word whose bytes are 1 where this word has a backslash, and 0 elsewhere. */
     private static long backslashes(long word) {
         long others = word ^ '\\' * EACH;
         return ~(((others & LOW_BITS) + LOW_BITS) | others | LOW_BITS) >>> 7;

@@ -126,7 +126,7 @@ public final class LineEncoder {
         try {
             keyHash = appendText(key, true);
             if (operation.hasValue() && LineFormat.isLongAndPlain(value)) {
-                // Escaping would first copy the value to the heap.
+                // Write the plain value directly, because the escaping path would first copy it to the heap.
                 text.write(value);
                 text.write((byte) ' ');
             } else if (operation.hasValue()) {

@@ -12,7 +12,10 @@ final class TextRuns {
     private static final int SKIPPED_BYTES = 64;
     private static final int STATE_MASK = 63;
 
-    /** No byte leaves this state. It shares two bits with the next one, which are 0 because {@link #BETWEEN_CHARACTERS} is 16. */
+    /**
+     * The final state. Its six bits in a table row overlap those of the next state by two bits, which are 0 because
+     * {@link #BETWEEN_CHARACTERS} is 16.
+     */
     private static final int STOP = 0;
 
     private static final int ONE_BYTE_LEFT = 4;
@@ -30,7 +33,8 @@ final class TextRuns {
     private static final long[] ESCAPED_ROWS = new long[256];
 
     static {
-        // The gaps are overlong forms, surrogates, and the neighbors of the characters in LineFormat.needsHex.
+        // The byte ranges left out below are overlong forms, surrogates, and the neighbors of the characters in
+        // LineFormat.needsHex.
         allow(BETWEEN_CHARACTERS, 0xc2, 0xc2, AFTER_C2);
         allow(BETWEEN_CHARACTERS, 0xc3, 0xdf, ONE_BYTE_LEFT);
         allow(BETWEEN_CHARACTERS, 0xe0, 0xe0, AFTER_E0);
@@ -86,12 +90,18 @@ final class TextRuns {
         return end(ESCAPED_ROWS, line, from, to);
     }
 
-    /** Returns from where on the next run is worth trying. A short run suggests binary data, in which the next ones would be short too. */
+    /**
+     * Returns the position at which to try the fast path for text again. A short run suggests binary data, so some
+     * bytes are skipped then.
+     */
     static int nextStart(int runStart, int runEnd, int to) {
         return Math.min(to, runEnd + (runEnd - runStart < Long.BYTES ? SKIPPED_BYTES : 1));
     }
 
-    /** A shift uses only the lowest six bits of its distance, so the bits above a state need not be cleared. */
+    /**
+     * Runs the state machine, and returns where the run of text ends. A shift uses only the lowest six bits of its
+     * distance, so the bits above a state need not be cleared.
+     */
     private static int end(long[] rows, byte[] bytes, int from, int to) {
         long state = BETWEEN_CHARACTERS;
         int at = from;

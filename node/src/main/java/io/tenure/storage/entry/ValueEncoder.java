@@ -1,9 +1,9 @@
 package io.tenure.storage.entry;
 
 /**
- * Writes one value at a time, in steps, and chooses its form: Base64 if the format allows it, the value is not UTF-8, and Base64 is
- * shorter than escapes. It begins with escapes, and starts over as soon as they are certain to lose, so text pays nothing for the choice.
- * Confined to one thread.
+ * Writes one value at a time, in steps, and chooses its form: Base64 if the format allows it, the value is not UTF-8,
+ * and Base64 is shorter than escapes. It begins with escapes, and starts over as soon as they are certain to be longer,
+ * so text pays nothing for the choice. Confined to one thread.
  */
 final class ValueEncoder {
     /** Most binary values are recognized within this many bytes. */
@@ -69,7 +69,7 @@ final class ValueEncoder {
     /** Compares Base64 with a lower bound of the escaped length. The bound is exact once the whole value has been escaped. */
     private boolean areEscapesLonger(byte[] source) {
         int spareBytes = Base64Field.length(end - start) - (target.size() - targetStart) - (end - at);
-        // Counting is several times as fast as escaping, so it is tried first.
+        // Count the bytes that escapes would add first, which is several times as fast as escaping.
         for (int next = at; !hasLookedAhead && next < end && spareBytes >= 0; next += PART_BYTES) {
             spareBytes -= Escapes.addedBytesMin(source, next, Math.min(end, next + PART_BYTES));
         }

@@ -34,7 +34,10 @@ public final class FoundingMark {
         }
     }
 
-    /** Marks the directory provisionally if this start has initialized it, and reads the mark. */
+    /**
+     * Creates the provisional marker file if this start has initialized the directory, and then reads which marker
+     * exists.
+     */
     public void markIfNew() {
         try {
             if (isNewDirectory) {
@@ -55,7 +58,7 @@ public final class FoundingMark {
         }
     }
 
-    /** Whether the settings may upgrade the cluster. Any thread may call it. */
+    /** Whether the settings may upgrade the cluster's storage format. Any thread may call it. */
     public boolean isConfirmed() {
         return isConfirmed;
     }

@@ -202,7 +202,7 @@ public final class LogDirectory {
     public void prepareRoll() throws IOException {
         for (String file : List.of(text() + TEMPORARY, index() + TEMPORARY)) {
             if (disk.exists(file)) {
-                disk.delete(file); // It may be an operator's copy, and the new segment must be empty.
+                disk.delete(file); // A leftover file may have contents, and the new segment must be empty.
             }
             createFile(file);
         }

@@ -38,7 +38,10 @@ public final class LoggedMembers {
         return lastOf(findAll(disk, path));
     }
 
-    /** Like {@link #find}, but empty unless the log has reached {@code known}, of which a node can hear before it has the entry. */
+    /**
+     * Like {@link #find}, but empty unless the log has reached {@code known}, a configuration that a node may learn
+     * from peers before it has the entry.
+     */
     public static Optional<Configuration> findSince(Disk disk, String path, Configuration known) {
         List<Configuration> all = findAll(disk, path);
         return all.stream().anyMatch(each -> each.isNewerThan(known) || isSameEntry(each, known))
@@ -46,7 +49,7 @@ public final class LoggedMembers {
                 : Optional.empty();
     }
 
-    /** A line of the log does not state its index. */
+    /** Compares two configurations by term and text only, because a log line does not state its index. */
     private static boolean isSameEntry(Configuration one, Configuration other) {
         return one.position().term() == other.position().term()
                 && ConfigurationText.of(one).equals(ConfigurationText.of(other));

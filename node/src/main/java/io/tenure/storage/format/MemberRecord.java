@@ -29,7 +29,7 @@ public record MemberRecord(String kind, List<Integer> ids, String file) {
         if (changes.exists() && !changes.isRemoved()) {
             return Optional.empty(); // The file is corrupt, but it shows that the founding list is outdated.
         }
-        return new MembersFile(disk, directory, -1) // Reading needs no node ID.
+        return new MembersFile(disk, directory, -1) // The node ID is not needed for reading, hence -1.
                 .founders()
                 .map(ids -> new MemberRecord("founding", ids, directory + '/' + LogDirectory.MEMBERS))
                 .or(() -> metadata(disk, directory)

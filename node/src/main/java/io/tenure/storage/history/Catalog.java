@@ -20,7 +20,7 @@ public final class Catalog {
     private final List<HistoryFile> files;
     private final NavigableMap<Long, HistoryFile> segments = new TreeMap<>();
     private final NavigableMap<Long, HistoryFile> snapshots = new TreeMap<>();
-    /** For each base, the last revision that the entries after it reach without a gap. */
+    /** Maps each snapshot's index (a base) to the last revision that the log after it reaches without a gap. */
     private final NavigableMap<Long, Long> reach = new TreeMap<>();
 
     Catalog(List<HistoryFile> files) {
@@ -59,7 +59,10 @@ public final class Catalog {
         return floor == null || floor.getValue().lastIndex() < index ? null : floor.getValue();
     }
 
-    /** Returns the newest base from which the revision can be replayed, or {@link #NONE}. */
+    /**
+     * Returns the index of the newest snapshot (0 for the empty store) from which the revision can be replayed, or
+     * {@link #NONE}.
+     */
     public long baseOf(long revision) {
         return isReadable(revision) ? reach.floorKey(revision) : NONE;
     }
@@ -97,12 +100,15 @@ public final class Catalog {
                 .orElse(NONE);
     }
 
-    /** No file has anything about a revision below this one. */
+    /** Returns the lowest revision that any snapshot or log segment covers. */
     public long oldestIndex() {
         return files.stream().mapToLong(file -> file.id().index() - 1).min().orElse(0);
     }
 
-    /** Returns the newest base after which the log has at least this size, or else the oldest base. */
+    /**
+     * Returns the newest starting point for a replay that has at least this many bytes of log after it, or else the
+     * oldest starting point.
+     */
     long baseFollowedBy(long logBytes) {
         return reach.descendingKeySet().stream()
                 .filter(base -> logBytesAfter(base) >= logBytes)

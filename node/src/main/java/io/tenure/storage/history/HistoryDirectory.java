@@ -66,7 +66,10 @@ public final class HistoryDirectory {
         }
     }
 
-    /** The name has the offset and the checksum before the first entry, which a reader needs to verify the segment on its own. */
+    /**
+     * Returns a segment's path in the history. The name includes the offset and the checksum before the first entry,
+     * which a reader needs to verify the segment on its own.
+     */
     String segmentPath(Segment segment, long lastIndex) {
         return prefix + "logs-" + segment.firstIndex() + '-' + lastIndex + '-' + segment.baseOffset() + '-'
                 + HEX.toHexDigits(segment.baseChecksum()) + ".txt";
@@ -94,7 +97,10 @@ public final class HistoryDirectory {
         }
     }
 
-    /** Returns the number of a file of marks of this incarnation, or 0 for any other file. */
+    /**
+     * Returns the number of a file of time samples (marks) that belongs to this data directory, or 0 for any other
+     * file.
+     */
     long marksNumber(String file) {
         Matcher marks = MARKS.matcher(ownName(file));
         return marks.matches() ? Long.parseLong(marks.group(1)) : 0;

@@ -16,7 +16,10 @@ import java.util.List;
 public record HistoryFile(Segment segment, long lastIndex, String path, long bytes) {
     static final long GROWING = Long.MAX_VALUE - 1;
 
-    /** A segment comes before a snapshot that ends at the same entry, because that snapshot makes it unnecessary. */
+    /**
+     * Orders files by age. A segment comes before a snapshot that ends at the same entry, because that snapshot makes
+     * it unnecessary.
+     */
     static final Comparator<HistoryFile> OLDEST_FIRST =
             Comparator.comparingLong(HistoryFile::lastIndex).thenComparing(HistoryFile::isSnapshot);
 

@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores marks in numbered files. Each file is a period in which the wall clock ran steadily, so its first and last mark say which
- * times and revisions it covers. The newest period is also in memory, and so survives a full disk. Confined to the history stage's thread.
+ * Stores samples of the time and the applied index (marks) in numbered files. Each file is a period in which the wall
+ * clock ran steadily, so its first and last mark say which times and revisions it covers. The newest period is also in
+ * memory, and so survives a full disk. Confined to the history stage's thread.
  */
 public final class MarkFiles {
     private static final Logger LOGGER = LoggerFactory.getLogger(MarkFiles.class);
@@ -21,12 +22,12 @@ public final class MarkFiles {
     private static final int FILE_BYTES_MAX = 1 << 20;
     /** At startup, only this much of each end of a file is read. */
     private static final int END_BYTES = 512;
-    /** Marks may use the history's size limit divided by this. */
+    /** The files of time samples may use at most the history's size limit divided by this number. */
     private static final int SIZE_SHARE = 4;
 
     private static final long IDLE_MARK_MILLIS = 60_000;
 
-    /** The marks of one file. */
+    /** The time samples (marks) of one file, during which the wall clock did not jump. */
     static final class Period {
         private final long number;
         private long bytes;
@@ -43,7 +44,9 @@ public final class MarkFiles {
     private final SharedFiles shared;
     private final HistoryDirectory directory;
     private final List<Period> periods = new ArrayList<>();
-    /** The marks of the newest period, if this run has begun it. The last one may be a sample that is not stored. */
+    /**
+     * The time samples of the newest file, if this process has begun that file. The last sample may not be stored yet.
+     */
     private final List<Mark> current = new ArrayList<>();
 
     private Mark lastStored;
@@ -52,7 +55,7 @@ public final class MarkFiles {
     private long cachedNumber;
     private List<Mark> cached = List.of();
 
-    /** Finds the marks of earlier runs. */
+    /** Finds the files of time samples that were written before this start. */
     public MarkFiles(SharedFiles shared) {
         this.shared = shared;
         this.directory = shared.directory;
@@ -95,7 +98,8 @@ public final class MarkFiles {
     }
 
     /**
-     * Takes a sample. It stores those on both sides of a change, and one a minute while nothing changes.
+     * Adds a time sample. The samples just before and after a change are stored, and one sample a minute while nothing
+     * changes.
      *
      * @param hasClockJumped whether the wall clock was set since the previous sample
      */

@@ -22,7 +22,9 @@ public final class OpenedFile implements Closeable {
     private final Segment segment;
     private final SegmentReader entries;
 
-    /** A segment is cut after {@code settledIndex}, because later entries may still be replaced. */
+    /**
+     * Opens the file. A segment is read only up to {@code settledIndex}, because later entries may still be replaced.
+     */
     OpenedFile(Disk disk, HistoryFile file, long settledIndex) throws IOException {
         this.disk = disk;
         path = file.path();
@@ -61,7 +63,10 @@ public final class OpenedFile implements Closeable {
         return entries;
     }
 
-    /** Returns an entry from {@code lowest} on, such that the lines from there up to {@code last} have about {@code bytesMax} at most. */
+    /**
+     * Returns the first index, at least {@code lowest}, of a range of entries that ends at {@code last} and has at most
+     * about {@code bytesMax} bytes.
+     */
     public long startOfWindow(long lowest, long last, int bytesMax) throws IOException {
         long first = Math.max(lowest, segment.firstIndex());
         long lastOffset = offsetOf(last);

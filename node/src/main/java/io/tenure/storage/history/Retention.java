@@ -13,13 +13,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log stage's share of the history. It hard-links the files that compaction is about to delete, discards the oldest ones, and opens
- * files for readers. It copies, syncs and frees nothing, and a disk error only leaves a gap. Confined to the log stage's thread.
+ * Retains old log segments and snapshots for reads of past revisions. It hard-links the files that compaction is about
+ * to delete, discards the oldest ones, and opens files for readers. It copies, syncs and frees nothing, and a disk
+ * error only leaves a gap. Confined to the log stage's thread.
  */
 public final class Retention {
     private static final Logger LOGGER = LoggerFactory.getLogger(Retention.class);
 
-    /** Bounds the work for each new catalog. With segments of the default size, it allows 256 GiB. */
+    /**
+     * The most history files, which bounds the work of listing them. With segments of the default size, it allows 256
+     * GiB.
+     */
     private static final int FILES_MAX = 4096;
 
     /**
@@ -72,7 +76,10 @@ public final class Retention {
         }
     }
 
-    /** Keeps the current snapshot before it is replaced, unless an older base and a short replay give the same state. */
+    /**
+     * Keeps the current snapshot before it is replaced, unless an older snapshot and a short replay give the same
+     * state.
+     */
     public void keepSnapshot() {
         hasChanged = true;
         if (!shared.isStoring() || snapshotIndex() == 0) {
@@ -82,7 +89,8 @@ public final class Retention {
         Catalog others = newCatalog().without(Set.of(current.id()));
         long base = others.baseOf(current.lastIndex());
         long replayBytes = others.logBytesAfter(base) - others.logBytesAfter(current.lastIndex());
-        // Scheduled snapshots are just one interval apart, so the estimate needs a margin.
+        // Require only 3/4 of the interval: the size is an estimate, and scheduled snapshots are just one interval
+        // apart.
         if (base == Catalog.NONE || replayBytes >= intervalAfter(others, base) / 4 * 3) {
             link(
                     current,
@@ -182,7 +190,7 @@ public final class Retention {
     }
 
     private void open(SharedFiles.Order order, long settledIndex) {
-        shared.catalog = newCatalog(); // The active segment has grown.
+        shared.catalog = newCatalog(); // Refresh the catalog, because the active segment may have grown.
         HistoryFile file = shared.catalog.find(order.id());
         try {
             OpenedFile opened = file == null ? null : new OpenedFile(directory.disk, file, settledIndex);

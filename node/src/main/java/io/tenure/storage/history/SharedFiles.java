@@ -19,7 +19,7 @@ public final class SharedFiles {
     final HistoryDirectory directory;
     final long bytesMax;
     final Wakeable historyStage;
-    /** Each reader has at most one order here. */
+    /** The pending requests to open a file, at most one for each reader. */
     final Queue<Order> orders = new ConcurrentLinkedQueue<>();
 
     final AtomicLong settledIndex = new AtomicLong();

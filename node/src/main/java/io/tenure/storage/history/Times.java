@@ -6,12 +6,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
-/** Translates between wall-clock times and revisions, by the marks of one node. Confined to the history stage's thread. */
+/**
+ * Translates between wall-clock times and revisions, using one node's time samples (marks). Confined to the history
+ * stage's thread.
+ */
 public final class Times {
-    /** A mark stands for later times up to this long after it. */
+    /** A time sample also answers queries for times up to this long after it. */
     private static final long VALID_MILLIS = 2_000;
 
-    /** The marks on both sides of a time or revision. Either may be null. */
+    /** The time samples just before and after a time or revision. Either may be null. */
     private record Around(Mark before, Mark after) {}
 
     private final MarkFiles files;
@@ -20,7 +23,10 @@ public final class Times {
         this.files = files;
     }
 
-    /** Returns the state at a past time, unless the node has not observed that time, or has observed it twice. */
+    /**
+     * Returns the state at a past time, unless the node has not observed that time, or its clock was set back and
+     * showed that time twice.
+     */
     public Optional<Mark> resolve(long timeMillis) {
         List<Period> periods = files.periods();
         int nearest = -1;
@@ -40,7 +46,7 @@ public final class Times {
         Mark before = marks.before();
         Mark after = marks.after();
         if (after != null && after.index() == before.index() && after.timeMillis() > timeMillis) {
-            // Cluster time never runs faster than real time.
+            // Cluster time never runs faster than real time, so the later sample gives a lower bound.
             long clusterMillis =
                     Math.max(before.clusterMillis(), after.clusterMillis() - (after.timeMillis() - timeMillis));
             return Optional.of(new Mark(timeMillis, before.index(), Math.min(clusterMillis, after.clusterMillis())));
@@ -63,7 +69,9 @@ public final class Times {
         return false;
     }
 
-    /** Returns the mark of a readable revision that is closest to a time, either before that time or after it. */
+    /**
+     * Returns the time sample of a readable revision that is closest to a time, either before that time or after it.
+     */
     public Optional<Mark> nearest(long timeMillis, boolean isBefore, Catalog catalog) {
         ToLongFunction<Mark> distance =
                 mark -> isBefore ? timeMillis - mark.timeMillis() : mark.timeMillis() - timeMillis;
@@ -82,12 +90,15 @@ public final class Times {
                 .findFirst();
     }
 
-    /** Returns the first mark that includes this revision. */
+    /** Returns the first time sample that includes this revision. */
     public Optional<Mark> firstFrom(long revision) {
         return Optional.ofNullable(aroundRevision(revision - 1).after());
     }
 
-    /** Returns when the node first saw this entry applied, or 0 unless it had looked shortly before. */
+    /**
+     * Returns the wall-clock time of the first sample that includes this revision, or 0 if no sample was taken shortly
+     * before that one.
+     */
     public long timeOfChange(long revision) {
         Around marks = aroundRevision(revision - 1);
         boolean isObserved = marks.before() != null

@@ -49,14 +49,15 @@ public record LostMetadata(
         return new LostMetadata(incarnation, hardState, othersLead, othersMayLead, 0, needsSurvey);
     }
 
-    /** The peers have shown that they are a majority without this node. */
+    /** Returns a copy for when the peers have shown that they are a majority without this node. */
     LostMetadata withOthersLeading() {
         return new LostMetadata(incarnation, hardState, true, true, lastIndex, false);
     }
 
     /**
-     * The peers have shown that every majority includes this node. Its log then need not reach its former end, which
-     * they may lack and cannot replace alone. It must reach the committed members, or earlier ones would be in force.
+     * Returns a copy for when every majority includes this node. The repaired log then need not reach its former end,
+     * which the peers may lack and cannot replace alone. It must reach the last committed membership change, or an
+     * outdated configuration would apply.
      */
     LostMetadata withOthersDependent(long membersIndex) {
         return new LostMetadata(incarnation, hardState, false, othersMayLead, membersIndex, false);

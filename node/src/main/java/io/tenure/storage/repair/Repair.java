@@ -276,13 +276,16 @@ public final class Repair implements AutoCloseable {
         return asksPeers && lost.needsSurvey() && scan.isTruncated() && !isRejoining();
     }
 
-    /** Ends the survey: the peers are a majority. */
+    /** Records that the peers can form a majority without this node. */
     void onOthersLead() {
         lost = lost.withOthersLeading();
         needs = null;
     }
 
-    /** Ends the survey: the peers need this node. {@code membersIndex} is the last committed change of members. */
+    /**
+     * Records that the peers cannot form a majority without this node. {@code membersIndex} is the last committed
+     * change of members.
+     */
     void onOthersDependent(long membersIndex) {
         lost = lost.withOthersDependent(membersIndex);
         diskFull.attempt("repair", () -> {

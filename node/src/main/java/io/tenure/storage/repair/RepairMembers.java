@@ -38,8 +38,8 @@ public final class RepairMembers {
     }
 
     /**
-     * Whether they can now, or after the change of members that is in progress. The others can complete that change without this node,
-     * so only they know whether it has ended.
+     * Whether the other voters can elect a leader without this node, now or after the change of members that is in
+     * progress. The others can complete that change without this node, so only they know whether it has ended.
      */
     public boolean othersMayLead() {
         return othersLead() || stored.current().leaveJoint().isQuorum(id -> id != self);
@@ -50,7 +50,10 @@ public final class RepairMembers {
         isRemoved = true;
     }
 
-    /** Like {@link #othersLead}, but a report does not count if the stored configuration is newer. */
+    /**
+     * Like {@link #othersLead}, but a configuration that a peer has reported is ignored if the stored configuration is
+     * newer.
+     */
     boolean othersLeadByNewest() {
         return view().current().isQuorum(id -> id != self);
     }

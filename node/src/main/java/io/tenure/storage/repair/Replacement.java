@@ -143,7 +143,7 @@ record Replacement(Entry entry, long syncedUpTo, int checksum, long endOffset, b
                 return false;
             }
             if (committedNext != null && isSameLine(committedNext)) {
-                // Logs that agree on an entry agree on all before.
+                // The next entry matches, so by Log Matching this entry does too.
                 return false;
             }
             boolean otherTags = own.session() != committed.session() || own.number() != committed.number();

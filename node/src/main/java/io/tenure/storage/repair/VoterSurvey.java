@@ -60,8 +60,9 @@ final class VoterSurvey {
     }
 
     /**
-     * Whether all other voters have shown logs by which every majority includes this node. A later change of members
-     * would have needed one of them. If {@code known} has no other voter, any of its learners may have become one.
+     * Whether all other voters have logs with a configuration in which every majority includes this node. A later
+     * change of members would have needed one of them. If {@code known} has no other voter, any of its learners may
+     * have become a voter.
      */
     boolean areOthersDependent(Configuration known) {
         List<Integer> asked = known.voters().equals(List.of(self)) ? known.ids() : known.voters();

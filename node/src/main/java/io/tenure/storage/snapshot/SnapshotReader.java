@@ -96,7 +96,7 @@ public final class SnapshotReader implements AutoCloseable {
     private long values;
     private long claimedValues;
     private byte[] lastValue;
-    /** Null if the visitor needs all keys. */
+    /** The smallest key that the visitor needs, or null if it needs all keys. */
     private byte[] firstNeededKey;
 
     /** A reader can read the file only once. */
@@ -148,7 +148,10 @@ public final class SnapshotReader implements AutoCloseable {
         return false;
     }
 
-    /** Returns false if the part must be visited. Before the first value it may have sessions, and format 1 sorts keys differently. */
+    /**
+     * Skips the current part if all its keys precede the needed keys, and returns whether it did. It never skips before
+     * the first value, where a part may hold sessions, or in storage format 1, which sorts keys differently.
+     */
     private boolean skipPart() {
         if (firstNeededKey == null || lastValue == null || switchIndex == 0) {
             return false;

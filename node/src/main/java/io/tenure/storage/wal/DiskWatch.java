@@ -35,7 +35,7 @@ public final class DiskWatch {
     private DiskRoom room = DiskRoom.PLENTY;
     private long checkAtNanos = Stage.NEVER;
     private long refusedNanos;
-    /** Null if no history is kept. */
+    /** The retained history files, which can be deleted to free space; null if no history is kept. */
     private Retention history;
 
     private Consumer<DiskSpace> observer = space -> {};
@@ -67,7 +67,10 @@ public final class DiskWatch {
         return this;
     }
 
-    /** Gives up old history before it reports a shortage, and counts that space as free. Call it before the first check. */
+    /**
+     * Makes this watch discard old history files before it reports low disk space, and counts that space as free. Call
+     * it before the first check.
+     */
     public DiskWatch reclaiming(Retention history) {
         this.history = history;
         return this;

@@ -95,8 +95,8 @@ final class SnapshotWork {
     }
 
     /**
-     * Takes one step towards a log and a snapshot without any value that was deleted up to a revision, and returns whether
-     * that is reached. Each step looks at the files again, because a truncation can undo the roll.
+     * Takes one step of purging the values deleted up to a revision from the log and the snapshot, and returns whether
+     * the purge is done. Each step looks at the files again, because a truncation can undo a segment roll.
      */
     boolean purge(long revision, long settledIndex, LongConsumer wantSnapshot) throws DiskFullException {
         if (settledIndex < revision || isFreeing()) {
@@ -108,7 +108,8 @@ final class SnapshotWork {
         }
         long segmentEnd = journal.closeSegmentOf(revision);
         if (segmentEnd > journal.snapshot().index()) {
-            // A request for an entry that is truncated later would block other requests for a snapshot.
+            // Request a snapshot only at a committed index. An index that is truncated later would block other snapshot
+            // requests.
             if (segmentEnd <= settledIndex) {
                 wantSnapshot.accept(segmentEnd);
             }

@@ -60,7 +60,10 @@ public final class ClientServer {
     /** Bytes taken from one client before the next one's turn. One read usually becomes one batch for the log and the followers. */
     private static final int READ_BYTES_MAX = 64 << 10;
 
-    /** One read can hold thousands of requests. Reading the clock after each would slow down the cheap ones. */
+    /**
+     * How many requests are handled between checks of the time slice. Reading the clock after each would slow down
+     * cheap requests.
+     */
     private static final int REQUESTS_BETWEEN_CHECKS = 16;
 
     /** The memory of a decoded key or step, apart from its bytes. */
@@ -196,7 +199,7 @@ public final class ClientServer {
             this.decoder = decoder;
         }
 
-        /** A client that has not authenticated learns nothing about this node. */
+        /** Returns the handshake reply. A client that has not authenticated learns nothing about this node. */
         HelloReply greet(Hello hello) {
             caller = new Caller(
                     Caller.Port.CLIENT,
@@ -356,7 +359,9 @@ public final class ClientServer {
         }
 
         private void closeIfUnread() {
-            count(); // One read may bring many requests for large values, and all answers come before the flush.
+            // Check after each response: one socket read may request many large values, and all are buffered before the
+            // flush.
+            count();
             Channel channel = context.channel();
             if (channel.isActive() && channel.bytesBeforeWritable() > limits.unreadBytesMax()) {
                 log.warn("closed client connection {}: the client is not reading its responses", remoteAddress());

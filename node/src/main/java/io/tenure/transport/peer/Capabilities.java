@@ -19,7 +19,7 @@ record Capabilities(long messages, boolean takesNotes) {
                     .sum(),
             true);
 
-    /** Fields 1 to 12, which all versions know that announce nothing. */
+    /** The capabilities of older versions that announce none: the messages in fields 1 to 12. */
     static final Capabilities BASELINE = new Capabilities(0b1_1111_1111_1110, false);
 
     static Capabilities of(HelloReply hello) {

@@ -19,7 +19,7 @@ import java.util.zip.Inflater;
 final class CompressedFrames {
     static final int BLOCK_BYTES = 64 << 10;
 
-    /** Data that cannot be compressed grows by a few bytes. */
+    /** The largest compressed block. Data that cannot be compressed grows by a few bytes. */
     private static final int DEFLATED_BYTES_MAX = BLOCK_BYTES + 1024;
 
     private final int frameBytesMax;
@@ -64,7 +64,10 @@ final class CompressedFrames {
         return inflated.size();
     }
 
-    /** Takes the connection's next frame. Returns the uncompressed frame that it is or completes, or null. */
+    /**
+     * Takes the connection's next frame. Returns it as is if it is uncompressed, the inflated frame if it is the last
+     * block, and otherwise null.
+     */
     PeerFrame next(PeerFrame frame) throws MalformedFrameException {
         if (!frame.hasCompressedBlock()) {
             if (!inflated.isEmpty()) {

@@ -27,7 +27,10 @@ import org.slf4j.LoggerFactory;
 final class ControlLink {
     private static final Logger LOGGER = LoggerFactory.getLogger(ControlLink.class);
 
-    /** The connection is replaced after this many unanswered keep-alives, because it would swallow every vote. */
+    /**
+     * The connection is replaced after this many unanswered keep-alives, because a dead control connection would lose
+     * every vote.
+     */
     private static final int UNANSWERED_MAX = 3;
 
     private final Network network;
@@ -40,7 +43,7 @@ final class ControlLink {
     /** The connection from the start of its attempt on, or null. */
     private Channel channel;
 
-    /** The same connection once its handshake has succeeded, or null. Any thread may read it. */
+    /** The control connection once its handshake has succeeded, or null. Any thread may read it. */
     private volatile Channel established;
 
     private int unanswered;

@@ -54,7 +54,10 @@ final class FrameFormat {
         }
     }
 
-    /** Only the first chunk shows the format. That suffices, because no node accepts later chunks without it. */
+    /**
+     * Returns the storage format that a snapshot chunk requires, which only the first chunk shows. That suffices,
+     * because no node accepts later chunks without the first.
+     */
     private static int ofPiece(long offset, ByteString data) {
         if (offset > 0) {
             return Format.FIRST;

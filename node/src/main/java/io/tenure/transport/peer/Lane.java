@@ -27,8 +27,9 @@ public enum Lane {
     }
 
     /**
-     * A rejoining node starts to follow once its pre-votes are refused. It must not get an older AppendEntry afterwards,
-     * because the leader may have sent that before it counted the acknowledgements that this node has lost.
+     * Whether the reply refuses a pre-vote, and so must stay in order with the log. A rejoining node starts to follow
+     * once its pre-votes are refused. It must not get an older AppendEntry afterwards, because the leader may have sent
+     * that before it counted the acknowledgements that this node has lost.
      */
     private static boolean isRefusedPreVote(Message.RequestVoteReply reply) {
         return reply.preVote() && !reply.granted();

@@ -205,7 +205,7 @@ public final class PeerCodec {
 
     private static Message decode(RequestVoteReply reply) throws MalformedFrameException {
         String what = "RequestVoteReply";
-        // A voter that never saw a term may answer a pre-vote.
+        // Allow term -1, because a voter that has never seen a term may answer a pre-vote.
         term(what, "term", reply.getTerm(), -1);
         term(what, "request_term", reply.getRequestTerm(), 0);
         if (reply.getOldLeasesCount() > Limits.OLD_LEASES_MAX) {

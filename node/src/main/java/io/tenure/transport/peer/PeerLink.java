@@ -52,10 +52,16 @@ import org.slf4j.LoggerFactory;
 final class PeerLink {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerLink.class);
     private static final int BACKOFF_DOUBLINGS_MAX = 16;
-    /** This many refusals in a row take several seconds. Fewer are normal while a peer persists this node's new incarnation. */
+    /**
+     * After this many refused handshakes in a row, which take several seconds, the refusal counts as lasting. Fewer are
+     * normal while a peer persists this node's new incarnation.
+     */
     static final int REFUSALS_LASTING = 8;
 
-    /** After each start, a peer refuses about one handshake while it connects back. That is no problem to report. */
+    /**
+     * How many "unconfirmed process" refusals go unreported. After each start, a peer refuses about one handshake while
+     * it connects back.
+     */
     private static final int UNCONFIRMED_TIMES_MAX = 4;
 
     private final int peer;
@@ -68,10 +74,13 @@ final class PeerLink {
     private final Consumer<Input> linkEvents;
     private final PeerPublications publications;
 
-    /** Counts the main connections to and from the peer. */
+    /** Counts the bytes of the main connections to and from the peer. */
     final Traffic traffic = new Traffic();
 
-    /** Null without {@link #established}, and for a peer of an older version. Written on the event loop, read anywhere. */
+    /**
+     * The control connection; null without {@link #established}, and for a peer of an older version. Written on the
+     * event loop, read anywhere.
+     */
     private volatile ControlLink control;
 
     /** The frames queued in this turn. Only the Raft agent's thread uses the list. */
@@ -124,7 +133,7 @@ final class PeerLink {
     private final Map<HostPort, Problem> problems = new HashMap<>();
 
     private record Problem(String text, int times) {}
-    /** Written on the event loop, read anywhere. */
+    /** Why the peer refused the last connection, or the empty string. Written on the event loop, read anywhere. */
     private volatile String refusal = "";
 
     PeerLink(
@@ -206,7 +215,7 @@ final class PeerLink {
         return isUp() ? redis : RedisAddresses.NONE;
     }
 
-    /** Writes what was offered; for an agent whose thread is the event loop. */
+    /** Writes the queued frames directly. Use it only if the Raft agent runs on the event loop. */
     void writeOffered() {
         if (!offered.isEmpty()) {
             List<PeerFrame> frames = offered;
@@ -219,7 +228,7 @@ final class PeerLink {
         }
     }
 
-    /** Writes what a turn handed over, with one flush. Without a connection it is lost. */
+    /** Writes the frames of one turn with a single flush. They are dropped if there is no connection. */
     @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, and with it the last promise.
     void write(List<PeerFrame> frames, int bytes) {
         Channel channel = established;
@@ -389,7 +398,8 @@ final class PeerLink {
     private void tellIfGone(Throwable cause) {
         if (asksWhetherGone && !closed && SocketErrors.isRefusal(cause)) {
             asksWhetherGone = false;
-            // Report it in a new task, because the peer's last messages may still be read in this loop iteration.
+            // Report that the peer is gone in a new task, because the peer's last messages may still be read in this
+            // loop iteration.
             network.loop().execute(() -> linkEvents.accept(new Input.PeerGone(peer)));
         }
     }

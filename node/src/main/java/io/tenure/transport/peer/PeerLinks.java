@@ -117,7 +117,7 @@ public final class PeerLinks implements PeerSender {
         loop.execute(() -> membership.follow(members));
     }
 
-    /** The messages of Redis clients that these links carry. */
+    /** Returns the channel for the Pub/Sub messages of Redis clients that these links carry. */
     public PeerPublications publications() {
         return publications;
     }
@@ -189,7 +189,8 @@ public final class PeerLinks implements PeerSender {
     }
 
     /**
-     * Stops sending at once. Otherwise the peer would catch up, and look healthy for as long as its connections last.
+     * Bans a peer that has lost entries, and stops sending to it at once. Otherwise the peer would catch up, and look
+     * healthy for as long as its connections last.
      */
     @Override
     public void shutOut(int peer) {

@@ -20,10 +20,10 @@ import java.util.Map;
 public final class PeerPublications {
     private static final long QUEUE_BYTES_MAX = 16 << 20;
 
-    /** One peer's queue may use this share of the clients' memory budget. */
+    /** One peer's queue may use the clients' memory budget divided by this number. */
     private static final int QUEUE_SHARE = 16;
 
-    /** A note may have this much in addition to the longest message. */
+    /** A Pub/Sub control message (note) may exceed the longest published message by this many bytes. */
     private static final int NOTE_REST_BYTES_MAX = 64 << 10;
 
     /** Receives what peers publish. */
@@ -38,7 +38,9 @@ public final class PeerPublications {
         /** A part of a message or of a large log entry has arrived, and more will follow. */
         default void onProgress(int peer) {}
 
-        /** This node can send to the peer from now on. Versions up to 0.2.0 take no notes. */
+        /**
+         * This node can send to the peer from now on. Versions up to 0.2.0 accept no Pub/Sub control messages (notes).
+         */
         default void onLinkUp(int peer, boolean takesNotes) {}
 
         default void onLinkLost(int peer) {}
@@ -50,7 +52,7 @@ public final class PeerPublications {
     private final Network network;
     private final Map<Integer, Sender> senders = new HashMap<>();
 
-    /** Null on a node under repair, which only acknowledges what it receives. */
+    /** Receives the peers' Pub/Sub messages; null on a node under repair, which only acknowledges what it receives. */
     private volatile Listener listener;
 
     PeerPublications(Network network) {
@@ -73,7 +75,7 @@ public final class PeerPublications {
                 .send(Publication.newBuilder().setIsNote(true).setMessage(note).build());
     }
 
-    /** When more than this waits for one peer, all of it is dropped. */
+    /** Returns the limit on queued Pub/Sub bytes for one peer. Beyond it, the whole queue is dropped. */
     public static long queueBytesMax(Network network) {
         return Math.min(QUEUE_BYTES_MAX, network.memory().bytesMax() / QUEUE_SHARE);
     }
@@ -102,13 +104,17 @@ public final class PeerPublications {
         sender.channel = channel;
         sender.queue.resetWindow();
         if (listener != null) {
-            // This process, or one that crashed before it, may have published while there was no connection.
+            // Report a loss to the peer: this process, or a crashed predecessor, may have published while there was no
+            // connection.
             sender.queue.dropAll();
         }
         sender.flushSoon();
     }
 
-    /** A peer that loses power closes no connection. This node notices it here, when its keep-alives are not acknowledged. */
+    /**
+     * Reports a possible loss of Pub/Sub messages. A peer that loses power closes no connection. This node notices it
+     * here, when its keep-alives are not acknowledged.
+     */
     void onLinkLost(int peer) {
         Sender sender = senders.get(peer);
         if (sender != null && sender.channel != null) {
@@ -242,7 +248,10 @@ public final class PeerPublications {
             unfinished = next;
         }
 
-        /** The peer may have crashed between a commit and the publication that was to follow. */
+        /**
+         * Reports a possible loss, because the peer may have crashed between a commit and the Pub/Sub message that was
+         * to follow.
+         */
         void onClosed() {
             setUnfinished(null);
             reportLoss("node " + peer + " has disconnected");

@@ -51,7 +51,10 @@ import org.slf4j.LoggerFactory;
 public final class PeerServer {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerServer.class);
 
-    /** Netty would shrink its reads until one answer just fits, and need a second call whenever two come together. */
+    /**
+     * The smallest socket read. Netty would otherwise shrink its reads to one reply, and need two calls when two
+     * replies arrive together.
+     */
     private static final int READ_BYTES_MIN = 1024;
 
     private static final int READ_BYTES_MAX = 64 << 10;
@@ -60,8 +63,8 @@ public final class PeerServer {
     private static final int STRANGERS_MAX = 16;
 
     /**
-     * Further connections with TLS, where each new unauthenticated connection pushes out the oldest, and a peer needs
-     * two round trips to authenticate.
+     * The extra connections allowed with TLS. Each new unauthenticated connection can evict the oldest, and a peer must
+     * survive the two round trips that it needs to authenticate.
      */
     public static final int TLS_HANDSHAKES_MAX = 128;
 
@@ -95,7 +98,7 @@ public final class PeerServer {
         this.connected = connected;
         this.log = new RateLimitedLog(LOGGER, network.clock());
         this.comings = new RateLimitedLog(LOGGER, network.clock());
-        // A removed node connects again, and so learns that it was removed.
+        // Close a removed node's connection, so that it reconnects and learns of its removal in the handshake.
         membership.onChange(() -> {
             Map.copyOf(newest).forEach((peer, connection) -> {
                 if (membership.isRemoved(peer) || membership.isQuarantined()) {
@@ -230,7 +233,9 @@ public final class PeerServer {
             identity = ChannelSecurity.of(channel).identity();
         }
 
-        /** Nothing of a handshake is looked at, and nothing of the cluster is revealed, unless it comes from a node. */
+        /**
+         * Validates a handshake. A caller that is not a node is refused first, and learns nothing about the cluster.
+         */
         HelloReply validate(Hello stated) {
             hello = stated;
             String wrong = wrongWith(identity);
@@ -247,7 +252,10 @@ public final class PeerServer {
             return reply;
         }
 
-        /** Otherwise a process that was never admitted, such as a clone of the member, could vote and promise leases. */
+        /**
+         * Whether this control connection comes from the same process as the main connection. Without this check, a
+         * process that was never admitted, such as a clone of the member, could vote and promise leases.
+         */
         private boolean belongsTo(Inbound other) {
             Hello asMain = hello.toBuilder().setRole(ConnectionRole.PEER).build();
             return !other.isClosed && identity.kind() == other.identity.kind() && asMain.equals(other.hello);
@@ -312,7 +320,10 @@ public final class PeerServer {
             }
         }
 
-        /** The heartbeats of pub/sub wait behind the same entries, so it too learns that this connection is only slow. */
+        /**
+         * Adds to a pulse how much of the unfinished frame has arrived. Pub/Sub is told of the progress too, because
+         * its heartbeats wait behind that frame.
+         */
         private Message addProgressTo(Message.Pulse pulse) {
             long arrivedBytes = inflater.pendingBytes();
             if (arrivedBytes != arrivedBytesAtPulse) {
@@ -328,7 +339,10 @@ public final class PeerServer {
             }
         }
 
-        /** Nothing more is delivered from now on, so no message of an old process follows one of its successor. */
+        /**
+         * Closes the connection and stops delivery at once, so that no message from before a peer's restart follows a
+         * message from after it.
+         */
         void close() {
             isClosed = true;
             replaceControl(null);
@@ -360,7 +374,10 @@ public final class PeerServer {
         }
     }
 
-    /** Every start of a peer causes such a refusal. If it lasts, the outgoing link logs why it cannot connect. */
+    /**
+     * Whether the refusal is of the kind that every start of a peer causes. If it lasts, the outgoing link logs why it
+     * cannot connect.
+     */
     private static boolean isRoutine(HelloReply refusal) {
         return refusal != null && refusal.getPeerRefusal() == PeerRefusal.UNCONFIRMED_PROCESS;
     }

@@ -39,7 +39,7 @@ final class PublicationQueue {
     }
 
     void add(Publication publication) {
-        // One message may exceed the limit, and the next heartbeat must not drop it.
+        // A single message may exceed the queue limit. Exempt it here, so that adding a heartbeat does not drop it.
         long exemptBytes = waiting.isEmpty() || !publication.getIsNote() ? 0 : bytesOf(waiting.element());
         if (!waiting.isEmpty() && waitingBytes - exemptBytes + bytesOf(publication) > bytesMax) {
             dropAll();
@@ -48,7 +48,7 @@ final class PublicationQueue {
         count(bytesOf(publication));
     }
 
-    /** Drops what waits. The next frame reports a loss. */
+    /** Drops all queued Pub/Sub messages. The next frame tells the peer of the loss. */
     void dropAll() {
         waiting = new ArrayDeque<>(1);
         count(-waitingBytes);
@@ -61,7 +61,10 @@ final class PublicationQueue {
         memory.addShared(bytes);
     }
 
-    /** For a new connection in either direction. What was in flight on the old one is never acknowledged. */
+    /**
+     * Resets flow control after a reconnection in either direction, because data in flight on the old connection is
+     * never acknowledged.
+     */
     void resetWindow() {
         unacknowledgedBytes = 0;
     }

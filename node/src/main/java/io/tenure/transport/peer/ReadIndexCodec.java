@@ -66,7 +66,7 @@ final class ReadIndexCodec {
         atLeast(what, "fsync_micros", health.getFsyncMicros(), 0);
         Map<Integer, LinkState> links = new TreeMap<>();
         for (PeerHealth.Link link : health.getLinksList()) {
-            // A later version may know more states.
+            // Skip link states that only a later version knows.
             if (link.getState() != PeerHealth.Link.State.UNRECOGNIZED) {
                 links.put(link.getNodeId(), LinkState.valueOf(link.getState().name()));
             }
@@ -136,7 +136,7 @@ final class ReadIndexCodec {
                 reply.getTerm(), reply.getNumber(), reply.getReadIndex(), reply.getOfferedIndex());
     }
 
-    /** The echo in a message of a leader, or null. */
+    /** Decodes the leader's echo of the follower's latest stamp, or returns null if the message has none. */
     static Message.Echo echoIn(AppendEntry append) throws MalformedFrameException {
         String what = "AppendEntry";
         if (append.getEchoStamp() == 0) {

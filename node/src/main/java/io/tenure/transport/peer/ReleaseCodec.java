@@ -66,7 +66,7 @@ final class ReleaseCodec {
         return new Release(release.getHolder(), release.getTerm(), release.getEpochUpTo());
     }
 
-    /** Decodes a release, which must be of the sender's own lease. */
+    /** Decodes a lease release, which must be of the sender's own lease. */
     private static Release ofSender(String what, int from, io.tenure.protocol.proto.Release release)
             throws MalformedFrameException {
         if (release.getHolder() != from) {

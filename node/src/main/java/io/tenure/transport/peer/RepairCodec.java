@@ -71,7 +71,8 @@ final class RepairCodec {
         FieldChecks.index(what, "first_index", reply.getFirstIndex());
         long previousTerm = reply.hasPreviousTerm() ? reply.getPreviousTerm() : EntryId.NONE.term();
         FieldChecks.term(what, "previous_term", previousTerm, EntryId.NONE.term());
-        // Terms of entries may be above the sender's, which is that of its metadata.
+        // Entries may have a higher term than the sender, whose term comes from its metadata and can lag behind its
+        // log.
         List<Entry> entries =
                 reply.hasBatch() ? BatchCodec.decode(reply.getBatch(), EntryId.NONE.term(), Long.MAX_VALUE) : List.of();
         SnapshotChunk chunk = null;

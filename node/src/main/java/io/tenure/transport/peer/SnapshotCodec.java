@@ -58,7 +58,7 @@ final class SnapshotCodec {
                 FieldChecks.timeMillis(what, install.getTimeMillis()));
     }
 
-    /** Whether {@code bytes} at {@code offset} are a piece of a snapshot of this size. */
+    /** Checks that {@code bytes} at {@code offset} are a piece of a snapshot of this size. */
     static void checkPiece(String what, long offset, int bytes, long totalBytes) throws MalformedFrameException {
         FieldChecks.atLeast(what, "total_bytes", totalBytes, 1);
         FieldChecks.atLeast(what, "offset", offset, 0);

@@ -31,7 +31,7 @@ final class HandshakeQueue {
     }
 
     private final class Steps implements Executor, Runnable {
-        /** Null unless it waits in the queue. */
+        /** This connection's handshake step that waits in the queue, or null. */
         private volatile Runnable waiting;
 
         private boolean hasBegun;

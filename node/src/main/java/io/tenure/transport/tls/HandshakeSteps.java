@@ -24,7 +24,10 @@ final class HandshakeSteps {
     private static final int ALERT_TYPE = 21;
     private static final int ALERT_BYTES = 2;
 
-    /** Checks a certificate after the handshake. A resumed session has not passed the trust manager. */
+    /**
+     * Checks a certificate after the handshake. This is needed because a resumed TLS session bypasses the trust
+     * manager.
+     */
     @FunctionalInterface
     interface Check {
         void verify(X509Certificate[] chain) throws CertificateException;

@@ -27,8 +27,8 @@ final class MemoryConnection implements AutoCloseable {
         }
     }
 
-    /** Sends so many bytes in each direction. */
-    @SuppressWarnings("FutureReturnValueIgnored") // A void promise.
+    /** Sends this many bytes in each direction. */
+    @SuppressWarnings("FutureReturnValueIgnored") // A void promise has no result to check.
     void send(int bytes) {
         client.writeAndFlush(client.alloc().ioBuffer(bytes).writeZero(bytes), client.voidPromise());
         server.writeAndFlush(server.alloc().ioBuffer(bytes).writeZero(bytes), server.voidPromise());
@@ -48,7 +48,7 @@ final class MemoryConnection implements AutoCloseable {
         boolean hasMoved = false;
         for (ByteBuf sent = from.readOutbound(); sent != null; sent = from.readOutbound()) {
             if (failure == null) {
-                // A socket reads into direct buffers, for which the JDK has other code.
+                // Use a direct buffer as a socket does, so that the same JDK code is warmed up.
                 to.writeInbound(to.alloc().ioBuffer(sent.readableBytes()).writeBytes(sent));
             }
             sent.release();

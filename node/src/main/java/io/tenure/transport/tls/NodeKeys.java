@@ -87,7 +87,10 @@ public final class NodeKeys {
         return earliestExpiry(keys.authorities());
     }
 
-    /** Why others refuse the node's certificate by now, or empty. It only compares dates, so it is quick. */
+    /**
+     * Returns an explanation if the node's certificate or its CA has expired or is not valid yet. It only compares
+     * dates, so it is quick.
+     */
     public Optional<String> whyOutOfDate() {
         return keys.chain().stream()
                 .flatMap(each -> Authorities.wrongWithDates(each).stream())
@@ -112,7 +115,7 @@ public final class NodeKeys {
         return client.newEngine(ByteBufAllocator.DEFAULT, host, port);
     }
 
-    /** Checks that a certificate is valid now, and is signed by one of the CAs that is too. */
+    /** Checks that a certificate is valid now, and is signed by a trusted CA that is also valid now. */
     void verify(X509Certificate[] chain, boolean isOfServer) throws CertificateException {
         Authorities.verify(trust, chain, isOfServer);
         authorities.requireValidNow(chain, isOfServer);
@@ -206,7 +209,10 @@ public final class NodeKeys {
         }
     }
 
-    /** The JDK has no public way to match a host name other than a handshake. */
+    /**
+     * Checks that the certificate matches the host by running a handshake, because the JDK has no other public way to
+     * do that.
+     */
     private void requireHandshake(TlsFiles files, String host) throws TlsFileException {
         try {
             new MemoryConnection(this, host).close();

@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
 public final class NodeTls {
     private static final Logger LOGGER = LoggerFactory.getLogger(NodeTls.class);
 
-    /** Connections to other nodes are closed this far apart, so that a majority stays connected. */
+    /**
+     * After a certificate reload, connections to other nodes are closed this far apart, so that a majority stays
+     * connected.
+     */
     private static final long RECONNECT_PAUSE_MILLIS = 500;
 
     /** An estimate of the memory that an engine, its session and its ciphers use. */
@@ -34,12 +37,15 @@ public final class NodeTls {
 
     private static final int WARMUP_RECORD_BYTES = 80;
 
-    /** Code that was compiled for small records alone is thrown away at the first large one. */
+    /**
+     * One in this many warm-up records is large. Otherwise the JIT would discard its compiled code at the first large
+     * record.
+     */
     private static final int WARMUP_LARGE_EVERY = 128;
 
     private static final int WARMUP_LARGE_BYTES = 17 << 10;
 
-    /** What a node does in its stage of the move to TLS. */
+    /** Whether a node accepts plaintext and dials with TLS, at its current stage of the migration to TLS. */
     public record Rules(boolean acceptsPlaintext, boolean dialsTls) {}
 
     /** The certificate that the other side of an open connection has shown. */
@@ -117,7 +123,7 @@ public final class NodeTls {
         return rules;
     }
 
-    /** How the node opens connections: in plaintext until its stage says otherwise. */
+    /** How the node opens connections: in plaintext or with TLS, depending on its stage of the migration to TLS. */
     public Dialer dialer() {
         return rules.dialsTls() ? this::dial : Dialer.PLAINTEXT;
     }
@@ -156,7 +162,10 @@ public final class NodeTls {
         return plaintextConnections.get();
     }
 
-    /** The connection is listed before the check, so a reload at the same time either sees it or has replaced the keys already. */
+    /**
+     * Registers the connection and then checks its certificate. In this order, a concurrent reload either sees the
+     * connection or has replaced the keys already.
+     */
     private void track(Channel channel, X509Certificate[] chain, boolean isDialed) throws CertificateException {
         connections.put(channel, new Shown(List.of(chain), isDialed));
         channel.closeFuture().addListener(closed -> connections.remove(channel));
@@ -199,7 +208,10 @@ public final class NodeTls {
         }
     }
 
-    /** Other nodes must see the new certificate before they stop trusting the CA of the old one. */
+    /**
+     * Reconnects to the other nodes, which must see the new certificate before they stop trusting the old certificate's
+     * CA.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // Closing throws nothing.
     private void reconnectNodes() {
         List<Channel> withNodes = connections.entrySet().stream()

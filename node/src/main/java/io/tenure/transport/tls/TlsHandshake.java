@@ -20,14 +20,17 @@ import javax.net.ssl.SSLException;
  * Finished message on the event loop, and if a connection closes during a task, the event loop waits for the lock that the task holds.
  */
 final class TlsHandshake extends ChannelInboundHandlerAdapter {
-    /** After an alert, the other side may close first. Closing with unread input resets the connection, which can lose the alert. */
+    /**
+     * How long to wait after a TLS alert for the other side to close first. Closing with unread input resets the
+     * connection, which can lose the alert.
+     */
     private static final long LINGER_MILLIS = 1_000;
 
     private final HandshakeSteps steps;
     private final Executor threads;
     private final boolean isDialing;
 
-    /** What has arrived and is not part of a running step. */
+    /** The received bytes that no handshake step has taken yet. */
     private ByteBuf unread = Unpooled.EMPTY_BUFFER;
 
     private Future<?> timeout;
@@ -158,7 +161,8 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         }
         ByteBuf early = Unpooled.buffer(0).writeBytes(session.rest()).writeBytes(unread, 0, unread.readableBytes());
         if (early.isReadable()) {
-            // The context of a replaced handler leads to its replacement.
+            // These bytes reach TlsRecords, because Netty forwards from a replaced handler's context to its
+            // replacement.
             ctx.fireChannelRead(early).fireChannelReadComplete();
         }
     }

@@ -24,7 +24,10 @@ final class TlsRecords extends SslHandler {
     /** The most bytes that are encrypted before the event loop serves its timers and other sockets. */
     static final int SLICE_BYTES = 128 << 10;
 
-    /** Session tickets and key updates. Each takes CPU time, but reaches no handler that would limit it. */
+    /**
+     * The limit on TLS records without data, such as session tickets and key updates. Each takes CPU time, but reaches
+     * no handler that would limit it.
+     */
     static final int EMPTY_RECORDS_MAX = 32;
 
     private static final long EMPTY_RECORDS_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -38,7 +41,7 @@ final class TlsRecords extends SslHandler {
 
     private static final long CREDIT_BYTES_MAX = 16 << 20;
 
-    /** What was written beyond the current slice. */
+    /** The written bytes that wait to be encrypted in later slices. */
     private CoalescingBufferQueue backlog;
 
     private int sliceBytes;
@@ -60,7 +63,7 @@ final class TlsRecords extends SslHandler {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) throws Exception {
         backlog = new CoalescingBufferQueue(ctx.channel(), 1, true);
-        // Otherwise the superclass would begin another handshake.
+        // Mark the handshake as done, or SslHandler would begin another.
         ((Promise<Channel>) handshakeFuture()).setSuccess(ctx.channel());
         super.handlerAdded(ctx);
         ctx.pipeline().addAfter(ctx.name(), null, probe);
@@ -138,7 +141,7 @@ final class TlsRecords extends SslHandler {
         }
         if (!backlog.isEmpty()) {
             isSliceScheduled = true;
-            // Unlike a task, a timer that a timer has set runs only after the loop has polled its sockets.
+            // Use a timer, not a task, so that the event loop polls its sockets before the next slice.
             ctx.executor().schedule(() -> flushNextSlice(ctx), 0, TimeUnit.NANOSECONDS);
         }
         sliceBytes = 0;
@@ -156,10 +159,13 @@ final class TlsRecords extends SslHandler {
         }
     }
 
-    /** Like a plaintext connection, it drops what is unsent. The memory budget counts a closed connection as free at once. */
+    /**
+     * Closes at once and drops unsent data, as a plaintext connection does, because the memory budget counts a closed
+     * connection as free.
+     */
     @Override
     @SuppressWarnings(
-            "FutureReturnValueIgnored") // The close_notify is a courtesy, and the other future is the promise.
+            "FutureReturnValueIgnored") // close_notify may fail, and close reports to the promise.
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
         ChannelOutboundBuffer unsent = ctx.channel().unsafe().outboundBuffer();
         if (ctx.channel().isActive() && unsent != null && unsent.totalPendingWriteBytes() == 0) {
