@@ -75,7 +75,7 @@ final class LayersTest {
             .and(not(in("protocol..", "command", "client..", "cli..")))
             .as("the node");
 
-    /** What a pure function needs: values, collections, and what the compiler makes records and lambdas of. */
+    /** The JDK classes without side effects: values, collections, and the runtime support for records and lambdas. */
     private static final DescribedPredicate<JavaClass> PURE_JAVA = resideInAnyPackage(
                     "java.lang",
                     "java.lang.annotation",
@@ -207,7 +207,7 @@ final class LayersTest {
     }
 
     @Test
-    void librariesStayInTheirPackages() {
+    void eachLibraryIsUsedOnlyByItsAllowedPackages() {
         onlyThese(in("transport..", "api..").and(not(in(LUA))), resideInAPackage("io.netty.."));
         onlyThese(in("config"), resideInAPackage("org.snakeyaml.."));
         onlyThese(in("server.cli", "server.demo"), resideInAPackage("picocli.."));
@@ -233,7 +233,7 @@ final class LayersTest {
     }
 
     @Test
-    void onlyTheProcessStartsThreads() {
+    void onlyTheServerTheLuaEngineAndStageThreadStartThreads() {
         check(noClasses()
                 .that(NODE.and(not(in("server..", LUA))))
                 .and()
@@ -265,7 +265,10 @@ final class LayersTest {
                 .dependOnClassesThat(resideInAPackage("io.netty.bootstrap")));
     }
 
-    /** Of the node's classes, only these may use the targets, and one of them does. */
+    /**
+     * Asserts that no node class outside {@code users} depends on {@code targets}, and that at least one node class
+     * does depend on them.
+     */
     private static void onlyThese(DescribedPredicate<JavaClass> users, DescribedPredicate<JavaClass> targets) {
         check(noClasses().that(NODE.and(not(users))).should().dependOnClassesThat(targets));
         assertThat(PRODUCT.that(NODE))

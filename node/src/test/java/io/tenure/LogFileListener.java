@@ -40,7 +40,7 @@ public final class LogFileListener implements TestExecutionListener {
     private Path file;
     private Level rootLevel;
 
-    /** For JUnit. */
+    /** Creates the listener. JUnit's service loader calls this constructor. */
     public LogFileListener() {
         this(
                 Path.of("target", "test-logs"),
@@ -71,7 +71,7 @@ public final class LogFileListener implements TestExecutionListener {
         if (!(root.getAppender("OUT") instanceof OutputStreamAppender<ILoggingEvent> appender)) {
             return;
         }
-        // A test of the command line sets the level that a node's settings name.
+        // Restore the root log level, which a command-line test may have changed through a node's settings.
         rootLevel = rootLevel == null ? root.getLevel() : rootLevel;
         root.setLevel(rootLevel);
         try {

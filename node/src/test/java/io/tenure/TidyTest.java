@@ -38,7 +38,7 @@ final class TidyTest {
                     + "|/\\*.*?\\*/",
             Pattern.DOTALL);
 
-    /** A source file, and the same without comments and strings, line for line. */
+    /** A source file's text, and a copy without comments and strings that keeps the line numbers. */
     private record Source(Path path, List<String> lines, List<String> code) {
 
         String at(int line) {
@@ -116,7 +116,7 @@ final class TidyTest {
     }
 
     @Test
-    void nothingIsLeftUnfinished() {
+    void noSourceFileHasAMarkerForUnfinishedWork() {
         assertThat(found(UNFINISHED, Source::lines)).as("unfinished places").isEmpty();
     }
 
@@ -215,7 +215,7 @@ final class TidyTest {
                         noise.group().chars().filter(c -> c == '\n').count())));
     }
 
-    /** The folder that holds the modules, wherever in it the tests were started. */
+    /** Returns the repository's root directory, whichever subdirectory the tests were started in. */
     static Path root() {
         Path folder = Path.of("").toAbsolutePath();
         while (!Files.isDirectory(folder.resolve("protocol/src"))) {

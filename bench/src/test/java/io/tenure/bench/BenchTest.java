@@ -87,7 +87,7 @@ final class BenchTest {
                 "idle --profile wan            | idle: --profile must be one of [assignment, geo, lan], not wan",
                 "idle --node-jar none.jar      | idle: none.jar is missing; build it with: mvn package -DskipTests"
             })
-    void badUsageIsExplainedInALine(String arguments, String message) {
+    void badUsageGetsAOneLineError(String arguments, String message) {
         StringWriter err = new StringWriter();
         CommandLine command = Bench.commandLine().setErr(new PrintWriter(err, true));
         String[] words = arguments == null ? new String[0] : arguments.split(" ");
@@ -162,7 +162,7 @@ final class BenchTest {
                 "no.jar --sets 10       | --sets at least 100000",
                 "no.jar --figures ,     | --figures must name at least one"
             })
-    void aComparisonOfBuildsThatCannotRunDoesNotExitAsIfTheBuildWereWorse(String arguments, String message) {
+    void aBuildComparisonThatCannotRunDoesNotUseTheExitCodeForARegression(String arguments, String message) {
         StringWriter err = new StringWriter();
         CommandLine command = Bench.commandLine().setErr(new PrintWriter(err, true));
         assertThat(command.execute(("compare-builds " + arguments).split(" "))).isEqualTo(2);

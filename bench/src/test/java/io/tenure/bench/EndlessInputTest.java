@@ -17,7 +17,7 @@ final class EndlessInputTest {
         "benchmarks-compare /dev/zero /dev/zero, 64 MiB",
         "geo --local /dev/zero, 1 MiB"
     })
-    void theLimitIsReported(String arguments, String limit) {
+    void anEndlessInputFileFailsWithAnErrorThatStatesTheSizeLimit(String arguments, String limit) {
         assumeThat(Path.of("/dev/zero")).exists();
         StringWriter errors = new StringWriter();
         int exitCode = Bench.commandLine().setErr(new PrintWriter(errors, true)).execute(arguments.split(" "));

@@ -36,13 +36,13 @@ final class CommandHintsTest {
             incr a,            kv add
             rejoin,            tenure rejoin
             """)
-    void theRightCommandIsNamedInsideAndOutsideTheShell(String line, String advice) {
+    void theErrorForAWrongCommandSuggestsTheRightCommandInsideAndOutsideTheShell(String line, String advice) {
         assertThat(errorOf("", line.split(" ", -1))).contains(advice);
         assertThat(errorOf(line, "shell")).contains(advice);
     }
 
     @Test
-    void anUnusableFileGetsItsCauseAndAdvice(@TempDir Path directory) throws IOException {
+    void theErrorForAnUnusableFileGivesTheCauseAndAdvice(@TempDir Path directory) throws IOException {
         assertThat(errorOf("", "import", "")).contains("the file name is empty");
         assertThat(errorOf("\377", "set", "a", "--file", "-")).contains("--raw");
         assertThat(errorOf("\377\376a\0\n\0b\0\n\0", "shell")).hasLineCount(1).contains("UTF-16");

@@ -10,21 +10,21 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
-/** The advice for a cluster in which nodes 0 and 1 respond, and node 2 does not. */
+/** Tests the advice that kv prints for a cluster in which nodes 0 and 1 respond, and node 2 does not. */
 final class DiagnosisTest {
     @Test
-    void aNewClusterWaitsForItsMissingFounder() {
+    void theDiagnosisSaysThatANewClusterWaitsForAMissingInitialMember() {
         assertThat(Diagnosis.ofMissingLeader(status(-1, 0, 0)).orElseThrow()).contains("node 2", "tenure begin");
     }
 
     @Test
-    void aLeaderThatOnlyItsFollowersReachMayHaveMoved() {
+    void theDiagnosisSuggestsAChangedAddressIfOnlyFollowersCanReachTheLeader() {
         assertThat(Diagnosis.ofMissingLeader(status(2, 9, 0)).orElseThrow()).contains("kv members update", "--cluster");
         assertThat(Diagnosis.ofMissingLeader(status(-1, 9, 0)).orElseThrow()).doesNotContain("moved", "tenure begin");
     }
 
     @Test
-    void refusedVotersGetAWarning() {
+    void aWarningListsVotersThatCannotVoteBecauseTheyAreRefused() {
         assertThat(Diagnosis.ofVotersWithoutVote(status(2, 9, 0))).isEmpty();
         assertThat(Diagnosis.ofVotersWithoutVote(status(2, 9, 1)))
                 .hasSize(2)

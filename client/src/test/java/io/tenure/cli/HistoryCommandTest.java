@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The rows of {@code kv history}, for a log that has one entry in each millisecond since 1970. */
+/** Tests the rows of {@code kv history}, for a log that has one entry in each millisecond since 1970. */
 @Timeout(60)
 final class HistoryCommandTest {
     private static final int PAGE_REVISIONS = 2_000;
@@ -42,7 +42,7 @@ final class HistoryCommandTest {
     }
 
     @Test
-    void renewalsAndEqualWritesDoNotPushAMistakeOffTheList() {
+    void repeatedTtlRenewalsAndIdenticalWritesAreCollapsedSoOlderChangesStayListed() {
         log(10, Kind.WRITTEN, "limit", "bad");
         for (int revision = 100; revision < 160; revision += 2) {
             log(revision, Kind.TTL_CHANGED, "lock", "");

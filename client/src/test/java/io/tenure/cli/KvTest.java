@@ -113,7 +113,7 @@ class KvTest {
     }
 
     @Test
-    void theEnvironmentSuppliesTheAddressesUnlessTheOptionDoes() {
+    void theEnvironmentSuppliesTheAddressesUnlessTheClusterOptionIsGiven() {
         environment = Map.of("TENURE_CLUSTER", cluster.addresses());
         assertThat(kvWithoutCluster("--timeout", "1m", "set", "a", "1")).isZero();
         in = new ByteArrayInputStream("get a\n".getBytes(StandardCharsets.UTF_8));
@@ -212,7 +212,7 @@ class KvTest {
     }
 
     @Test
-    void requireFailsOnAnAbsentKeyButNotOnAnEmptyValue() {
+    void theRequireOptionFailsOnAnAbsentKeyButNotOnAnEmptyValue() {
         assertThat(kv("set", "empty", "")).isZero();
         assertThat(kv("get", "--require", "empty")).isZero();
         assertThat(out).hasToString("\n");
@@ -376,7 +376,7 @@ class KvTest {
     }
 
     @Test
-    void placementForecastsEachLayout() {
+    void placementPrintsALatencyForecastForEachClusterLayout() {
         cluster.placement = Placement.newBuilder()
                 .addLayouts(LayoutForecast.newBuilder().setName("current").setKeys("all"))
                 .addLayouts(LayoutForecast.newBuilder()
@@ -423,7 +423,7 @@ class KvTest {
     }
 
     @Test
-    void aTransferThatIsRefusedSaysWhy() {
+    void aLeadershipTransferThatIsRefusedSaysWhy() {
         cluster.script = (node, request) -> ClientReply.newBuilder()
                 .setOutcome(Outcome.NOT_TRANSFERRED)
                 .setReason("the log of the node asked for is too far behind");

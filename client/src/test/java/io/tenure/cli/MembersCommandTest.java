@@ -103,7 +103,7 @@ class MembersCommandTest {
     }
 
     @Test
-    void aChangeFollowsTheConfigurationAndTheLeaderAndPrintsEachNewReason() {
+    void aMembershipChangeRetriesWithTheLatestConfigurationAndLeaderAndPrintsWhyItWaits() {
         leaderResponds(number -> switch (number) {
             case 1, 2 -> waiting(7, "node 3 is catching up");
             case 3 -> ClientReply.newBuilder().setOutcome(Outcome.BUSY);
@@ -162,7 +162,7 @@ class MembersCommandTest {
     }
 
     @Test
-    void aTimeoutSaysWhatTheChangeWaitsFor() {
+    void aTimeoutSaysWhatTheMembershipChangeWaitsFor() {
         leaderResponds(number -> waiting(7, "node 3 does not respond"));
         assertThat(kv("members")).isZero(); // Loads the classes, so that the first response arrives within the limit.
         assertThat(kv("members add 3 --wait 2s")).isEqualTo(3);
@@ -173,7 +173,7 @@ class MembersCommandTest {
     }
 
     @Test
-    void aChangeOutlastsAnOutageThatIsLongerThanTheTimeoutOfARequest() {
+    void aMembershipChangeOutlastsAnOutageThatIsLongerThanTheTimeoutOfARequest() {
         leaderResponds(number -> {
             if (number == 1) {
                 return waiting(7, "");
@@ -184,14 +184,14 @@ class MembersCommandTest {
     }
 
     @Test
-    void withoutALeaderNothingIsDone() {
+    void withoutALeaderTheCommandFailsAsNotDone() {
         cluster.leader = -1;
         assertThat(kv("members remove 1 --timeout 200ms")).isEqualTo(2);
         assertThat(err.toString()).startsWith("kv: not done: ");
     }
 
     @Test
-    void aRefusalIsPrinted() {
+    void theReasonForARefusedMembershipChangeIsPrinted() {
         leaderResponds(
                 number -> ClientReply.newBuilder().setOutcome(Outcome.INVALID).setReason("confirm with --yes"));
         assertThat(kv("members remove 1")).isEqualTo(1);
@@ -199,7 +199,7 @@ class MembersCommandTest {
     }
 
     @Test
-    void anOldLeaderMustBeUpgradedButAnOldFollowerIsSkipped() {
+    void anOldVersionLeaderCausesAnUpgradeErrorButAnOldVersionFollowerIsSkipped() {
         cluster.script = (node, request) -> node == 2
                 ? (cluster.leader == 2 ? done() : null)
                 : cluster.notLeader().setOutcome(Outcome.INVALID).setReason("a request needs an operation: set");
@@ -260,7 +260,7 @@ class MembersCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"members remove --help", "members remove 1 --help", "help members remove"})
-    void eachChangeHasItsOwnHelp(String words) {
+    void eachSubcommandHasItsOwnHelp(String words) {
         assertThat(kv(words)).isZero();
         assertThat(out.toString()).contains("Usage: kv members remove", "--yes", "Exit codes:", "Examples:");
         assertThat(cluster.requests).hasValue(0);

@@ -32,7 +32,7 @@ final class NoMajorityTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"health", "status", "placement"})
-    void theCommandsForOperatorsCountTheVoters(String command) {
+    void adminCommandsReportHowManyVotersAreAvailableAndNeeded(String command) {
         assertThat(runWithOneNode(command))
                 .contains(
                         "no majority: 1 of 3 voters is available, and 2 are needed",
@@ -43,7 +43,7 @@ final class NoMajorityTest {
     }
 
     @Test
-    void aWriteNamesTheAddressesThatAreDown() {
+    void theErrorForAWriteListsTheAddressesThatAreDown() {
         assertThat(runWithOneNode("set k v"))
                 .contains(
                         cluster.address(1) + ": connection refused",
@@ -53,7 +53,7 @@ final class NoMajorityTest {
     }
 
     @Test
-    void learnersThatAreDownAreNotBlamed() {
+    void learnersThatAreDownAreNotBlamedForAMissingMajority() {
         cluster.members = Map.of(0, MemberRole.VOTER, 1, MemberRole.LEARNER, 2, MemberRole.LEARNER);
 
         assertThat(runWithOneNode("status")).contains("no leader responds").doesNotContain("no majority");

@@ -37,19 +37,19 @@ final class PurgeCommandTest {
     }
 
     @Test
-    void nothingIsPurgedWithoutYes() {
+    void nothingIsPurgedWithoutTheYesOption() {
         assertThat(run(1, "")).contains("undone", "backups", "--yes");
         assertThat(asked).isEmpty();
     }
 
     @Test
-    void theLeaderFollowsTheFollowersAndANewLearnerIsIncluded() {
+    void followersArePurgedBeforeTheLeaderAndALearnerThatJoinsIsPurgedToo() {
         assertThat(run(0, "--yes")).contains("node 2: purged up to revision 42", "undone", "backups");
         assertThat(asked).containsExactly(1, 0, 2);
     }
 
     @Test
-    void anOldMemberAndRemainingFilesAreNamed() {
+    void membersWithAnOlderVersionOrLeftoverFilesAreReportedAsNotPurged() {
         replies.put(1, ClientReply.newBuilder().setOutcome(Outcome.INVALID).setReason(FixedReasons.NO_HISTORY_QUERY));
         replies.put(2, reply(PurgeReply.State.FAILED, "logs_node_2.old-1"));
         assertThat(run(3, "--yes"))

@@ -71,7 +71,7 @@ class ShellTest {
     }
 
     @Test
-    void aHistoryThatIsHugeOrNotARegularFileIsNotRead(@TempDir Path home) throws IOException {
+    void aHistoryFileThatIsHugeOrNotARegularFileIsNotRead(@TempDir Path home) throws IOException {
         Path file = Files.write(home.resolve(".kv_history"), new byte[History.BYTES_MAX + 1]);
         assertThatThrownBy(() -> History.in(home.toString())).hasMessageContaining("is larger than");
         Files.delete(file);

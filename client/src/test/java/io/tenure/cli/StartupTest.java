@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The start of {@code kv} stays cheap. Loaded classes stand in for CPU time, which varies too much for a test. */
+/**
+ * Checks that {@code kv} starts quickly. It checks which classes are loaded, because CPU time varies too much for a
+ * test.
+ */
 @Timeout(120)
 class StartupTest {
     private static final List<String> UNNEEDED = List.of(

@@ -67,7 +67,7 @@ class UserCommandTest {
     }
 
     @Test
-    void aChangeWaitsForAMemberThatLags() {
+    void aUserChangeWaitsForAMemberThatLags() {
         AtomicInteger polls = new AtomicInteger();
         cluster.script = (node, request) -> {
             receive(request);
@@ -123,7 +123,7 @@ class UserCommandTest {
         return new ClusterStatus.Node(OptionalInt.of(id), "h:1", Optional.of(report), "");
     }
 
-    /** Returns whether the change has arrived by now. */
+    /** Returns whether the leader has received the user change. */
     private boolean receive(ClientRequest request) {
         if (request.getUsers().hasPut()) {
             received = request.getUsers().getPut();

@@ -29,7 +29,7 @@ class AbandonedCallsTest {
     }
 
     @Test
-    void aWriteInterruptedBeforeItHasARequestIdIsNotDone() {
+    void aWriteInterruptedBeforeItHasARequestIdFailsAsNotDone() {
         cluster.script = (node, request) -> FakeCluster.SILENCE;
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> client.set("a", "1"))

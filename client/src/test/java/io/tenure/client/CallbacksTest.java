@@ -56,7 +56,7 @@ final class CallbacksTest {
     }
 
     @Test
-    void aRefusedTransferIsNotSent() {
+    void aBlockingLeadershipTransferInACallbackIsRefusedBeforeItIsSent() {
         assertThatThrownBy(() -> inCallback(() -> client.transfer(2))).hasMessageContaining("a blocking call");
         client.set("a", "1");
         assertThat(cluster.leader).isZero();

@@ -89,7 +89,7 @@ class ClientProcessIT {
     }
 
     @Test
-    void triesAllAddressesOfAName() throws Exception {
+    void triesAllAddressesOfAHostName() throws Exception {
         Path hosts = Files.writeString(scratch.resolve("hosts"), "127.0.0.2" + HOST + "127.0.0.1" + HOST);
         try (ClientProcess client = client(List.of("-Djdk.net.hosts.file=" + hosts), "node", Duration.ofSeconds(10))) {
             assertThat(client.set("1")).isEqualTo("done");
@@ -97,7 +97,7 @@ class ClientProcessIT {
     }
 
     @Test
-    void findsAHostThatHasMoved() throws Exception {
+    void reconnectsAfterAHostNameResolvesToANewAddress() throws Exception {
         Path hosts = Files.writeString(scratch.resolve("hosts"), "127.0.0.2" + HOST);
         try (ClientProcess client = client(List.of("-Djdk.net.hosts.file=" + hosts), "node", Duration.ofSeconds(5))) {
             assertThat(client.set("1")).contains("node:", "connection refused");

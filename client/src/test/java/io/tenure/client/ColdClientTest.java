@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** The SDK must not load protobuf's descriptors, whose 200 classes delay the first thread that needs them. */
 final class ColdClientTest {
     @Test
-    void valuesAreHashedComparedAndShownWithoutDescriptors() throws Exception {
+    void valuesAreHashedComparedAndShownWithoutLoadingProtobufDescriptors() throws Exception {
         FreshLoader loader = new FreshLoader();
         ((Runnable) loader.loadClass(UseOfValues.class.getName())
                         .getConstructor()

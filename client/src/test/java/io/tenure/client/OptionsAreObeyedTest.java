@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** An option that the SDK accepts takes effect. */
+/** Checks that the SDK never silently ignores an option: each option takes effect or is refused. */
 @Timeout(60)
 final class OptionsAreObeyedTest {
     private final FakeCluster cluster = new FakeCluster(3);
@@ -36,7 +36,7 @@ final class OptionsAreObeyedTest {
     }
 
     @Test
-    void aQuorumClientNeverReadsByTheLease() {
+    void aClientConfiguredForQuorumReadsNeverSendsLeaseReads() {
         List<String> modes = new CopyOnWriteArrayList<>();
         cluster.script = (node, request) -> {
             ClientReply.Builder done = ClientReply.newBuilder().setOutcome(Outcome.DONE);

@@ -9,7 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A client whose only address is gone, after the member there was replaced. */
+/** Tests that a client keeps working after the member at its only configured address was replaced. */
 @Timeout(60)
 class ReplacedMembersTest {
     @Test

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The SDK over real connections. */
+/** Tests the SDK over real connections. */
 @Timeout(60)
 class TenureClientTest {
     private final FakeCluster cluster = new FakeCluster(3);
@@ -196,7 +196,7 @@ class TenureClientTest {
     }
 
     @Test
-    void tooManyCallsFailAtOnce() {
+    void callsAboveThePendingLimitFailAtOnce() {
         client.close();
         client = TenureClient.connect(
                 ClientOptions.of(cluster.addresses()).withOutstanding(2, 100).withTimeout(Duration.ofSeconds(20)));
@@ -326,7 +326,7 @@ class TenureClientTest {
     }
 
     @Test
-    void statusShowsAllMembersThoughTheOneAddressIsSlow() {
+    void statusShowsAllMembersThoughTheOnlyConfiguredNodeIsSlow() {
         Duration attempt = Duration.ofMillis(100);
         cluster.script = (node, request) -> {
             LockSupport.parkNanos(node == 0 ? 2 * attempt.toNanos() : 0);
@@ -339,7 +339,7 @@ class TenureClientTest {
     }
 
     @Test
-    void statusOfOthersDoesNotWaitForAStoppedNode() {
+    void statusReportsTheOtherNodesWhileOneNodeIsPaused() {
         replaceClient(Duration.ofSeconds(2), Duration.ofMillis(300));
         cluster.stopped.put(0, true);
         ClientOptions two = ClientOptions.of(cluster.address(0) + "," + cluster.address(1));

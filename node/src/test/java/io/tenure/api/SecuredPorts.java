@@ -22,7 +22,7 @@ import javax.net.ssl.SSLContext;
 
 /** A secured cluster with the callers that the tests of the Redis and HTTP ports use. Its secrets are under the prefix {@code app/}. */
 public final class SecuredPorts implements AutoCloseable {
-    /** What a request needs. {@code READ} and {@code WRITE} refer to {@code app/}. */
+    /** The access right that a request requires. {@code READ} and {@code WRITE} refer to {@code app/}. */
     public enum Need {
         NOTHING,
         IDENTITY,
@@ -34,7 +34,10 @@ public final class SecuredPorts implements AutoCloseable {
         WRITE_ALL
     }
 
-    /** Each user may also write {@code free/}, so that a request can mix allowed and forbidden keys. */
+    /**
+     * The kinds of callers in the tests. Each user may also write {@code free/}, so that a request can mix allowed and
+     * forbidden keys.
+     */
     public enum Visitor {
         NOBODY(null),
         READER(Rights.NONE.withRead("app/").withScripts(), Need.IDENTITY, Need.READ),
@@ -94,7 +97,7 @@ public final class SecuredPorts implements AutoCloseable {
         return root;
     }
 
-    /** Creates the users among the visitors. */
+    /** Creates a user and a token for each {@code Visitor} that has rights. */
     public void addVisitors() {
         for (Visitor visitor : Visitor.values()) {
             if (visitor.rights != null) {

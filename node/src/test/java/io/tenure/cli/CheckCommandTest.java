@@ -24,7 +24,7 @@ final class CheckCommandTest {
     Path directory;
 
     @Test
-    void anAlteredValueInAWellFormedSnapshotIsReportedEverywhere() throws Exception {
+    void anAlteredValueInAWellFormedSnapshotIsReportedByTheConsistencyCheck() throws Exception {
         try (ClusterWithPorts cluster = new ClusterWithPorts(directory, 3, "")) {
             TenureClient client = cluster.client();
             client.set("key", "right");

@@ -52,7 +52,7 @@ final class DirectoryCommandsTest {
     }
 
     @Test
-    void filesArriveUnchangedAndPrivateWithoutHiddenOnes() throws IOException {
+    void filesRoundTripUnchangedWithPrivatePermissionsAndHiddenFilesAreSkipped() throws IOException {
         byte[] binary = {(byte) 0xff, (byte) 0xfe, 0, '\r', '\n'};
         Files.write(write("a b/%41#?.bin", ""), binary);
         write("c:empty", "");
@@ -90,7 +90,7 @@ final class DirectoryCommandsTest {
 
     @ParameterizedTest
     @CsvSource({"..,leaves the directory", ".env,hidden file", "missing,broken link", ".,contains it"})
-    void aBadLinkIsRefusedBeforeAnyWrite(String link, String reason) throws IOException {
+    void aBadSymlinkIsRefusedBeforeAnyWrite(String link, String reason) throws IOException {
         write("a", "1");
         write(".env", "secret");
         Files.createSymbolicLink(source.resolve("z"), Path.of(link));
@@ -134,7 +134,7 @@ final class DirectoryCommandsTest {
     }
 
     @Test
-    void keysThatCannotBeFilesAreNamedAndTheOthersAreExported() {
+    void keysThatCannotBeFilesAreReportedAndTheOthersAreExported() {
         List<String> bad = List.of("../out", "/root", "a", "x//y", "x/.", "dir/", "", "..data/x", "n".repeat(256));
         bad.forEach(name -> client.set(prefix + name, "bad"));
         client.set(prefix + "nul\0", "bad");
@@ -171,7 +171,7 @@ final class DirectoryCommandsTest {
     }
 
     @Test
-    void aDirectoryBelongsToOnePrefix() {
+    void anExportDirectoryCannotBeReusedForAnotherPrefix() {
         client.set(prefix + "a", "1");
         export();
         assertThat(kv(List.of("export", "typo/", "--dir", target.toString())).err())
@@ -180,7 +180,7 @@ final class DirectoryCommandsTest {
     }
 
     @Test
-    void theCommandRunsWithoutAShellAfterAChangeUntilItHasSucceeded() {
+    void thePostExportCommandRunsWithoutAShellAndIsRepeatedUntilItSucceeds() {
         client.set(prefix + "a", "1");
         assertThat(export("--", "false").exitCode()).isEqualTo(1);
         Path copy = source.resolve("$HOME; *");

@@ -155,7 +155,7 @@ final class ExportImportTest {
     }
 
     @Test
-    void smallLimitsAreObeyedAndWhatExceedsThemIsNamed() throws IOException {
+    void anImportObeysSmallSizeLimitsAndReportsWhatExceedsThem() throws IOException {
         start(1, "limits: {keyBytesMax: 300, valueBytesMax: 100, requestWindow: 1}");
         String good = expiring(lines(1000, "v").replace("\"k1", "\"" + "k".repeat(200)));
         for (String bad : List.of(line("a", "v".repeat(101)), line("k".repeat(301), ""))) {
@@ -175,7 +175,7 @@ final class ExportImportTest {
     }
 
     @Test
-    void aClusterThatIsHeldAtFormat1ImportsAndExportsText() throws IOException {
+    void aClusterThatIsLimitedToStorageFormat1ImportsAndExportsText() throws IOException {
         start(1, "formatMax: 1");
         assertThat(kv("import", file(lines(1200, "v")))).isZero();
         assertThat(kv("export")).isZero();
@@ -185,7 +185,7 @@ final class ExportImportTest {
     }
 
     @Test
-    void aFileThatIsRefusedDoesNotUpgradeTheFormat() throws IOException {
+    void aFileThatIsRefusedDoesNotUpgradeTheStorageFormat() throws IOException {
         ClusterWithPorts cluster = start(1, "limits: {keyBytesMax: 10}");
         assertThat(kv("import", file(line("a", "large") + line("k".repeat(11), ""))))
                 .isEqualTo(1);
@@ -204,7 +204,7 @@ final class ExportImportTest {
     }
 
     @Test
-    void aBadLineIsNamedAlthoughTheKeysBeforeItCannotBeWritten() throws IOException {
+    void aBadLineIsReportedAlthoughTheKeysBeforeItCannotBeWritten() throws IOException {
         start(1, "formatMax: 1");
         in = stream(expiring(line("a", "1")) + "oops\n");
         assertThat(kv("import", "-")).isEqualTo(1);
@@ -281,7 +281,7 @@ final class ExportImportTest {
     }
 
     @Test
-    void withoutAClusterBothCommandsAreNotDone() throws IOException {
+    void withoutAClusterExportAndImportFailAsNotDone() throws IOException {
         start(1, "").stop(0);
         assertThat(kv("import", file(line("a", "1")), "--timeout", "200ms")).isEqualTo(2);
         assertThat(err.toString()).contains("nothing was imported");
@@ -323,7 +323,7 @@ final class ExportImportTest {
     }
 
     @Test
-    void theShellRunsBothCommandsButKeepsItsStandardInput() throws IOException {
+    void theShellRunsExportAndImportButKeepsItsStandardInput() throws IOException {
         start(1, "");
         String etcd =
                 file("{\"kvs\":[{\"key\":\"YQ==\",\"value\":\"MQ==\"},{\"key\":\"Yg==\",\"lease\":7}],\"count\":2}");
@@ -377,7 +377,7 @@ final class ExportImportTest {
     }
 
     @Test
-    void aPipeThatReturnsTheImportedKeysIsStopped() throws IOException {
+    void anImportFromAPipeStopsIfItsOwnKeysComeBackAsInput() throws IOException {
         start(1, "");
         String text = line("a", "1") + line("z/a", "1");
         in = stream(text);

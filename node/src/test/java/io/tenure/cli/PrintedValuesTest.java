@@ -41,7 +41,7 @@ final class PrintedValuesTest {
     }
 
     @Test
-    void theTimeOfARowNamesTheStateAfterItOnEveryNode() throws IOException {
+    void readingAtTheTimestampOfAHistoryRowReturnsThatRowsValueOnEveryNode() throws IOException {
         cluster = new ClusterWithPorts(directory, 3, "profile: lan");
         String[] row = new String[1];
         Await.until("a change with a time", () -> {
@@ -94,7 +94,7 @@ final class PrintedValuesTest {
     }
 
     @Test
-    void theValueFromBeforeTheHistoryIsOfferedWithARevisionThatReadsIt() throws IOException {
+    void aValueOlderThanTheHistoryIsListedWithARevisionAtWhichItCanBeRead() throws IOException {
         cluster = new ClusterWithPorts(directory, 1, SHORT_HISTORY);
         kv("mset limit good unchanged same");
         Await.until("the write to leave the history", () -> {

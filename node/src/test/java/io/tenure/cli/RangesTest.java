@@ -128,7 +128,7 @@ final class RangesTest {
     }
 
     @Test
-    void scansAndWatchesWorkInFormat1AndItsKeysCanBeDeletedAfterTheUpgrade() throws IOException {
+    void scansAndWatchesWorkInStorageFormat1AndItsKeysCanBeDeletedAfterTheUpgrade() throws IOException {
         start("formatMax: 1");
         Watch watch = client.watch(KeyRange.key("k7"));
         IntStream.range(0, 700)

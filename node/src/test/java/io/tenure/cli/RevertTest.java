@@ -59,7 +59,7 @@ final class RevertTest {
     }
 
     @Test
-    void theManualsThreeCommandsUndoAFlushOfAnyBytesThroughAChangeOfLeader() throws IOException {
+    void theManualsCommandsUndoAFlushOfBinaryDataDespiteALeaderChange() throws IOException {
         start(3, "profile: lan");
         fill("app/db2/", 4003);
         client.setBytes("app/db2/\u00ff\0\n".getBytes(StandardCharsets.ISO_8859_1), new byte[1 << 20]);
@@ -96,7 +96,7 @@ final class RevertTest {
     }
 
     @Test
-    void laterWritesAreConflictsAndRepeatingIsSafe() throws IOException {
+    void aRevertReportsLaterWritesAsConflictsAndIsSafeToRepeat() throws IOException {
         start(1, "");
         long to = client.setAll(Map.of(
                         "changed",
@@ -160,7 +160,7 @@ final class RevertTest {
     }
 
     @Test
-    void aRevertFinishesAlthoughItsStatesLeaveTheHistory() throws IOException {
+    void aRevertFinishesAlthoughItsRevisionsAreDroppedFromTheHistory() throws IOException {
         start(
                 1,
                 "history: {bytesMax: 0}\nlimits: {segmentBytes: 64KiB}\nsnapshots: {everyLogBytes: 1MiB, keepLogBytes: 0KiB}");
@@ -182,7 +182,7 @@ final class RevertTest {
     }
 
     @Test
-    void aRevertOfAllChangesNeedsOnlyTheTwoStates() throws IOException {
+    void aRevertOfAllChangesWorksAcrossAHistoryGapIfItsStartAndEndStatesExist() throws IOException {
         start(1, "limits: {segmentBytes: 64KiB}\nsnapshots: {everyLogBytes: 1MiB, keepLogBytes: 0KiB}");
         kv(0, "mset a/1 good a/2 good a/3 good b/1 good b/2 good");
         String revert = "revert --to " + now();
@@ -213,7 +213,7 @@ final class RevertTest {
     }
 
     @Test
-    void whileANodeIsDownARevertCrossesAGapAndHealthWarns() throws IOException {
+    void whileANodeIsDownARevertCrossesAHistoryGapAndHealthWarns() throws IOException {
         start(3, "profile: lan\nlimits: {segmentBytes: 64KiB}\nsnapshots: {everyLogBytes: 1MiB, keepLogBytes: 0KiB}");
         kv(0, "mset a good b good");
         String revert = "revert --yes --to " + now();
@@ -258,7 +258,8 @@ final class RevertTest {
         client.set(mark, "");
         client.delete(mark);
         Await.until("the log to be compacted", () -> {
-            // A node that lags would get a snapshot instead of the log.
+            // Write only when all nodes have caught up. A lagging node would get a snapshot, and its history would lack
+            // entries.
             if (client.status().nodes().stream()
                             .map(node -> node.report().map(ClusterStatus.Report::lastIndex))
                             .distinct()
@@ -308,7 +309,7 @@ final class RevertTest {
     }
 
     @Test
-    void anUndoWritesNothingIfTheLogHasLostItsSessions() throws IOException {
+    void anUndoWritesNothingIfTheLogHasLostTheSessionIdsOfTheWrites() throws IOException {
         start(1, "");
         client.setAll(Map.of("a/k", "v", "b", "v"));
         Map<Path, byte[]> synced = new HashMap<>();
@@ -329,7 +330,7 @@ final class RevertTest {
     }
 
     @Test
-    void anUndoCommandThatDoesNotKnowItsEndOnlyPreviews() throws IOException {
+    void anUndoCommandPrintedWithoutAnEndRevisionOnlyPreviews() throws IOException {
         start(1, "");
         client.set("a/deleted", "v");
         atFirstOutput = cluster::stopAll;
@@ -362,7 +363,7 @@ final class RevertTest {
     }
 
     @Test
-    void theListShowsABulkDeletionAsOneRowAndPastReadsAreExact() throws IOException {
+    void kvHistoryShowsABulkDeletionAsOneRowAndPastReadsAreExact() throws IOException {
         start(1, "");
         fill("a/", 100);
         long before = client.delete("a/0").index();

@@ -59,7 +59,7 @@ final class ScriptingTest {
     }
 
     @Test
-    void theCommandGetsItsArgumentsStreamsAndTokenAndSetsTheExitCode() throws Exception {
+    void aCommandRunUnderALockGetsItsArgumentsStreamsAndFencingTokenAndSetsTheExitCode() throws Exception {
         Process kv = script("""
                 exec $KV lock k -- sh -c 'echo $TENURE_FENCING_TOKEN; read line; printf "[%s]" "$line" "$@" >&2; exit 7' \\
                   sh -- --help -o '' 'a  b' '@file' '${HOME}' '"q"' '\\n%s' "$(printf '\\303\\251\\n.')"
@@ -144,14 +144,15 @@ final class ScriptingTest {
     }
 
     @Test
-    void anOutageEndsTheCommandWithoutWaitingForTheCluster() throws Exception {
+    void anOutageEndsTheCommandRunUnderALockWithoutWaitingForTheCluster() throws Exception {
         Process kv = script("exec $KV lock --ttl 3s k -- sh -c 'echo ready; exec sleep 300'");
         BufferedReader output = output(kv);
         assertThat(output.readLine()).isEqualTo("ready");
         ProcessHandle command = kv.children().findAny().orElseThrow();
         started.add(command);
         cluster.stopAll();
-        // A request of this kv may take 60 s, so only its own clock can end the command sooner.
+        // The request timeout is 60 s, so an exit within 30 s proves that kv detected the lock's expiry by its own
+        // clock.
         assertThat(command.onExit()).succeedsWithin(Duration.ofSeconds(30));
         assertThat(output.readLine()).startsWith("kv: the lock 'k' was lost");
     }
@@ -172,7 +173,7 @@ final class ScriptingTest {
     }
 
     @Test
-    void healthAndRequireWriteNothing() throws IOException {
+    void healthAndGetWithRequireWriteNothingToTheCluster() throws IOException {
         client.set("a", "1");
         Path log = directory.resolve("logs_node_0/logs.txt");
         String before = Files.readString(log);

@@ -96,7 +96,7 @@ final class SecuredKvTest {
     }
 
     @Test
-    void aRefusedChangeLeavesNoTokenAndOverwritesNoFile() throws IOException {
+    void aRefusedUserChangeLeavesNoTokenAndOverwritesNoFile() throws IOException {
         done("user add taken --token-out @taken");
         String saved = Files.readString(folder.resolve("taken"));
         assertThat(exits(1, "user token add taken --token-out @taken").err()).contains("already exists");
@@ -170,7 +170,7 @@ final class SecuredKvTest {
     }
 
     @Test
-    void statusShowsTheStageAndTheExpiryOfCertificates() {
+    void statusShowsTheSecurityStageAndTheExpiryOfCertificates() {
         assertThat(done("status").out())
                 .contains("security stage: require on node 0\n")
                 .containsPattern(
@@ -179,7 +179,7 @@ final class SecuredKvTest {
     }
 
     @Test
-    void missingCredentialsAreNamed() {
+    void theErrorSaysWhichCredentialsAreMissing() {
         environment.remove("TENURE_KEY");
         assertThat(exits(1, "get a").err()).contains("the certificate needs its key");
         environment.remove("TENURE_CERT");

@@ -41,7 +41,7 @@ final class SecuredPurgeTest {
     }
 
     @Test
-    void anAdminSeesTheWriterAndPurgesAllMembersOnceTheyAreUp() throws Exception {
+    void anAdminSeesWhoWroteAKeyAndPurgesTheHistoryOfAllMembersOnceTheyAreUp() throws Exception {
         kv(Visitor.WRITER, 0, "set app/k hunter2again");
         assertThat(http(Visitor.WRITER, "DELETE /keys/app/k")).startsWith("HTTP/1.1 20");
         assertThat(kv(Visitor.ADMIN, 0, "history app/")).containsSubsequence("USER", "(unknown)", "writer");

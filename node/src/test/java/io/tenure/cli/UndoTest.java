@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** An undo removes one mistake, and leaves the writes of others intact. */
+/** Checks that an undo reverts only the mistaken command, and leaves the writes of other clients intact. */
 @Timeout(120)
 @Tag("full")
 final class UndoTest {
@@ -72,7 +72,7 @@ final class UndoTest {
         return IntStream.range(0, Integer.getInteger("undo.seeds", 4));
     }
 
-    /** The seed decides the mistake and the other client's writes, and the scheduler interleaves them. */
+    /** The seed decides the command to undo and the other client's writes, and the scheduler interleaves them. */
     @ParameterizedTest
     @MethodSource("seeds")
     void thePrintedUndoRemovesAMistakeAndKeepsOtherWrites(int seed) throws IOException {
@@ -119,7 +119,7 @@ final class UndoTest {
         for (int i = 0; i < 2 * KEYS; i++) {
             String key = DATABASE + i;
             String found = repaired.get(key);
-            // The mistake may have overwritten the other client's write, and the key is then a conflict.
+            // The command to undo may have overwritten the other client's write, and the key is then a conflict.
             boolean isRight = theirs.containsKey(key)
                     ? Objects.equals(found, theirs.get(key)) || Objects.equals(found, damaged.get(key))
                     : Objects.equals(found, original.get(key));
@@ -155,7 +155,7 @@ final class UndoTest {
     }
 
     @Test
-    void onlyDeletedKeysComeBackAndNeverWithAnOutdatedValue() {
+    void theOnlyDeletedOptionRestoresJustDeletedKeysAndNeverAnOutdatedValue() {
         long to = mset("gone 1 updated 1 both 1 source 1");
         mset("updated 2 both 2 order 2");
         kv(0, "delete gone both");
@@ -167,7 +167,7 @@ final class UndoTest {
     }
 
     @Test
-    void sessionsSelectTheirOwnWritesAndSharedKeysAreConflicts() {
+    void aRevertBySessionUndoesOnlyThatSessionsWritesAndReportsSharedKeysAsConflicts() {
         long to = mset("early 0 shared 0 own 0");
         mset("early theirs");
         long session;
@@ -204,7 +204,7 @@ final class UndoTest {
     }
 
     @Test
-    void aLaterWriteOfTheSameValueIsKept() {
+    void anUndoKeepsALaterWriteOfTheSameValue() {
         input = line("a", "1") + line("b", "1");
         String undo = printed(kv(0, "import -"));
         client.set("a", "1");
@@ -213,7 +213,7 @@ final class UndoTest {
     }
 
     @Test
-    void undoingANewerCommandDoesNotHideTheWritesBeforeIt() {
+    void anUndoKeepsOtherWritesEvenAfterANewerCommandOnTheirKeysWasReverted() {
         mset("gone 1");
         String wipe = printed(kv(0, "delete-prefix gone"));
         kv(0, wipe);
@@ -229,7 +229,7 @@ final class UndoTest {
     }
 
     @Test
-    void eachUndoRestoresTheTtlOfTheImportBefore() {
+    void undoingTwoImportsInReverseOrderRestoresTheOriginalTtl() {
         client.setExpiring("k", "v", Duration.ofDays(2));
         input = "{\"key\":\"k\",\"value\":\"v\",\"ttlMillis\":3600000}\n";
         String first = printed(kv(0, "import -"));
@@ -250,7 +250,7 @@ final class UndoTest {
     }
 
     @Test
-    void aConflictHoldsBackItsWholeTransaction() {
+    void aConflictOnOneKeyPreventsTheUndoOfItsWholeTransaction() {
         long to = mset("a 100 b 0 c 0 p 100 q 0 x 100 y 0");
         mset("a 0 b 100");
         mset("b 50 c 50");
@@ -293,7 +293,7 @@ final class UndoTest {
     }
 
     @Test
-    void withTtlRestoresKeysThatGotOrLostATtl() {
+    void theWithTtlOptionRestoresKeysThatGotOrLostATtl() {
         Duration hour = Duration.ofHours(1);
         client.setExpiring("persisted", "1", hour);
         long to = mset("expiring 1 replaced 1 expired 1 renewed 1");
@@ -318,7 +318,7 @@ final class UndoTest {
     }
 
     @Test
-    void aPreviewNamesItsMomentAndShowsWhereLongValuesDiffer() {
+    void aRevertPreviewStatesItsTargetRevisionAndShowsWhereLongValuesDiffer() {
         String padding = "é".repeat(200);
         long to = client.set("k", padding + "limit=10" + padding).index();
         Await.until(

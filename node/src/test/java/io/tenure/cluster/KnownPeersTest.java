@@ -81,7 +81,7 @@ class KnownPeersTest {
     }
 
     @Test
-    void anOldCopyIsRefusedEvenIfAnotherPeerConnectedMeanwhile() {
+    void anOldCopyOfADataDirectoryIsRefusedEvenIfAnotherPeerConnectedMeanwhile() {
         admit(7, 5, 12);
         int revisionBefore = known.revision();
         known.admit(new KnownPeer(3, 9, 1, 13), false);
@@ -91,7 +91,7 @@ class KnownPeersTest {
 
     /** A copy that was made before the last boot starts with the same boot count as the directory that it replaces. */
     @Test
-    void aCopyWithTheSameBootCountIsRefused() {
+    void aCopiedDataDirectoryWithTheSameBootCountIsRefused() {
         admit(7, 5, 11);
         assertThat(admit(7, 5, 12)).contains("connected with boot count 5, but had already reached 5", REJOIN_ADVICE);
     }

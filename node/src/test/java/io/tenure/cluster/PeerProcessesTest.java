@@ -15,7 +15,7 @@ final class PeerProcessesTest {
     private final PeerProcesses processes = known.processes();
 
     @Test
-    void aSecondRepairIsNotMistakenForAnotherProcess() {
+    void aPeerThatRepairsItselfTwiceIsNotMistakenForADuplicateProcess() {
         respond(new KnownPeer(2, 7, 1, 11));
         assertThat(connectWhileRepairing().kind()).isEqualTo(PeerRefusal.UNCONFIRMED_PROCESS);
 
@@ -25,7 +25,7 @@ final class PeerProcessesTest {
     }
 
     @Test
-    void aRepairIsRefusedWhileTheMemberStillResponds() {
+    void aRepairingPeerIsRefusedWhileAnotherProcessRespondsUnderItsNodeId() {
         KnownPeer member = new KnownPeer(2, 7, 1, 11);
         respond(member);
         assertThat(connectWhileRepairing().kind()).isEqualTo(PeerRefusal.UNCONFIRMED_PROCESS);

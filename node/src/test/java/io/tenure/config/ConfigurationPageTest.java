@@ -63,7 +63,7 @@ final class ConfigurationPageTest {
 
     @ParameterizedTest
     @MethodSource("rows")
-    void statesTheDefault(Row row) throws Exception {
+    void thePageStatesTheDefaultOfEachSetting(Row row) throws Exception {
         switch (row.defaultValue()) {
             case "required" ->
                 assertThatThrownBy(() -> parse(without(row.name())))
@@ -100,7 +100,7 @@ final class ConfigurationPageTest {
     /** The parser ends every refusal with the values that it accepts. */
     @ParameterizedTest
     @MethodSource("rowsWithRange")
-    void statesTheRange(Row row) {
+    void thePageStatesTheAllowedRangeOfEachSetting(Row row) {
         assertThatThrownBy(() -> parse(with(requiredFor(row.name()), row.name(), "[wrong]")))
                 .isInstanceOf(SettingsException.class)
                 .hasMessageEndingWith(": " + row.range().replace(" to ", ".."));

@@ -13,13 +13,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SettingsIoThreadsTest {
     @ParameterizedTest
     @CsvSource({"'', 2, 0", "'', 3, 0", "'', 4, 2", "auto, 8, 4", "'', 96, 8", "0, 8, 0", "64, 2, 64"})
-    void theDefaultFollowsTheCoresUnlessTheVariableIsSet(String variable, int cores, int expected) {
+    void theDefaultIoThreadCountDependsOnTheCoresUnlessTheEnvironmentSetsIt(String variable, int cores, int expected) {
         assertThat(SettingsIoThreads.defaultCount(variable, cores)).isEqualTo(expected);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"-1", "65", "many", "99999999999"})
-    void anInvalidVariableIsRefused(String variable) {
+    void anInvalidEnvironmentVariableIsRefused(String variable) {
         assertThatThrownBy(() -> SettingsIoThreads.defaultCount(variable, 8))
                 .isInstanceOf(SettingsException.class)
                 .hasMessage("TENURE_IO_THREADS: " + variable + " is not allowed; allowed: auto, 0..64");

@@ -26,7 +26,7 @@ final class SettingsTest {
     Path directory;
 
     @Test
-    void takesDefaultsForAllButThreeKeys() {
+    void allButThreeSettingsHaveDefaults() {
         Settings settings = Settings.parse("test.yaml", BadSettings.GOOD);
 
         assertThat(settings.nodeId()).isZero();
@@ -196,7 +196,7 @@ final class SettingsTest {
     }
 
     @Test
-    void thePreferredRegionComesBeforeAnyPriority() {
+    void thePreferredRegionOutranksAnyLeaderPriority() {
         String members = BadSettings.GOOD
                 .replace("{id: 0, ", "{id: 0, priority: 100, region: eu, ")
                 .replace("{id: 1, ", "{id: 1, region: us, ")
@@ -212,7 +212,7 @@ final class SettingsTest {
     }
 
     @Test
-    void largestValueNeedsNoOtherSetting() {
+    void raisingTheValueSizeLimitToItsMaximumNeedsNoOtherSetting() {
         Settings settings = Settings.parse("test.yaml", BadSettings.GOOD + "limits: {valueBytesMax: 8 MiB}\n");
 
         assertThat(settings.limits().valueBytesMax()).isEqualTo(8 << 20);
@@ -235,7 +235,7 @@ final class SettingsTest {
 
     /** The example's commented-out lines claim to show the defaults, so uncommenting them must change nothing. */
     @Test
-    void localClusterShowsTheDefaults() throws IOException {
+    void theExampleSettingsFileShowsTheRealDefaults() throws IOException {
         String text = Files.readString(LOCAL.resolve("node0.yaml"));
         List<String> placement = List.of("settleMillis", "byLatency", "byHealth"); // a preferred region has no default
         List<String> keys = Stream.of(
@@ -263,7 +263,7 @@ final class SettingsTest {
     }
 
     @Test
-    void localClusterShowsTheDefaultsOfSecurity() throws IOException {
+    void theExampleSettingsFileShowsTheRealSecurityDefaults() throws IOException {
         String text = Files.readString(LOCAL.resolve("node0.yaml"));
         String least = "security: {ca: ca.pem, certificate: node0.pem, key: node0.key}\n";
 
@@ -285,7 +285,7 @@ final class SettingsTest {
     }
 
     @Test
-    void theProfileGeoUsesBbrUnlessItIsDeclined() {
+    void theGeoProfileUsesBbrCongestionControlUnlessItIsDisabled() {
         String geo = BadSettings.GOOD + "profile: geo\n";
         assertThat(Settings.parse("test.yaml", geo).links())
                 .isEqualTo(new SettingsLinks(SettingsLinks.CongestionControl.BBR, false));

@@ -47,13 +47,13 @@ public enum FuzzTarget {
     HISTORY,
     /** Bytes from a Redis client, which are parsed and planned as commands. */
     REDIS_PORT,
-    /** Bytes on a connection of an HTTP client, up to its parsed requests. */
+    /** Bytes from an HTTP client, which are parsed as requests. */
     HTTP_PORT,
     /** A file for {@code kv import}. */
     IMPORT_FILE,
     /** A Redis URL, and the replies of that server to {@code kv import}. */
     IMPORT_REDIS,
-    /** A file of time marks in a node's history. */
+    /** A file of time marks, which map times to revisions in a node's history. */
     TIME_MARKS,
     /** The revision, age or time by which a user names a past state. */
     WHEN,
@@ -62,7 +62,7 @@ public enum FuzzTarget {
     /** The Redis publications of a peer, through its queue or in arbitrary frames. */
     PUBLICATIONS;
 
-    /** The name on command lines and of the corpus file. */
+    /** Returns the target's name, as used on command lines and for its corpus file. */
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -4,7 +4,10 @@ import io.tenure.protocol.When;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
-/** Fuzzes the name of a past state. An accepted name must fit into a request, and an error must be one line that lists the valid forms. */
+/**
+ * Fuzzes the parser of a revision, age or time. An accepted value must fit into a request, and an error must be one
+ * line that lists the valid forms.
+ */
 final class WhenTarget {
     private static final Instant NOW = Instant.parse("2026-03-01T14:30:00Z");
 

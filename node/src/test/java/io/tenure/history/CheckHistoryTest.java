@@ -56,7 +56,7 @@ class CheckHistoryTest {
     }
 
     @Test
-    void readsTheDocumentedForm() {
+    void readsTheDocumentedHistoryFileFormat() {
         assertThat(HistoryFile.parse("{\"key\":\"k1\",\"op\":\"write\",\"value\":\"c1-7\",\"invoke\":10,\"return\":25,"
                         + "\"outcome\":\"ok\",\"client\":\"c1\"}"))
                 .isEqualTo(Operation.write("c1", "k1", "c1-7", 10, 25));

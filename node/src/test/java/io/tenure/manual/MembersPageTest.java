@@ -66,7 +66,10 @@ final class MembersPageTest {
         }
     }
 
-    /** The founder's address stays in TENURE_CLUSTER, so the last commands also show that a removed node redirects clients. */
+    /**
+     * The first node's address stays in TENURE_CLUSTER, so the last commands also show that a removed node redirects
+     * clients.
+     */
     private void follow(String section, TenureClient client) throws Exception {
         for (String command : ManualShell.blocks("docs/members.md", section, "sh")) {
             Path machine = Files.createTempDirectory(directory, "machine");

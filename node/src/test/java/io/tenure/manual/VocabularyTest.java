@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The manual, messages and comments have the words that a user of etcd or Redis would search for. Only words that are never right are
- * listed here. The licenses of libraries are not checked, nor are the reports in bench/results, which record past runs.
+ * The manual, messages and comments have the words that a user of etcd or Redis would search for. Only jargon words
+ * that are wrong in every context are listed here. The licenses of libraries are not checked, nor are the reports in
+ * bench/results, which record past runs.
  */
 final class VocabularyTest {
 
@@ -59,19 +60,19 @@ final class VocabularyTest {
     }
 
     @Test
-    void docsUseTheCommonWords() {
+    void docsUseNoBannedJargon() {
         assertCommonWords(Repository.files("(?!deploy/licenses/).*\\.md").stream()
                 .map(page -> new Text(page, 1, new Markdown(Repository.read(page)).withoutCodeSpans()))
                 .toList());
     }
 
     @Test
-    void messagesUseTheCommonWords() {
+    void messagesUseNoBannedJargon() {
         assertCommonWords(ProductTexts.ALL.literals());
     }
 
     @Test
-    void commentsUseTheCommonWords() {
+    void commentsUseNoBannedJargon() {
         assertCommonWords(Repository.files("(protocol|client|node)/src/main/java/.*\\.java").stream()
                 .flatMap(file -> comments(file, Repository.read(file)))
                 .toList());
@@ -92,14 +93,14 @@ final class VocabularyTest {
     }
 
     @Test
-    void scriptsSettingsAndAlertsUseTheCommonWords() {
+    void scriptsSettingsAndAlertsUseNoBannedJargon() {
         assertCommonWords(Repository.files("deploy/(?!licenses/|.*/test/).*(?<!\\.md)").stream()
                 .map(file -> new Text(file, 1, Repository.read(file)))
                 .toList());
     }
 
     @Test
-    void wordsAreFoundButNamesAreNot() {
+    void bannedWordsAreFlaggedInProseButNotInsideIdentifiers() {
         assertThat(findings(new Text("a.md", 1, "Fine.\nA write is under\nway, and then forced to disk.")))
                 .containsExactly(
                         "a.md:2: \"under way\"; write: in flight, in progress",

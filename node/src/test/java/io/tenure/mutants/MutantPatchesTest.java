@@ -28,7 +28,7 @@ final class MutantPatchesTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("names")
-    void appliesAndNamesAnExistingTest(String name) {
+    void eachMutantAppliesToTheSourceAndNamesAnExistingTest(String name) {
         Mutant mutant = CHECKOUT.mutant(name);
         assertThat(mutant.applyTo(CHECKOUT.mainFiles()))
                 .as(name)

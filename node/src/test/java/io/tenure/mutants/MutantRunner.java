@@ -16,7 +16,7 @@ final class MutantRunner implements AutoCloseable {
     private static final Duration TEST_LIMIT = Duration.ofSeconds(60);
     private static final Duration EXPLORER_LIMIT = Duration.ofMinutes(15);
 
-    /** What became of one mutant. */
+    /** The outcome of testing one mutant. */
     record Result(boolean isKilled, String detail) {}
 
     private final Checkout checkout;

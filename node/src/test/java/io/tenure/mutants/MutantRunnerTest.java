@@ -40,21 +40,21 @@ final class MutantRunnerTest {
             sorted                 | other                          | must occur once in Quorum
             record HardState       | record Other                   | occurs 0 times; it occurs in HardState
             """)
-    void anyOtherOutcomeCountsAsSurvived(String snippet, String replacement, String reason) throws Exception {
+    void aMutantSurvivesUnlessItMakesItsOwnTestFail(String snippet, String replacement, String reason) throws Exception {
         assertThat(run(snippet, replacement, Duration.ofMinutes(2)))
                 .contains("example: SURVIVED", reason)
                 .endsWith("exit code 1");
     }
 
     @Test
-    void aTestThatTakesTooLongKillsNothing() throws Exception {
+    void aTestTimeoutDoesNotCountAsKillingTheMutant() throws Exception {
         assertThat(run(MAJORITY, "return half.length / 2;", Duration.ZERO))
                 .contains("example: SURVIVED", "did not end")
                 .endsWith("exit code 1");
     }
 
     @Test
-    void aScriptMustViolateTheNamedInvariant() {
+    void aSimulatorScriptKillsAMutantOnlyByViolatingTheExpectedInvariant() {
         Killer killer = Killer.parse("Script.FIGURE_8 LeaderCompleteness");
         assertThat(killer.accepts(new AssertionError("VIOLATED LeaderCompleteness: entry 2")))
                 .isTrue();
@@ -64,7 +64,7 @@ final class MutantRunnerTest {
 
     @ParameterizedTest
     @CsvSource({"NoSuchTest#runs", "PaperTest#noSuchMethod", "MutantRunnerTest#run", "Script.NO_SUCH_SCRIPT Progress"})
-    void aKillerMustBeAnExistingTest(String killer) {
+    void aMutantMustNameAnExistingTest(String killer) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Killer.parse(killer).checkExists(Checkout.current()));
     }

@@ -23,7 +23,7 @@ final class UsersTest {
     private final SplittableRandom random = new SplittableRandom(1);
 
     @Test
-    void anyPrefixSurvivesTheLog() {
+    void anyKeyPrefixInAUsersRightsRoundTripsThroughTheLog() {
         LineParser parser = new LineParser();
         for (int i = 1; i <= 2000; i++) {
             byte[] prefix = new byte[random.nextInt(6)];
@@ -114,7 +114,7 @@ final class UsersTest {
     }
 
     @Test
-    void limitsAreExplained() {
+    void anInvalidUserRecordIsRefusedWithTheLimitThatItBreaks() {
         UserRecord user = TestUsers.READER;
         assertThat(wrongWith("root", user)).contains("reserved");
         assertThat(wrongWith("a b", user)).contains("lowercase letters");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members that are restarted on each other's addresses, after the log has recorded the old ones. */
+/** Tests members that are restarted on each other's addresses, after the log has recorded the old ones. */
 @Tag("full")
 final class AddressExchangeTest {
     @TempDir
@@ -37,10 +37,13 @@ final class AddressExchangeTest {
         running.values().forEach(TenureNode::close);
     }
 
-    /** If the leader keeps running, its settings are outdated, and it knows of the exchange only from handshakes. */
+    /**
+     * If the leader keeps running, its settings are outdated, and it knows of the swapped addresses only from
+     * handshakes.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void eachMemberCanBeUpdatedInTurn(boolean leaderMoves) throws IOException {
+    void membersThatSwappedAddressesCanBeUpdatedOneAtATime(boolean leaderMoves) throws IOException {
         ports = FreePorts.find(6);
         List<Integer> machines = new ArrayList<>(List.of(0, 1, 2));
         List.of(0, 1, 2).forEach(id -> start(id, machines));

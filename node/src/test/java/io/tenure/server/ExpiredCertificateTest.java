@@ -29,7 +29,7 @@ final class ExpiredCertificateTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theNodeIsNotReadyUntilItsFilesAreReplaced(boolean isCa) throws IOException {
+    void aNodeWithAnExpiredCertificateIsNotReadyUntilTheCertificateIsReplaced(boolean isCa) throws IOException {
         try (SecuredCluster cluster = new SecuredCluster(directory, 1, "reloadMillis: 50", "profile: lan")) {
             cluster.stop(0);
             // On a busy machine, a certificate may expire before the node has loaded it.

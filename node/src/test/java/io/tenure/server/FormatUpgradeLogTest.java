@@ -22,7 +22,7 @@ final class FormatUpgradeLogTest {
     Path directory;
 
     @Test
-    void writesThatUpgradeTheFormatAreLogged() throws IOException {
+    void writesThatUpgradeTheStorageFormatAreLogged() throws IOException {
         try (LoggedLines log = new LoggedLines();
                 ClusterWithPorts cluster = new ClusterWithPorts(directory, 3, "")) {
             cluster.client().set("a", "1");
@@ -40,7 +40,7 @@ final class FormatUpgradeLogTest {
     }
 
     @Test
-    void aChangeOfMembersIsLoggedAsTheCause() throws IOException {
+    void aChangeOfMembersIsLoggedAsTheCauseOfAStorageFormatUpgrade() throws IOException {
         try (LoggedLines log = new LoggedLines();
                 ClusterWithPorts cluster = new ClusterWithPorts(directory, 1, "")) {
             cluster.client().changeMembers(MemberChange.update(0).withPriority(1));

@@ -69,7 +69,7 @@ final class OperationsTest {
     void theSdkExampleMatchesTheManualAndTheLogRecordsItsEffects() throws IOException {
         start("");
         checkExample("java-sdk.md", "OperationsExample", OperationsExample::run);
-        // A slow machine may add NO-OPs, by resends and elections.
+        // On a slow machine, retries and elections may add NO-OP entries to the log.
         assertThat(Files.readAllLines(file("logs.txt")))
                 .map(line -> line.replaceAll(" \\d+$", ""))
                 .filteredOn(line -> !line.equals("NO-OP"))
@@ -110,7 +110,7 @@ final class OperationsTest {
     }
 
     @Test
-    void aDirectoryOfTheFirstReleaseWorksInFormat1AndThenUpgrades() throws IOException {
+    void aDirectoryOfTheFirstReleaseWorksInStorageFormat1AndThenUpgrades() throws IOException {
         Files.createDirectories(file(""));
         for (String name : List.of("logs.txt", "logs.idx", "metadata.txt", "metadata.copy.txt", "snapshot.txt")) {
             Files.copy(Path.of("src/test/resources/folders/3c7dadc", name), file(name));
@@ -155,7 +155,7 @@ final class OperationsTest {
     }
 
     @Test
-    void aDirectoryOfFormat2StaysInItUntilTheMembersChange() throws IOException {
+    void aDataDirectoryStaysInStorageFormat2UntilTheMembersChange() throws IOException {
         Files.createDirectories(file(""));
         try (Stream<Path> files = Files.list(Path.of("src/test/resources/folders/096541bd"))) {
             for (Path each : files.toList()) {

@@ -59,7 +59,7 @@ final class ReadLeasesTest {
 
     @Test
     @Tag("full")
-    void afterTheFormatUpgradeAHolderServesOnlyItsPrefixes(@TempDir Path folder) throws Exception {
+    void afterTheFormatUpgradeAReadLeaseHolderServesOnlyItsPrefixes(@TempDir Path folder) throws Exception {
         try (ClusterWithPorts cluster = new ClusterWithPorts(folder, 3, "", "databases: {1: 'config/'}")) {
             TenureClient client = cluster.client();
             int holder = cluster.follower();

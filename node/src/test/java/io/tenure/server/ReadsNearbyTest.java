@@ -49,7 +49,7 @@ class ReadsNearbyTest {
     }
 
     @Test
-    void aFollowerSeesWhatWasAcknowledgedBefore() {
+    void aFollowerReadSeesAllPreviouslyAcknowledgedWrites() {
         for (int i = 0; i < 50; i++) {
             writer.set("k", "v" + i);
             ReadResult read = near.read("k", ReadOptions.of(ReadMode.FOLLOWER));

@@ -41,13 +41,13 @@ final class ScriptWarningsTest {
     }
 
     @Test
-    void theMinimumMemoryOfTheManualHasRoomForTheWorker() throws IOException {
+    void theDocumentedMinimumMemoryHasRoomForOneLuaWorker() throws IOException {
         assertThat(warnings(LOCAL, 768 * 6 / 10)).isEmpty();
         assertThat(warnings(LOCAL, 512 * 6 / 10)).singleElement().asString().contains("404 MiB", "has 307 MiB");
     }
 
     @Test
-    void theMemoryThatTheManualNamesHasRoomForTwoWorkers() throws IOException {
+    void theMemoryThatTheManualNamesHasRoomForTwoLuaWorkers() throws IOException {
         Settings settings = settings(LOCAL);
         assertThat(ScriptWarnings.ofSecondWorker(settings, () -> (1152L << 20) * 6 / 10))
                 .isEmpty();

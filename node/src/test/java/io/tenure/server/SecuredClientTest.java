@@ -93,7 +93,7 @@ final class SecuredClientTest {
     }
 
     @Test
-    void everyChangeIsSafeToRepeat() {
+    void everyUserChangeIsSafeToRepeat() {
         Token first = Token.generate();
         Token second = Token.generate();
         Rights rights = Rights.NONE.withRead("b").withRead("a").withMonitor();
@@ -119,7 +119,7 @@ final class SecuredClientTest {
     }
 
     @Test
-    void concurrentChangesDoNotOverwriteEachOther() {
+    void concurrentUserChangesDoNotOverwriteEachOther() {
         users.add("shared", Rights.NONE);
         Token first = Token.generate();
         Token second = Token.generate();
@@ -134,7 +134,7 @@ final class SecuredClientTest {
     }
 
     @Test
-    void aUserWithoutRolesHasAStatusButNoAdministration() throws IOException {
+    void aUserWithoutRolesGetsABasicStatusButIsDeniedAdminCalls() throws IOException {
         try (TenureClient client = connect(cluster.addresses(), addUser("plain", Rights.NONE))) {
             assertThat(client.status().nodes())
                     .hasSize(3)
@@ -175,7 +175,7 @@ final class SecuredClientTest {
     }
 
     @Test
-    void recipesNeedOnlyTheirOwnPrefixAndEndWhenTheyLoseIt() throws IOException {
+    void recipesNeedRightsOnlyToTheirOwnPrefixAndEndWhenThoseAreRevoked() throws IOException {
         Credentials credentials = addUser("cook", Rights.NONE.withWrite("cook/").withWrite("kept/"));
         try (TenureClient client = connect(cluster.addresses(), credentials);
                 KeepAlive keepAlive = new KeepAlive(client, Duration.ofSeconds(6));
@@ -212,7 +212,7 @@ final class SecuredClientTest {
 
     /** A node that has just started has not applied its log, so it cannot tell yet whether a token is valid. */
     @Test
-    void aRestartOfAllNodesDeniesNobody(@TempDir Path own) throws IOException {
+    void aRestartOfAllNodesRejectsNoValidToken(@TempDir Path own) throws IOException {
         try (SecuredCluster restarted = new SecuredCluster(own, 3);
                 TenureClient admin = restarted.connectAsRoot()) {
             Token token = Token.generate();

@@ -27,9 +27,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 
-/** The fixture with the {@code security} setting. All nodes share one certificate. */
+/** A test cluster with TLS, enabled by the {@code security} setting. All nodes share one certificate. */
 public final class SecuredCluster extends ClusterWithPorts {
-    /** The cluster's ID, and so its realm. */
+    /** The cluster's ID, which is also the realm (the cluster name) in its certificates. */
     public static final String REALM = "secured";
 
     private final String moreSettings;
@@ -38,7 +38,7 @@ public final class SecuredCluster extends ClusterWithPorts {
     private final TlsFiles root;
     private Dialer rootDialer;
 
-    /** Starts the nodes in the stage require, and waits for a leader. */
+    /** Starts the nodes with {@code security.stage: require}, and waits for a leader. */
     public SecuredCluster(Path folder, int nodes) throws IOException {
         this(folder, nodes, "", "");
     }

@@ -181,7 +181,7 @@ final class SecuredPortsTest {
     }
 
     @Test
-    void fiveHundredClientsOfOneAddressAllGetInWithoutAnElection() throws Exception {
+    void fiveHundredClientsOfOneAddressAllConnectWithoutCausingAnElection() throws Exception {
         int leader = cluster.leader();
         long term = cluster.status(leader).getTerm();
         EventLoopGroup group = Transport.NIO.newGroup(1, (ThreadFactory) Thread::new);

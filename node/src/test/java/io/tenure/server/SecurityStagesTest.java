@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes in different stages of the move to TLS. Both nodes of the cluster are needed for a leader. */
+/** Tests nodes in different stages of the move to TLS. Both nodes of the cluster are needed for a leader. */
 @Timeout(120)
 final class SecurityStagesTest {
     @Test
     @Tag("full")
-    void neighboringStagesWorkTogetherAndNothingFallsBackToPlaintext(@TempDir Path folder) throws IOException {
+    void adjacentTlsMigrationStagesWorkTogetherAndNothingFallsBackToPlaintext(@TempDir Path folder) throws IOException {
         try (LoggedLines log = new LoggedLines();
                 SecuredCluster cluster = new SecuredCluster(folder, 2, "stage: accept", "profile: lan")) {
             try (BlockingLink plaintext = cluster.link(0, Dialer.PLAINTEXT)) {

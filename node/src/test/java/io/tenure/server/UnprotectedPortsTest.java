@@ -8,7 +8,7 @@ import io.tenure.transport.LoggedLines;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The warning about ports that anybody may use. No port is really opened. */
+/** Tests the warning about ports without authentication. No port is really opened. */
 final class UnprotectedPortsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -18,7 +18,7 @@ final class UnprotectedPortsTest {
             0.0.0.0   | security: {ca: a, certificate: b, key: c, stage: connect}   | This ends with security.stage: require
             0.0.0.0   | security: {ca: a, certificate: b, key: c}                   |
             """)
-    void warnsOfEachPortBeyondLoopback(String host, String security, String advice) {
+    void warnsOfEachUnsecuredPortThatListensBeyondLoopback(String host, String security, String advice) {
         Settings settings = Settings.parse(
                 "node0.yaml",
                 "nodeId: 0\nclusterId: test\nmembers: [{id: 0, peer: 'a:1', client: 'a:2'}]\n" + security);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A port whose certificate files change while it runs. */
+/** Tests a port whose certificate files change while it runs. */
 @Timeout(60)
 @Tag("full")
 final class CertificateReloadTest {
@@ -64,7 +64,7 @@ final class CertificateReloadTest {
     }
 
     @Test
-    void aNewCertificateReconnectsNodesInTurnButNoClients() throws Exception {
+    void aNewCertificateReconnectsPeersOneAtATimeAndKeepsClientConnections() throws Exception {
         SSLSocket client = port.connect(port.certificates.root());
         List<SSLSocket> nodes = List.of(port.connect(port.files), port.connect(port.files), port.connect(port.files));
         EchoPort.greet(client);
@@ -93,7 +93,7 @@ final class CertificateReloadTest {
     }
 
     @Test
-    void theCaChangesThroughAFileWithBothAndTheOldOneLosesItsConnectionsAndSessions() throws Exception {
+    void rotatingTheCaThroughABundleEndsTheConnectionsAndSessionsOfTheOldCa() throws Exception {
         TestCertificates next = new TestCertificates(folder.resolve("next"), EchoPort.REALM);
         Path both = Files.writeString(
                 folder.resolve("both.pem"), Files.readString(port.files.ca()) + Files.readString(next.ca()));
@@ -161,7 +161,7 @@ final class CertificateReloadTest {
     }
 
     @Test
-    void aResumedSessionDoesNotOutliveItsCertificate() throws Exception {
+    void aResumedTlsSessionDoesNotOutliveItsCertificate() throws Exception {
         // On a busy machine, a certificate may expire before its first use.
         long seconds = 2;
         while (!isRefusedOnceExpired(Instant.now().plusSeconds(seconds))) {

@@ -49,7 +49,7 @@ final class ClientMemoryTest {
     }
 
     @Test
-    void aClosedConnectionGivesBackEverything() {
+    void aClosedConnectionReleasesAllItsMemory() {
         Client gone = new Client();
         gone.account.add(9000);
         gone.channel.close().syncUninterruptibly();

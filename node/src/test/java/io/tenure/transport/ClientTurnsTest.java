@@ -22,7 +22,7 @@ final class ClientTurnsTest {
     }
 
     @Test
-    void clientsShareOneSliceAndThenWaitInOrderBehindTimers() {
+    void clientsShareOneTimeSliceAndThenWaitInOrderBehindTimers() {
         loop.freezeTime();
         for (String client : List.of("a", "b", "c", "d", "e")) {
             turns.run(halfSlice(client));
@@ -34,7 +34,7 @@ final class ClientTurnsTest {
     }
 
     @Test
-    void longWorkLearnsThatTheSliceIsOver() {
+    void aLongTaskCanDetectThatItsTimeSliceIsOver() {
         List<Boolean> isOver = new ArrayList<>();
         turns.run(() -> {
             for (int step = 0; step < 2; step++) {

@@ -22,7 +22,7 @@ final class CongestionControlTest {
 
     /** Every Linux kernel has Reno, and allows it to every user. */
     @Test
-    void anOutgoingConnectionGetsTheAlgorithmOrKeepsTheDefault() throws Exception {
+    void anOutgoingConnectionGetsTheConfiguredCongestionControlOrKeepsTheDefault() throws Exception {
         assumeThat(network.transport()).isNotEqualTo(Transport.NIO);
         assertThat(algorithmOf(network.with(new CongestionControl("reno")))).isEqualTo("reno");
         assertThat(algorithmOf(network.with(new CongestionControl("missing")))).isEqualTo(algorithmOf(network));

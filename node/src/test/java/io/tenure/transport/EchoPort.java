@@ -88,7 +88,7 @@ public final class EchoPort implements AutoCloseable {
         });
     }
 
-    /** A port for clients in the stage require, whose handshakes run. */
+    /** Starts a client port that requires TLS, together with its handshake threads. */
     static EchoPort start(Path folder) throws IOException, TlsFileException {
         return new EchoPort(folder, false, PortRules.Kind.CLIENTS, 100, Long.MAX_VALUE).runHandshakes();
     }
@@ -120,7 +120,7 @@ public final class EchoPort implements AutoCloseable {
         return socket;
     }
 
-    /** Sends a line, and returns the line of the identity. */
+    /** Sends an empty line, and returns the client's identity as the port reports it. */
     public static String greet(Socket socket) throws IOException {
         socket.getOutputStream().write('\n');
         String identity = readLine(socket);

@@ -132,7 +132,7 @@ final class IoThreadsTest {
     }
 
     @Test
-    void readingStopsAndIsCountedWhileTheNetworkThreadIsBusy() throws Exception {
+    void readingStopsAndQueuedInputCountsAsMemoryWhileTheNetworkThreadIsBusy() throws Exception {
         ioLoop.get();
         block(network.loop());
         int bytes = RelayedChannel.READ_AHEAD_BYTES + 3 * READ_BYTES;
@@ -197,7 +197,7 @@ final class IoThreadsTest {
     }
 
     @Test
-    void theBudgetFreesQueuedOutputWhileTheIoThreadIsBusy() throws Exception {
+    void theMemoryBudgetFreesQueuedOutputWhileTheIoThreadIsBusy() throws Exception {
         block(ioLoop.get());
         ByteBuf large = newBuffer(BUDGET_BYTES).writerIndex(BUDGET_BYTES);
         onNetworkThread(() -> {
@@ -210,7 +210,7 @@ final class IoThreadsTest {
     }
 
     @Test
-    void aClosedConnectionKeepsItsMemoryAndItsPlaceUntilTheSocketIsClosed() throws Exception {
+    void aClosedConnectionCountsTowardMemoryAndConnectionLimitsUntilItsSocketCloses() throws Exception {
         block(ioLoop.get());
         onNetworkThread(() -> {
             channel.writeAndFlush(newBuffer(1000).writerIndex(1000));

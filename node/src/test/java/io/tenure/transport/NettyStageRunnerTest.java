@@ -26,7 +26,7 @@ class NettyStageRunnerTest {
     private final AtomicInteger closes = new AtomicInteger();
     private volatile int turnsWanted;
 
-    /** A stage that counts its turns and how often it is closed. */
+    /** A stage that counts how often it runs and how often it is closed. */
     private final class Counting implements Stage {
         private final Runnable work;
         private final LongSupplier wakeAtNanos;
@@ -79,7 +79,7 @@ class NettyStageRunnerTest {
     }
 
     @Test
-    void simultaneousWakeUpsCauseOneTurn() throws Exception {
+    void simultaneousWakeUpsRunTheStageOnce() throws Exception {
         runner.start(new Counting(() -> {}, () -> Stage.NEVER));
         onLoop(() -> {
             for (int i = 0; i < 100; i++) {
@@ -92,7 +92,7 @@ class NettyStageRunnerTest {
     }
 
     @Test
-    void aWakeUpDuringATurnCausesAnotherTurn() throws Exception {
+    void aWakeUpWhileTheStageRunsMakesItRunAgain() throws Exception {
         runner.start(new Counting(
                 () -> {
                     if (turns.get() < 5) {
@@ -105,7 +105,7 @@ class NettyStageRunnerTest {
     }
 
     @Test
-    void aTurnThatLeavesWorkIsFollowedByAnother() throws Exception {
+    void aStageThatLeavesWorkUnfinishedRunsAgain() throws Exception {
         turnsWanted = 5;
         runner.start(new Counting(() -> {}, () -> Stage.NEVER));
 
@@ -115,8 +115,8 @@ class NettyStageRunnerTest {
     }
 
     /**
-     * The applier has such work after a large snapshot, and must not delay the heartbeat timer. The delay is measured
-     * in turns, so that a busy machine does not affect it.
+     * The stage that applies entries has a long backlog after a large snapshot, and must not delay the heartbeat timer.
+     * The delay is measured in turns, so that a busy machine does not affect it.
      */
     @ParameterizedTest
     @CsvSource({"false, " + NettyStageRunner.TURNS_IN_A_ROW_MAX, "true, 22"})
@@ -165,7 +165,7 @@ class NettyStageRunnerTest {
     }
 
     @Test
-    void aStageIsWokenWhenItWantsToBeAndNotBefore() {
+    void aStageIsWokenAtItsRequestedTimeAndNotBefore() {
         long wakeNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(50);
         AtomicReference<Long> woken = new AtomicReference<>();
         runner.start(new Counting(
@@ -182,7 +182,7 @@ class NettyStageRunnerTest {
     }
 
     @Test
-    void aStageThatIsDueAtOnceTakesTurnsAmongOthers() throws Exception {
+    void aStageThatRequestsImmediateWakeUpsRunsOncePerRequest() throws Exception {
         runner.start(new Counting(() -> {}, () -> turns.get() < 10 ? System.nanoTime() : Stage.NEVER));
 
         Await.until("ten turns", () -> turns.get() == 10);
@@ -206,7 +206,7 @@ class NettyStageRunnerTest {
     }
 
     @Test
-    void anExceptionInATurnIsFatalAndStopsTheStage() throws Exception {
+    void anExceptionInAStageIsFatalAndStopsTheStage() throws Exception {
         IllegalStateException broken = new IllegalStateException("broken");
         runner.start(new Counting(
                 () -> {
@@ -222,7 +222,7 @@ class NettyStageRunnerTest {
     }
 
     @Test
-    void aStageThatIsStoppedIsClosedOnceAndTakesNoTurn() throws Exception {
+    void aStageThatIsStoppedIsClosedOnceAndNeverRunsAgain() throws Exception {
         runner.start(new Counting(() -> {}, () -> Stage.NEVER));
         runner.stop().get(10, TimeUnit.SECONDS);
         runner.stop().get(10, TimeUnit.SECONDS);
@@ -239,7 +239,7 @@ class NettyStageRunnerTest {
         CountDownLatch done = new CountDownLatch(1);
         loop.execute(() -> {
             task.run();
-            // Signal only after the tasks that this task has queued.
+            // Queue the signal, so that it fires after any tasks that the action has queued.
             loop.execute(done::countDown);
         });
         assertThat(done.await(10, TimeUnit.SECONDS)).isTrue();

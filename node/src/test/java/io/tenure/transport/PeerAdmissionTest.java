@@ -167,7 +167,7 @@ final class PeerAdmissionTest {
     }
 
     @Test
-    void aClusterWithTheSameNameIsRefusedAndNotBelieved() {
+    void aDifferentClusterWithTheSameNameIsRefusedAndCannotDeclareANodeRemoved() {
         Membership namesake = node(2, MemberView.of(CHANGED));
         HelloReply reply = connect(node(1, MemberView.of(CHANGED.withClusterUid(UID + 1))), namesake);
         assertThat(reply.getReason()).contains("different clusters with the same clusterId");

@@ -62,7 +62,7 @@ final class SecuredListenerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void thePortKnowsTheIdentityBeforeItsFirstRead(boolean acceptsPlaintext) throws Exception {
+    void thePortKnowsTheClientsIdentityBeforeItsFirstRead(boolean acceptsPlaintext) throws Exception {
         port = new EchoPort(folder, acceptsPlaintext, PortRules.Kind.CLIENTS, 100, Long.MAX_VALUE).runHandshakes();
 
         assertThat(EchoPort.greet(port.connect(port.files))).isEqualTo("node");
@@ -108,7 +108,7 @@ final class SecuredListenerTest {
     }
 
     @Test
-    void theEventLoopDoesNoPartOfAHandshake() throws Exception {
+    void theEventLoopDoesNoPartOfATlsHandshake() throws Exception {
         port = new EchoPort(folder, false, PortRules.Kind.CLIENTS, 100, Long.MAX_VALUE);
         SSLSocket accepted = port.connect(port.certificates.root());
         accepted.setSoTimeout(300);
@@ -128,7 +128,7 @@ final class SecuredListenerTest {
     }
 
     @Test
-    void aNodeDialsOnlyNodesOfItsRealmAtTheirOwnHost() throws Exception {
+    void anOutgoingPeerConnectionRequiresANodeCertificateForTheRightRealmAndHost() throws Exception {
         port = EchoPort.start(folder);
 
         assertThat(dial(port.address()).get()).isEqualTo("node\n");
@@ -250,7 +250,7 @@ final class SecuredListenerTest {
     }
 
     @Test
-    void keyUpdatesWorkButAreLimited() throws Exception {
+    void tlsKeyUpdatesWorkButAreLimited() throws Exception {
         port = EchoPort.start(folder);
         SSLSocket socket = port.connect(port.certificates.root());
         EchoPort.greet(socket);
@@ -265,7 +265,7 @@ final class SecuredListenerTest {
     }
 
     @Test
-    void sendingDataAllowsMoreKeyUpdatesButNotAFlood() throws Exception {
+    void sendingDataAllowsMoreTlsKeyUpdatesButNotAFlood() throws Exception {
         port = EchoPort.start(folder);
         SSLSocket socket = port.connect(port.certificates.root());
         EchoPort.greet(socket);
@@ -289,7 +289,7 @@ final class SecuredListenerTest {
         "45, does not accept this node's certificate (TLS alert certificate_expired)",
         "80, it ended the TLS handshake with alert 80"
     })
-    void anUnencryptedAlertIsExplained(byte alert, String message) throws Exception {
+    void anUnencryptedTlsAlertIsExplained(byte alert, String message) throws Exception {
         port = EchoPort.start(folder);
         SSLEngine client =
                 SecuredCluster.sslContext(port.certificates.anonymous()).createSSLEngine();
@@ -354,7 +354,7 @@ final class SecuredListenerTest {
     }
 
     @Test
-    void theBudgetCountsUnfinishedHandshakesAndClosesThemFirst() throws Exception {
+    void theMemoryBudgetCountsUnfinishedHandshakesAndClosesThemFirst() throws Exception {
         port = new EchoPort(folder, false, PortRules.Kind.CLIENTS, 100, 200 << 10).runHandshakes();
         SSLSocket root = port.connect(port.certificates.root());
         EchoPort.greet(root);
@@ -403,7 +403,7 @@ final class SecuredListenerTest {
 
     @Test
     @SuppressWarnings("FutureReturnValueIgnored") // The channel's state shows what has happened.
-    void aLargeWriteIsEncryptedInSlicesAndCountedAndDroppedAtOnce() throws Exception {
+    void aLargeWriteIsEncryptedInChunksButItsMemoryIsCountedAndFreedAsAWhole() throws Exception {
         port = EchoPort.start(folder);
         EchoPort.greet(port.connect(port.certificates.root()));
         Channel served = port.served.take();

@@ -25,7 +25,7 @@ final class StrangersTest {
     }
 
     @Test
-    void oneAddressPushesOutOnlyItsOwnOldestConnections() throws IOException {
+    void oneAddressEvictsOnlyItsOwnOldestUnauthenticatedConnections() throws IOException {
         Channel other = connect("10.0.0.1", 1).get(0);
 
         List<Channel> flood = connect("10.0.0.2", 2_000);
@@ -35,7 +35,7 @@ final class StrangersTest {
     }
 
     @Test
-    void oneIpv6NetworkIsOneAddress() throws IOException {
+    void addressesInOneIpv6NetworkShareOneConnectionLimit() throws IOException {
         Channel first = connect("fd00::1", 768).get(0);
 
         connect("fd00:0:0:1::1", 1);
@@ -46,7 +46,7 @@ final class StrangersTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 100})
-    void fiveHundredClientsOfOneAddressGetInWhenAllPlacesAreTaken(int addresses) throws IOException {
+    void fiveHundredClientsOfOneAddressCanConnectWhenAllUnauthenticatedSlotsAreTaken(int addresses) throws IOException {
         List<Channel> idle = new ArrayList<>();
         for (int i = 0; i < addresses; i++) {
             idle.addAll(connect("10.0.1." + i, 1_400 / addresses));
@@ -57,7 +57,7 @@ final class StrangersTest {
     }
 
     @Test
-    void aFloodOfASmallPortSparesOtherAddressesAndLeavesAPlaceFree() throws IOException {
+    void aConnectionFloodOnAPortWithALowLimitSparesOtherAddressesAndLeavesASlotFree() throws IOException {
         strangers = strangers(10, 0);
         Channel peer = connect("10.0.0.1", 1).get(0);
 

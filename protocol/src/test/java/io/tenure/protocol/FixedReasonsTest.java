@@ -6,10 +6,10 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
 import org.junit.jupiter.api.Test;
 
-/** The texts are those of released versions. If a test fails, restore the text in the product. */
+/** Pins error texts that released versions depend on. If a test fails, restore the text in the product. */
 class FixedReasonsTest {
     @Test
-    void theReasonsForUnknownRequestsAreUnchanged() {
+    void theErrorTextsForUnknownRequestsAreUnchanged() {
         ClientReply.Builder reply = ClientReply.newBuilder().setOutcome(Outcome.INVALID);
         assertThat(FixedReasons.NO_HISTORY_QUERY).isEqualTo("a history request needs a query");
         assertThat(FixedReasons.NO_OPERATION).isEqualTo("a request needs an operation");
@@ -22,14 +22,14 @@ class FixedReasonsTest {
     }
 
     @Test
-    void theReasonForUnorderedMessagesIsUnchanged() {
+    void theErrorTextForUnorderedMessagesIsUnchanged() {
         String released = "the leader does not order messages until all nodes are upgraded";
         assertThat(FixedReasons.NOT_ORDERED).isEqualTo(released);
         assertThat(FixedReasons.isNotOrdered(released)).isTrue();
     }
 
     @Test
-    void theReasonForNeedingFormat2IsUnchanged() {
+    void theErrorTextForNeedingStorageFormat2IsUnchanged() {
         String released = "deletes, conditions, counters, transactions and binary (non-UTF-8) data are refused until X";
         assertThat(FixedReasons.needsFormat2("X")).isEqualTo(released);
         assertThat(FixedReasons.isNeedsFormat2(released)).isTrue();
@@ -38,7 +38,7 @@ class FixedReasonsTest {
     }
 
     @Test
-    void theReasonsOfUnjoinedNodesAreUnchanged() {
+    void theErrorTextsOfUnjoinedNodesAreUnchanged() {
         String waiting = "this node has no data, and is waiting to join cluster \"c\"";
         String joining = "this node is joining cluster \"c\"";
         assertThat(FixedReasons.neverJoined("c")).isEqualTo(waiting);

@@ -60,7 +60,7 @@ class FramesTest {
     }
 
     @Test
-    void theLengthIsCheckedBeforeItsBytesArrive() {
+    void aFramesLengthIsCheckedBeforeItsPayloadArrives() {
         ByteBuf tooLong = Unpooled.buffer().writeInt(BYTES_MAX + 1);
 
         assertThatThrownBy(() -> Frames.decode(tooLong, ClientRequest.parser(), BYTES_MAX))
@@ -72,7 +72,7 @@ class FramesTest {
     /** A health check or a browser may connect to the wrong port. */
     @ParameterizedTest
     @CsvSource({"GET / HTTP/1.1, HTTP", "PRI * HTTP/2.0, HTTP", "'\u0016\u0003\u0001\u0002', TLS"})
-    void otherProtocolsAreNamed(String begin, String name) {
+    void theErrorForAnotherProtocolSaysWhichProtocolWasDetected(String begin, String name) {
         ByteBuf request = Unpooled.copiedBuffer(begin, StandardCharsets.ISO_8859_1);
 
         assertThatThrownBy(() -> Frames.decode(request, ClientRequest.parser(), BYTES_MAX))

@@ -47,7 +47,7 @@ final class GetsAheadTest implements GetsAhead.Listener {
     }
 
     @Test
-    void eachShortGetIsAnnouncedOnceAndAllComeOutInOrder() {
+    void theLookaheadReportsEachShortGetOnceAndAllRequestsAreDecodedInOrder() {
         List<ClientRequest> requests = new ArrayList<>();
         IntStream.range(0, 40).forEach(i -> requests.add(get((1L << i) - 1, "k" + i)));
         requests.add(ClientRequest.newBuilder()

@@ -73,7 +73,7 @@ class HandshakeTest {
     }
 
     @Test
-    void anotherVersionIsRefusedByTheConnectingSideToo() {
+    void anotherProtocolVersionIsRefusedByTheConnectingSideToo() {
         EmbeddedChannel channel = connecting(null);
 
         HelloReply reply = ACCEPTED.toBuilder().setProtocolVersion(9).build();

@@ -11,7 +11,7 @@ final class HealthFindingsTest {
     private final Map<Integer, Map<String, Long>> numbers = new HashMap<>();
 
     @Test
-    void aLinkIsCutOnlyIfItsFarEndRuns() {
+    void aLinkIsReportedAsCutOnlyIfTheNodeAtItsFarEndIsRunning() {
         report(0, "linkTo2", 4);
         report(1, "linkTo2", 4);
         assertThat(findings()).isEmpty();
@@ -20,7 +20,7 @@ final class HealthFindingsTest {
     }
 
     @Test
-    void aNodeThatHasJustStartedOrPausedIsNotAFaultyLink() {
+    void aNodeThatHasJustStartedOrPausedIsNotReportedAsAFaultyLink() {
         report(0, "linkTo2", 4);
         report(2, "linkTo1", 0);
         assertThat(findings()).isEmpty();
@@ -36,7 +36,7 @@ final class HealthFindingsTest {
     }
 
     @Test
-    void saturationAndSlowDisksComeWithTheirFigures() {
+    void saturationAndSlowDisksAreReportedWithTheirMeasurements() {
         report(0, "linkTo1", 1);
         report(0, "linkTo1BytesPerSecond", 2_500_000);
         report(1, "linkTo0", 0);

@@ -20,7 +20,7 @@ final class LargeFramesTest {
 
     @ParameterizedTest
     @CsvSource({"1, false", "2, false", "3, false", "1, true", "2, true", "3, true"})
-    void largeAndSmallFramesArriveWholeHoweverTheyAreReadAndNoBufferIsLeft(int seed, boolean allocatesAhead) {
+    void largeAndSmallFramesArriveWholeHoweverTheyAreReadAndNoBufferLeaks(int seed, boolean allocatesAhead) {
         Random random = new Random(seed);
         FrameDecoder decoder = new FrameDecoder(ClientReply.parser(), Limits.PEER_FRAME_BYTES_MAX);
         if (allocatesAhead) {

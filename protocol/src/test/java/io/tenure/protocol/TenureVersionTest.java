@@ -28,7 +28,7 @@ final class TenureVersionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "1.2", "1.2.1000", "${project.version}"})
-    void otherFormsAreRefused(String version) {
+    void malformedVersionStringsAreRefused(String version) {
         assertThatIllegalArgumentException().isThrownBy(() -> TenureVersion.toNumber(version));
     }
 

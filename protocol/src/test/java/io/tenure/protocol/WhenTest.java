@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The times and durations that people paste. */
+/** Tests the parsing of the times and durations that users type or paste. */
 final class WhenTest {
     private static final Instant NOW = Instant.parse("2026-03-01T10:30:00Z");
 

@@ -29,7 +29,7 @@ final class OperationRecorderTest {
     }
 
     @Test
-    void onlyWhatWasAcknowledgedCounts() {
+    void failedAndUnknownOperationsAreRecordedButNotCountedAsAcknowledged() {
         recorder.add(Operation.unknownWrite("c", "k", "v", 1));
         recorder.add(Operation.failedWrite("c", "k", "w", 1, 2));
         recorder.addUncounted(Operation.read("c", "k", null, 1, 2));

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The script that makes CI fail when a test is skipped. */
+/** Tests the script that makes CI fail when a test is skipped. */
 final class CheckSkipsTest {
     private static final String REPORT = """
             <testsuite name="io.tenure.PortTest(slow)" tests="3" skipped="2">

@@ -13,9 +13,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The order of the steps in deploy/local/changes.sh, which all deployment scripts use, on a simulated cluster. */
+/**
+ * Tests the order of the steps in deploy/local/changes.sh, which all deployment scripts use, on a simulated cluster.
+ */
 final class ClusterChangesTest {
-    /** Each health check finds the next element of {@code leaders}; a dash stands for an unhealthy cluster. */
+    /**
+     * A shell script that simulates a cluster. Each health check reports the next element of {@code leaders} as the
+     * leader; a dash stands for an unhealthy cluster.
+     */
     private static final String CLUSTER = """
             set -euo pipefail
             me=test wait_seconds=0 checks=0 records=
@@ -40,7 +45,7 @@ final class ClusterChangesTest {
         "'', 0 3 12, 0 12 12 0, healthy;restart 3;healthy;restart 0;healthy;restart 12;healthy",
         "12, 0 3, 0 0 3, restart 12;healthy;restart 3;healthy;restart 0;healthy",
     })
-    void stoppedNodesComeFirstAndTheCurrentLeaderLast(String stopped, String running, String leaders, String steps)
+    void stoppedNodesAreRestartedFirstAndTheCurrentLeaderLast(String stopped, String running, String leaders, String steps)
             throws Exception {
         Shell restarted = run("leaders=(%s); rolling_restart '%s' '%s'".formatted(leaders, stopped, running));
         assertThat(restarted).isEqualTo(new Shell(0, steps.replace(';', '\n') + "\n"));
@@ -62,7 +67,7 @@ final class ClusterChangesTest {
     }
 
     @Test
-    void aNewNodeGetsTheReadLeaseOfTheOptions() throws Exception {
+    void anAddedNodeGetsTheReadLeasePrefixesFromTheCommandLine() throws Exception {
         Shell added = change(
                 "read_arguments --read-lease-prefix '' --read-lease-prefix config/ --read-lease-prefix 'a *';",
                 "add-node 5",
@@ -79,7 +84,7 @@ final class ClusterChangesTest {
         "--read-lease-prefix a, needs --data-format 4",
         "--data-format 4 --read-lease-prefix \"\", 1 to 64 bytes"
     })
-    void aLayoutThatTheClusterWouldRefuseIsRefusedFirst(String options, String message) throws Exception {
+    void invalidDataFormatAndReadLeaseOptionsAreRefusedBeforeDeploying(String options, String message) throws Exception {
         Shell checked = run("command=deploy; read_arguments '--data-format --read-lease-prefix' '' " + options
                 + "; check_layout_options");
 
@@ -111,7 +116,7 @@ final class ClusterChangesTest {
         assertThat(checked).isEqualTo(message.isEmpty() ? new Shell(0, "") : new Shell(1, "test: " + message + "\n"));
     }
 
-    /** The members are those that an earlier, interrupted run of the command may have left. */
+    /** Each case starts from a member list that an earlier, interrupted run of the command may have left. */
     @ParameterizedTest
     @CsvSource({
         "add-node 7 5, 0 2 3, join 5;join 7;kv members add 5 7",
@@ -124,7 +129,7 @@ final class ClusterChangesTest {
         "remove-node 2, 0 3, kv members remove 2 --yes;delete 2",
         "remove-node 5, 0 2 3, node 5 has never been a member;delete 5",
     })
-    void aChangeContinuesWhereItWasInterrupted(String command, String members, String steps) throws Exception {
+    void aMembershipChangeContinuesWhereItWasInterrupted(String command, String members, String steps) throws Exception {
         assertThat(change("", command, members)).isEqualTo(new Shell(0, steps.replace(';', '\n') + "\n"));
     }
 
@@ -141,7 +146,7 @@ final class ClusterChangesTest {
         "yes=no, remove-node 3, With fewer than three members left",
         "kv_exit_code=3, replace-node 2 5, 'run this command again. To give it up, run remove-node 5.'",
     })
-    void noDataIsDeletedIfAChangeIsRefusedOrIncomplete(String variables, String command, String message)
+    void noDataIsDeletedIfAMembershipChangeIsRefusedOrIncomplete(String variables, String command, String message)
             throws Exception {
         Shell refused = change(variables, command, "0 2 3");
         assertThat(refused.exitCode()).isEqualTo(1);
@@ -150,7 +155,7 @@ final class ClusterChangesTest {
 
     @ParameterizedTest
     @CsvSource({"0 2 3, 0", "0 2 3 4, 0", "0 1 2, 1", "0 2, 1", "0 2 3 5, 1"})
-    void theNewestRecordDecidesWhoTheMembersAre(String listed, int exitCode) throws Exception {
+    void theMemberListIsCheckedAgainstTheNewestMembershipThatAnyNodeHasStored(String listed, int exitCode) throws Exception {
         Files.writeString(scratch.resolve("records"), """
                 changed 2 12 5 3\t0 1 2 3\tfile0
                 founding\t0 1 2\tfile1
@@ -164,7 +169,7 @@ final class ClusterChangesTest {
     }
 
     @Test
-    void onlyMembersThatDifferAreUpdated() throws Exception {
+    void onlyMembersWhoseSettingsDifferAreUpdated() throws Exception {
         Files.writeString(scratch.resolve("listing"), """
                 NODE  ROLE   PEER  CLIENT  REGION  PRIORITY  LAG
                 0     VOTER  a:1   a:2     eu      0         0

@@ -32,7 +32,7 @@ final class ContainersTest {
     private static final Path FOLDER = Readme.ROOT.resolve("deploy/docker");
 
     @Test
-    void eachNodeFindsItsSettingsItsDataAndTheOthers() throws Exception {
+    void eachNodeFindsItsSettingsItsDataAndItsPeers() throws Exception {
         Map<String, Object> compose = group(new Load(LoadSettings.builder().build())
                 .loadFromString(Files.readString(FOLDER.resolve("compose.yaml"))));
         Map<String, Object> services = group(compose.get("services"));
@@ -126,7 +126,10 @@ final class ContainersTest {
                         .collect(Collectors.toMap(parts -> parts[1], parts -> parts[0]));
     }
 
-    /** Current versions of Compose refuse to build one image several times at once, and would look for it in a registry. */
+    /**
+     * Current versions of Compose refuse to build one image for several services at once, so only one service builds
+     * it. The other services must not look for the image in a registry.
+     */
     @Test
     void onlyOneServiceBuildsTheSharedImage() throws Exception {
         Map<String, Object> compose = group(new Load(LoadSettings.builder().build())
@@ -179,7 +182,7 @@ final class ContainersTest {
 
     /** Runs the health checks against a fake node. Only their ports are changed. */
     @Test
-    void healthChecksAskLivez(@TempDir Path scratch) throws Exception {
+    void containerHealthChecksUseTheLivezEndpoint(@TempDir Path scratch) throws Exception {
         Load yaml = new Load(LoadSettings.builder().build());
         String line = Files.readAllLines(FOLDER.resolve("Dockerfile")).stream()
                 .filter(each -> each.startsWith("HEALTHCHECK "))

@@ -57,13 +57,13 @@ final class GcpRecoveryTest {
         MAKE + ", delete --yes",
         MAKE + "; as_of_030, delete --yes"
     })
-    void afterAnErrorOrAKillAtAnyCallARepeatSucceedsAndDeleteLeavesNothing(String before, String command)
+    void afterAFailureAtAnyGcloudCallARerunSucceedsAndDeleteLeavesNoResources(String before, String command)
             throws Exception {
         good(before + "; : > calls; cp -R . ../before; gcp " + command);
         String complete = state();
         long calls = read("calls").lines().count();
         Set<String> recovered = new HashSet<>();
-        // The first call of make only reads gcloud's configuration.
+        // Inject no fault into the first gcloud call of "make", which only reads gcloud's configuration.
         for (int call = command.startsWith("make") ? 2 : 1; call <= calls; call++) {
             for (String fault : List.of(Integer.toString(call), call + ":$$")) {
                 refused("rm -r ./*; cp -R ../before/. .; GCLOUD_STANDIN_AT=%s exec ../deploy/gcp/cluster.sh %s"
@@ -101,7 +101,7 @@ final class GcpRecoveryTest {
 
     @ParameterizedTest
     @CsvSource({"true", "as_of_030"})
-    void anotherDirectoryGetsTheClusterOnlyByAdoptingIt(String version) throws Exception {
+    void managingAClusterFromAnotherStateDirectoryRequiresTheAdoptOption(String version) throws Exception {
         good(MAKE + " --user ada --base-port 9000 --http --disk-size 50");
         good("gcp replace-node 0 4 --zones us-west1-a --yes; " + version);
         String things = read("things");
@@ -178,7 +178,7 @@ final class GcpRecoveryTest {
     }
 
     @Test
-    void onlyANewClusterGetsTheFastLayoutAndTheChoiceIsRemembered() throws Exception {
+    void earlyCommitAndStorageFormat4AreDefaultsOnlyForANewClusterAndTheChoiceIsSaved() throws Exception {
         good(MAKE + ",us-west1; cp tenure-gcp/cluster new");
         Map<String, String> layouts = Map.of(
                 "gcp deploy",
@@ -209,7 +209,7 @@ final class GcpRecoveryTest {
     }
 
     @Test
-    void aFailedCommandSavesOnlyTheChoicesThatAMachineHas() throws Exception {
+    void aFailedCommandSavesOnlyTheOptionsThatWereInstalledOnAVm() throws Exception {
         good(MAKE + """
                 ; echo tenure-backup 1 old > b
                 echo 'case "$*" in *--dry-run) ;; *) exit 1 ;; esac' >> ../deploy/ssh/cluster.sh
@@ -227,7 +227,7 @@ final class GcpRecoveryTest {
     }
 
     @Test
-    void anOutdatedDirectoryDeletesTheClusterOnlyByAdoptingIt() throws Exception {
+    void deletingAClusterFromAnOutdatedStateDirectoryRequiresTheAdoptOption() throws Exception {
         good(MAKE + "; edit 's/^mark .*/mark 0a/' tenure-gcp/cluster; cp -R tenure-gcp copy");
         assertThat(good("gcp delete --yes --state copy")).contains("another cluster tenure remains");
         good("gcp delete --yes --adopt");
@@ -235,14 +235,14 @@ final class GcpRecoveryTest {
     }
 
     @Test
-    void copiesWithTheSameDescriptionAreNotDeleted() throws Exception {
+    void copiedResourcesWithTheSameDescriptionAreNotDeleted() throws Exception {
         String copies = good(MAKE + " > log; sed -E 's/([ =])tenure([- ])/\\1copy\\2/g; s/=tenure$/=copy/' things"
                 + " | grep description= > copies; tee -a things < copies");
         good("gcp delete --yes");
         assertThat(read("things")).hasLineCount(5).isEqualTo(copies);
     }
 
-    /** The resources and the state directory, without the random ID. */
+    /** Returns the fake cloud's resources and the script's saved state, with the random ID masked. */
     private String state() throws Exception {
         return (read("things") + read("tenure-gcp/cluster") + read("tenure-gcp/inventory"))
                 .replaceAll("[0-9a-f]{12}", "ID");

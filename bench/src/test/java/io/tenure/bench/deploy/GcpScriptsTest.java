@@ -32,7 +32,7 @@ final class GcpScriptsTest {
     Path scratch;
 
     @Test
-    void aSecondMakeCreatesNoResources() throws Exception {
+    void rerunningTheMakeCommandCreatesNoNewResources() throws Exception {
         good("make --project p-12345 --regions gcp5");
         List<String> things = things();
         assertThat(things).filteredOn(thing -> thing.startsWith("instances ")).hasSize(5);
@@ -54,7 +54,7 @@ final class GcpScriptsTest {
     }
 
     @Test
-    void aDryRunPrintsWhatARunDoes() throws Exception {
+    void aDryRunPrintsTheGcloudCommandsOfARealRun() throws Exception {
         String printed = good("make --dry-run --project p-12345 --zones us-east1-c,us-east1-d,europe-west4-a");
         assertThat(scratch.resolve("calls")).doesNotExist();
         assertThat(scratch.resolve("tenure-gcp")).doesNotExist();
@@ -92,9 +92,9 @@ final class GcpScriptsTest {
         assertThat(refused.output()).endsWith("to change --profile, use deploy\n");
     }
 
-    /** Nothing runs on these machines, so each change ends when it waits for the new one. */
+    /** The fake VMs never become ready, so each resize times out while it waits for its new VM. */
     @Test
-    void anInterruptedChangeCreatesItsMachinesOnce() throws Exception {
+    void rerunningAnInterruptedResizeCreatesNoDuplicateVms() throws Exception {
         good("make --project p-12345 --regions us-east1,europe-west1");
         assertThat(run("add-node 5 --regions us-west1 --wait 1", "compute instances create")
                         .exitCode())
@@ -129,7 +129,7 @@ final class GcpScriptsTest {
     }
 
     @Test
-    void theOptionSecureOfMakeAppliesToTheFirstDeployment() throws Exception {
+    void aClusterCreatedWithTheSecureOptionIsDeployedWithCertificates() throws Exception {
         good("make --project p-12345 --regions us-east1,europe-west1 --secure");
         assertThat(good("deploy --dry-run"))
                 .containsSubsequence(
@@ -167,7 +167,7 @@ final class GcpScriptsTest {
     }
 
     @Test
-    void aFailedMakeIsCompletedByTheNextMake() throws Exception {
+    void rerunningAFailedMakeCommandCreatesTheRemainingResources() throws Exception {
         run(
                 "make --project p-12345 --machine-type n2-standard-8 --disk-size 50",
                 "compute routers nats create tenure-europe-west1");
@@ -273,7 +273,10 @@ final class GcpScriptsTest {
         assertThat(shell.output()).startsWith("ERROR: (gcloud stand-in) " + parts[2]);
     }
 
-    /** Only Google's servers reject these requests, at a point when the disk has already been created. */
+    /**
+     * The real gcloud passes these machine types on, and Google's servers reject them after the disk has been created.
+     * The fake gcloud must reject them too.
+     */
     @Test
     void theFakeGcloudRejectsUnsupportedMachineTypes() throws Exception {
         good("make --project p-12345 --regions us-east1");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The list of hosts that deploy/ssh, deploy/gcp and bench/run-geo.sh read. */
+/** Tests the parsing of the inventory, the list of hosts that deploy/ssh, deploy/gcp and bench/run-geo.sh read. */
 final class InventoryTest {
     private static final String WRITE_SETTINGS =
             "me=test; . \"$repo\"/deploy/ssh/common.sh; read_inventory inventory; node_settings 1 c geo 7000 ''";

@@ -37,7 +37,8 @@ final class LoopbackHost implements AutoCloseable {
         Files.writeString(authorizedKeys(), "");
         provide("modprobe", "exit 0");
         provide("apt-get", "exit 100");
-        // The hosts share this machine's cores, and their JVMs exit before the optimizing compiler would pay off.
+        // Turn off the optimizing compiler: the hosts share this machine's cores, and their JVMs exit before it pays
+        // off.
         provide(
                 "java",
                 "exec '" + Path.of(System.getProperty("java.home"), "bin", "java")
@@ -113,7 +114,7 @@ final class LoopbackHost implements AutoCloseable {
                         "PasswordAuthentication no",
                         "KbdInteractiveAuthentication no",
                         "PermitRootLogin prohibit-password",
-                        // The default costs ten times as much, and a test connects hundreds of times.
+                        // The default key exchange costs ten times as much, and a test connects hundreds of times.
                         "KexAlgorithms curve25519-sha256",
                         "ForceCommand cd " + home() + " && exec bash -c \"$SSH_ORIGINAL_COMMAND\"",
                         // Otherwise each login would run the current user's .bashrc.

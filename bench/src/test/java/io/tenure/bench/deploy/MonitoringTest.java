@@ -25,7 +25,7 @@ final class MonitoringTest {
     }
 
     @Test
-    void theScriptHasAFaultForEachAlert() throws Exception {
+    void theAlertTestScriptInjectsAFaultForEachAlert() throws Exception {
         assertThat(Files.readString(Readme.ROOT.resolve("bench/alerts.sh")))
                 .contains(Pattern.compile("- alert: (\\w+)")
                         .matcher(Files.readString(FOLDER.resolve("alerts.yaml")))
@@ -35,7 +35,7 @@ final class MonitoringTest {
     }
 
     @Test
-    void eachQueryOfTheDashboardIsAboutTheChosenCluster() throws Exception {
+    void everyDashboardQueryFiltersByTheSelectedJob() throws Exception {
         assertThat(new ObjectMapper()
                         .readTree(FOLDER.resolve("dashboard.json").toFile())
                         .findValuesAsText("expr"))
@@ -43,7 +43,10 @@ final class MonitoringTest {
                 .allMatch(query -> query.contains("job=\"$job\""));
     }
 
-    /** A range query ends with the last sample of a node that is down, and the panel would go on showing it. */
+    /**
+     * Stat panels must use instant queries. With a range query, a panel would keep showing the last sample of a node
+     * that is down.
+     */
     @Test
     void statPanelsShowOnlyThePresentValue() throws Exception {
         assertThat(new ObjectMapper()

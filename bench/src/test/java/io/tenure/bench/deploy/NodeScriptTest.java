@@ -92,7 +92,7 @@ final class NodeScriptTest {
         "leader host:1 60 7, 1, 0 host:1 LEADER",
         "leader host:1 60 '1 7', 0, 12",
     })
-    void kvDecidesWhetherTheMembersHaveCaughtUp(String command, int exitCode, String line) throws Exception {
+    void theScriptUsesKvToCheckThatAllMembersHaveCaughtUp(String command, int exitCode, String line) throws Exception {
         Files.writeString(folder.resolve("kv.jar"), "");
         host.provide("java", JAVA + """
 
@@ -111,7 +111,7 @@ final class NodeScriptTest {
     }
 
     @Test
-    void kvGetsTheRootKeyOnlyWhileItRuns() throws Exception {
+    void theRootKeyIsAvailableOnTheHostOnlyWhileKvRuns() throws Exception {
         Files.writeString(folder.resolve("kv.jar"), "");
         host.provide(
                 "java",
@@ -127,7 +127,7 @@ final class NodeScriptTest {
     }
 
     @Test
-    void aFoundingNodeKeepsItsListUntilItHasReceivedTheChangeOfMembers() throws Exception {
+    void aRedeployKeepsANodesInitialMemberListUntilTheNodeHasStoredAMembershipChange() throws Exception {
         Path data = Files.createDirectories(folder.resolve("data/logs_node_0"));
         Files.writeString(data.resolve("records"), "founding\t0 1\tfile\n");
         String own = "members:\n  - {id: 0, client: \"127.0.0.1:%d\"}\n"
@@ -147,7 +147,7 @@ final class NodeScriptTest {
         assertThat(installed).content().contains(own + "  - {id: 2, new}\n").doesNotContain("{id: 1");
     }
 
-    /** On a busy machine, the forked shell may become the node only after the script has first looked at it. */
+    /** On a busy machine, the script may check the forked process before that process has executed Java. */
     @Test
     void aNodeThatIsSlowToLaunchIsNotReportedAsExited() throws Exception {
         Path busy = Files.writeString(scratch.resolve("busy.sh"), """
@@ -174,7 +174,7 @@ final class NodeScriptTest {
 
     @ParameterizedTest
     @CsvSource({"metadata.txt, restored 7", "metadata.txt restore-unfinished, empty", "lock, empty"})
-    void anInterruptedRestoreCountsOnlyIfItsDataIsComplete(String files, String state) throws Exception {
+    void anInterruptedRestoreIsTreatedAsDoneOnlyIfItsDataIsComplete(String files, String state) throws Exception {
         Path data = host.root().resolve("var/lib/tenure/logs_node_0");
         host.provide("java", JAVA + """
 

@@ -184,7 +184,7 @@ final class RunGeoIT {
     }
 
     @Test
-    void measurementsOutliveARunThatFails() throws Exception {
+    void measurementsAreKeptIfTheRunFails() throws Exception {
         String script = """
                 . "$repo"/deploy/ssh/common.sh; . "$repo"/bench/geo-hosts.sh
                 results=results out=out; mkdir results; echo measured > results/a.load.json; tidy_up

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code deploy/local/up.sh --secure} with one real node, in a checkout that has only the scripts and the jars. */
+/**
+ * Tests {@code deploy/local/up.sh --secure} with one real node, in a checkout that has only the scripts and the jars.
+ */
 final class SecuredUpIT {
     private static final String DATA = "Zoe's $1 data";
 

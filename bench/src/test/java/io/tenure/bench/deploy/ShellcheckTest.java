@@ -21,7 +21,7 @@ final class ShellcheckTest {
     Path scratch;
 
     @Test
-    void scriptsAreClean() throws Exception {
+    void shellcheckReportsNoProblemInAnyScript() throws Exception {
         assumeTrue(Shell.has("shellcheck"), "no shellcheck on this machine");
         List<String> command = new ArrayList<>(List.of("shellcheck", "-S", "warning", "-x", "-P", "."));
         try (Stream<Path> deploy = Files.walk(Readme.ROOT.resolve("deploy"));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** deploy/ssh/cluster.sh against three real sshd on loopback ports, with the jars of this build. */
+/** Runs deploy/ssh/cluster.sh against three real sshd servers on loopback ports, with the jars of this build. */
 final class SshClusterIT {
     private static final String NODE = " --runner nohup --jvm '-Xmx128m -XX:TieredStopAtLevel=1'";
     private static final String OPTIONS = " --profile lan --redis --http" + NODE;
@@ -48,7 +48,7 @@ final class SshClusterIT {
     }
 
     @Test
-    void aClusterIsDeployedAgainChangedRestartedAndRemoved() throws Exception {
+    void aClusterCanBeRedeployedResizedRestartedAndRemoved() throws Exception {
         String table = hosts.good(command("deploy" + OPTIONS), Map.of());
         assertThat(table)
                 .contains("have no passwords", "node 2 started (nohup)", "LEADER")
@@ -89,7 +89,7 @@ final class SshClusterIT {
         assertThat(hosts.good(command("remove --yes"), Map.of())).isEmpty();
     }
 
-    /** Leaves the members 0, 2 and 3. */
+    /** Adds and removes nodes, so that the cluster ends with the members 0, 2 and 3. */
     private void growAndShrink() throws Exception {
         hosts.good("echo '3 region-2 127.0.0.1 third' >> inventory", Map.of());
         Shell forgetful = hosts.run(command("add-node 3 --redis --http" + NODE), Map.of());

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The command kv of deploy/ssh/cluster.sh, with an ssh that stays on this machine and has a talkative login script. */
+/**
+ * Tests the kv command of deploy/ssh/cluster.sh. A fake ssh runs commands locally, and its login script prints extra
+ * output.
+ */
 @Tag("full")
 final class SshKvTest {
     @TempDir

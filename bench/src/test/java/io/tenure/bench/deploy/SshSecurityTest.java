@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which security settings deploy/ssh/security.sh chooses, and what it refuses, for two simulated hosts. */
 final class SshSecurityTest {
-    /** {@code install} takes the stage of each node, or a dash for one that is not installed. */
+    /** {@code install} takes the TLS migration stage of each node, or a dash for one that is not installed. */
     private static final String HOSTS = """
             set -euo pipefail
             me=test command=deploy secure=no yes=yes inventory=hosts certs="" settings=extra.yaml further="" dir=.
@@ -86,7 +86,7 @@ final class SshSecurityTest {
     }
 
     @Test
-    void anUnsecuredClusterGetsAWarningUnlessTheSettingsDeclineTls() throws Exception {
+    void anUnsecuredClusterGetsAWarningUnlessTheSettingsDisableTls() throws Exception {
         assertThat(deploy("none none", "").output())
                 .contains("warning: ", "--secure")
                 .doesNotContain("security:");

@@ -59,7 +59,10 @@ final class StartupScriptTest {
         assertThat(state()).isEqualTo("failed at: making a file system on the data disk\n");
     }
 
-    /** blkid also exits with 2 if it cannot read the disk, or does not recognize its contents. */
+    /**
+     * blkid exits with 2 for a blank disk, but also for an unreadable or unrecognized disk, which must not be
+     * formatted.
+     */
     @ParameterizedTest
     @ValueSource(ints = {0, 320, 300})
     void onlyADiskOfZerosIsFormatted(int mib) throws Exception {
@@ -93,7 +96,7 @@ final class StartupScriptTest {
     }
 
     @Test
-    void aLockedAptIsTriedAgain() throws Exception {
+    void aptIsRetriedWhileItsLockIsHeld() throws Exception {
         machine.provide("blkid", "echo 'TYPE=ext4'");
         machine.provide("java", "exit 127");
         machine.provide("sleep", "touch unlocked");

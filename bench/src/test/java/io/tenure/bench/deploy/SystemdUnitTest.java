@@ -61,7 +61,7 @@ final class SystemdUnitTest {
     /** {@code codes} are the successive exit codes of curl: 7 is a closed port, 22 an HTTP error, and 28 a timeout. */
     @ParameterizedTest
     @CsvSource({"0, ''", "7, ''", "28 22 0, ''", "28 28 7, ''", "28 22 28, try-restart tenure@%i"})
-    void onlyANodeThatKeepsFailingIsRestarted(String codes, String done) throws Exception {
+    void onlyANodeThatKeepsFailingItsHealthCheckIsRestarted(String codes, String done) throws Exception {
         String line = setting(LIVEZ, "ExecStart").replace("$$", "$");
         String standIns = "TENURE_HTTP=node; codes=(" + codes
                 + "); curl() { return ${codes[asked++]}; }; sleep() { :; };" + " systemctl() { echo $*; }; ";

@@ -131,14 +131,14 @@ final class UpScriptTest {
     }
 
     @Test
-    void aDirectoryWithoutAMemberListMayHaveAnyMembers() throws Exception {
+    void anyNodeCountIsAcceptedIfTheDataDirectoryRecordsNoMembers() throws Exception {
         Files.writeString(writeRecord(0, "", ""), "");
         assertThat(up("--nodes 5").output()).contains(" is in use");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"'~/tenure'", "'${HOME}/tenure'", "'$HOME'"})
-    void aPathThatNoShellHasExpandedIsRefused(String path) throws Exception {
+    void aPathWithAnUnexpandedTildeOrVariableIsRefused(String path) throws Exception {
         Shell refused = up("--data " + path);
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.output())
@@ -257,10 +257,13 @@ final class UpScriptTest {
         }
     }
 
-    /** The first run of kv lasts beyond the deadline and finds no leader. Only the second finds what it should report. */
+    /**
+     * The first {@code kv status} outlasts the deadline and finds no leader. The script must take both its table and
+     * its exit code from the second call.
+     */
     @ParameterizedTest
     @CsvSource({"FOLLOWER, 0, Running in the background", "UNREACHABLE, 1, no healthy cluster after 1 s"})
-    void theResultAgreesWithTheTableThatIsPrinted(String role, int exitCode, String message) throws Exception {
+    void theExitCodeMatchesThePrintedStatusTable(String role, int exitCode, String message) throws Exception {
         taken.close();
         provide("java", """
                 case "$*" in
@@ -305,7 +308,7 @@ final class UpScriptTest {
     }
 
     @Test
-    void aStartUsesTheChangedMembers() throws Exception {
+    void aStartAfterAMembershipChangeUsesTheNewMemberList() throws Exception {
         taken.close();
         Path data = scratch.resolve("data");
         writeRecord(0, "founding", "0 1");

@@ -85,7 +85,7 @@ final class LoadTest {
     }
 
     @Test
-    void anOpenLoopRecordsAStallThatOutlastsTheWindow() throws Exception {
+    void anOpenLoopRecordsAStallThatOutlastsTheMeasurementWindow() throws Exception {
         target(100).stall(1_500);
         LoadReport report = run(new LoadPlan(Workload.GET, 4, 500, 10, "k", 1, false), 0, 0.3);
 

@@ -27,7 +27,7 @@ class ValueKindTest {
     }
 
     @Test
-    void jsonIsADocumentOfWhichAThirdIsWhiteSpace() throws IOException {
+    void aGeneratedJsonValueIsAValidDocumentWithOneThirdWhitespace() throws IOException {
         String text = new String(ValueKind.JSON.generate(4096, random), StandardCharsets.UTF_8);
         assertThat(new ObjectMapper().readTree(text).size()).isGreaterThan(10);
         assertThat(text.chars().filter(Character::isWhitespace).count()).isBetween(1200L, 1600L);

@@ -165,7 +165,8 @@ public enum ClassArchive {
         train("-XX:DumpLoadedClassList=" + work.resolve("%p.classes"), work);
         Set<String> classes = loadedClasses(work);
         if (this != NODE) {
-            // Only the nodes are trained with TLS. The JVM skips the classes that this jar does not have.
+            // Add the node's class list, because only the node's training run loads the TLS classes. The JVM skips
+            // listed classes that this jar does not have.
             loadedClasses(NODE.findOrCreate().getParent()).stream()
                     .filter(line -> !line.startsWith("@lambda-proxy io/"))
                     .forEach(classes::add);

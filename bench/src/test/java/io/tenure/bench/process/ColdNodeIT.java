@@ -18,7 +18,10 @@ final class ColdNodeIT {
     @TempDir
     Path folder;
 
-    /** A map field in a message would load them, and so would a message's {@code hashCode} or {@code toString}. */
+    /**
+     * A map field in a message would load protobuf's descriptor classes, and so would a message's {@code hashCode} or
+     * {@code toString}.
+     */
     @Test
     void noRequestLoadsTheDescriptorsOfProtobuf() throws Exception {
         Path logs = Files.createDirectory(folder.resolve("loaded"));

@@ -32,7 +32,7 @@ final class JvmOptionsTest {
             String text = Files.readString(file);
             if (!file.equals(FILE)) {
                 assertThat(text).as("%s", file).doesNotContain(options);
-                // The others name an option only to divide the heap, or to use the class data archive.
+                // Only deploy/lib and bin/kv may set -XX options, to divide the heap or to use the class data archive.
                 assertThat(text.contains("-XX:") && !file.toString().matches(".*/deploy/(lib/.*|bin/kv)"))
                         .as("%s has a JVM option of its own", file)
                         .isFalse();
@@ -50,7 +50,7 @@ final class JvmOptionsTest {
     }
 
     @Test
-    void onlyANodeWithAHostOfItsOwnClaimsItsHeapInAdvance() throws Exception {
+    void onlyANodeWithAHostOfItsOwnPreallocatesItsHeap() throws Exception {
         assertThat(JvmOptions.deployed(1))
                 .contains("-XX:InitialRAMPercentage=40", "-XX:MaxRAMPercentage=40", "-XX:+AlwaysPreTouch");
         assertThat(JvmOptions.deployed(3))
@@ -86,7 +86,7 @@ final class JvmOptionsTest {
         "[servers], ':1: expected a JVM option or one of'",
         "[server];-Xms4g -Xmx4g, ':2: write one option per line'"
     })
-    void aMistakeIsReportedWithItsLine(String text, String message) throws Exception {
+    void anErrorInTheOptionsFileIsReportedWithItsLine(String text, String message) throws Exception {
         Path file = Files.writeString(scratch.resolve("wrong"), text.replace(';', '\n'));
         Shell refused = run("server_jvm_options \"$file\" '' 1", file);
         assertThat(refused.exitCode()).isOne();

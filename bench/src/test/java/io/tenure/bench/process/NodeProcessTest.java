@@ -31,7 +31,7 @@ final class NodeProcessTest {
     }
 
     @Test
-    void endsOnKillEvenIfItRefusesTerm() throws Exception {
+    void aProcessThatIgnoresSigtermEndsOnSigkill() throws Exception {
         start("trap '' TERM; echo ready; while true; do sleep 0.1; done");
         awaitOutput("ready");
         assertThatThrownBy(() -> process.terminate(Duration.ofMillis(300)))
@@ -43,7 +43,7 @@ final class NodeProcessTest {
     }
 
     @Test
-    void endsOnTermWithItsExitCode() throws Exception {
+    void aProcessEndsOnSigtermAndReportsItsExitCode() throws Exception {
         start("trap 'exit 7' TERM; echo ready; while true; do sleep 0.05; done");
         awaitOutput("ready");
         assertThat(process.terminate(Await.TIMEOUT)).isEqualTo(7);

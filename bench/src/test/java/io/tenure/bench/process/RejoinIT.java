@@ -44,7 +44,7 @@ final class RejoinIT {
     }
 
     @Test
-    void aWipedFolderIsRefusedUntilItRejoins() throws Exception {
+    void aNodeWithAWipedDataDirectoryIsRefusedUntilItRejoins() throws Exception {
         cluster.terminate(node);
         Directories.remove(cluster.dataFolder(node));
         cluster.start(node);
@@ -69,7 +69,7 @@ final class RejoinIT {
     }
 
     @Test
-    void anOldCopyIsRefusedUntilItRejoins() throws Exception {
+    void aNodeWithAnOldCopyOfItsDataIsRefusedUntilItRejoins() throws Exception {
         cluster.terminate(node);
         Path copy = folder.resolve("copy");
         copy(cluster.dataFolder(node), copy);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class SilentClientsIT {
     private static final int CLIENTS = 1000;
 
-    /** More than the kernel's socket buffers take, so that the node has to hold the rest. */
+    /** The responses exceed the kernel's socket buffers, so the node has to hold the rest in memory. */
     private static final int VALUES_A_CLIENT = 6;
 
     private final List<Socket> sockets = new ArrayList<>();
@@ -41,7 +41,7 @@ final class SilentClientsIT {
     Path folder;
 
     @Test
-    void noNodeRunsOutOfMemory() throws Exception {
+    void noNodeRunsOutOfMemoryWhenClientsNeverReadTheirResponses() throws Exception {
         List<String> options = List.of(
                 "-XX:+UseSerialGC",
                 "-Xmx256m",

@@ -14,7 +14,7 @@ final class TransfersTest {
     private int attempts;
 
     @Test
-    void aTimedOutTransferIsReportedAndRepeated() throws InterruptedException {
+    void aTimedOutLeadershipTransferIsReportedAndRepeated() throws InterruptedException {
         Transfers.retry(this::failOnce, Await.TIMEOUT, warnings::add);
         assertThat(attempts).isEqualTo(2);
         assertThat(warnings).containsExactly("retrying a leadership transfer that was not done: too slow");

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class PerformancePageTest {
 
     @Test
-    void everyRowOfTheComparisonIsARowOfTheReport() throws IOException {
+    void everyDocumentedComparisonRowMatchesTheBenchmarkReport() throws IOException {
         List<List<String>> report = Stream.of("## Headline", "## Throughput", "## Latency")
                 .flatMap(heading -> Readme.read("bench/results/compare.md").tableRows(heading).stream())
                 .toList();
@@ -22,7 +22,7 @@ final class PerformancePageTest {
     }
 
     @Test
-    void theTablesForRegionsAreThoseOfTheReports() {
+    void theDocumentedMultiRegionTablesMatchTheBenchmarkReports() {
         List<List<String>> three = Readme.read("bench/results/gcp3/geo.md").tableRows("## Summary");
         List<List<String>> five = Readme.read("bench/results/gcp5/geo.md").tableRows("## Summary");
 

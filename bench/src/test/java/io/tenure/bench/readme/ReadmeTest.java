@@ -25,7 +25,7 @@ final class ReadmeTest {
     }
 
     @Test
-    void theComparisonHasTheFiguresOfTheReport() throws Exception {
+    void theComparisonInTheReadmeMatchesTheBenchmarkReport() throws Exception {
         List<List<String>> headline = Readme.read("bench/results/compare.md").tableRows("## Headline");
 
         assertThat(headline).anyMatch(row -> row.get(0).contains("4 KiB of JSON"));

@@ -8,7 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The scripts around {@code benchmarks.jar}, with the jars of this build: two short runs, then their comparison. */
+/**
+ * Tests the scripts around {@code benchmarks.jar}, with the jars of this build: two short runs, then their comparison.
+ */
 final class ScriptsIT {
     @TempDir
     Path scratch;

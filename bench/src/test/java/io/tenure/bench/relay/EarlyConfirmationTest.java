@@ -89,7 +89,7 @@ final class EarlyConfirmationTest {
     }
 
     @Test
-    void theSdkCompletesSetsAndTransactionsEarly() {
+    void theSdkCompletesSetsAndTransactionsOnANearbyFollowersConfirmation() {
         round = 0;
         Await.until("a SET and an addition are confirmed early", () -> {
             long before = near.earlyConfirmations();
@@ -104,7 +104,7 @@ final class EarlyConfirmationTest {
     }
 
     @Test
-    void redisCommandsAreConfirmedEarlyAndKeepTheirOrder() throws IOException {
+    void redisCommandsAreConfirmedByANearbyFollowerAndKeepTheirOrder() throws IOException {
         try (RespClient redis = new RespClient(redisPort)) {
             Await.until("a SET and a pipeline are confirmed early", () -> {
                 long before = earlyConfirmationsOfNode1();
@@ -123,7 +123,7 @@ final class EarlyConfirmationTest {
     }
 
     @Test
-    void anHttpPutIsConfirmedEarly() {
+    void anHttpPutIsConfirmedByANearbyFollower() {
         Await.until("a PUT is confirmed early", () -> {
             long before = earlyConfirmationsOfNode1();
             String value = "v" + ++round;

@@ -82,9 +82,12 @@ final class NarrowLinkTest {
         nodes.parallelStream().forEach(TenureNode::close);
     }
 
-    /** The SDK and a follower's Redis port together get 20 MB at once, which takes twice the locks' time to live. */
+    /**
+     * The SDK and a follower's Redis port together write 20 MB at once. Replicating that data takes twice the locks'
+     * time to live.
+     */
     @Test
-    void noLockExpiresDuringABulkImport() throws IOException {
+    void aBulkImportCausesNoLockToExpire() throws IOException {
         String ttlMillis = Long.toString(TIME_TO_LIVE.toMillis());
         try (KeepAlive own = new KeepAlive(importer, TIME_TO_LIVE);
                 KeepAlive foreign = new KeepAlive(other, TIME_TO_LIVE)) {
@@ -117,7 +120,7 @@ final class NarrowLinkTest {
     }
 
     @Test
-    void getdelKeepsItsValueIfTheReplyOnAnIdleConnectionIsLate() throws IOException, InterruptedException {
+    void getdelStillReturnsTheValueIfTheReplyOnAnIdleConnectionIsLate() throws IOException, InterruptedException {
         Await.pause(Duration.ofNanos(node2IdleAtNanos - System.nanoTime()));
         RespClient redis = redisAt(2);
         net.set("node0", "node2", LinkConditions.delayed(Duration.ofMillis(1_200)));

@@ -17,7 +17,7 @@ final class RelayLinkTest {
     }
 
     @Test
-    void bytesWaitForTheBandwidthThatEarlierOnesUse() {
+    void bytesQueueBehindEarlierBytesWhenBandwidthIsLimited() {
         link.set(new LinkConditions(Duration.ZERO, Duration.ZERO, 1_000_000, Cut.NONE));
         long now = System.nanoTime();
         assertThat(link.arrivalNanos(250_000, now, now) - now).isEqualTo(250_000_000);

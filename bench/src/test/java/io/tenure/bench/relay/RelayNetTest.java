@@ -126,8 +126,8 @@ final class RelayNetTest {
         }
         Arrays.sort(forward);
         Arrays.sort(back);
-        // A busy machine makes trips longer. RelayLinkTest checks the exact times, and WanTest the precision of the
-        // timer.
+        // The check is loose, because a busy machine adds delay. RelayLinkTest checks the exact times, and WanTest the
+        // precision of the timer.
         assertThat(forward[0]).as("least of %s", Arrays.toString(forward)).isGreaterThanOrEqualTo(30.0);
         assertThat(back[0])
                 .as("least of %s", Arrays.toString(back))
@@ -176,7 +176,7 @@ final class RelayNetTest {
     }
 
     @Test
-    void aConnectionMadeDuringACutComesThroughAfterIt() throws IOException {
+    void aConnectionOpenedDuringAPartitionCompletesAfterItHeals() throws IOException {
         net.set("a", "b", LinkConditions.FREE.with(Cut.HOLD));
         Ends ends = connect();
         ends.send(1);
@@ -186,7 +186,7 @@ final class RelayNetTest {
     }
 
     @Test
-    void aCloseIsHeldBackByACutLikeData() throws IOException {
+    void aPartitionDelaysAConnectionCloseAsItDelaysData() throws IOException {
         Ends ends = connect();
         net.set("a", "b", LinkConditions.FREE.with(Cut.HOLD));
         ends.send(7);
@@ -222,7 +222,7 @@ final class RelayNetTest {
     }
 
     @Test
-    void callersAreRefusedWhileNobodyListensAndLetInAfterwards() throws IOException {
+    void connectionsAreRefusedWhileTheTargetIsDownAndAcceptedAfterwards() throws IOException {
         Ends ends = connect();
         // The order matters: when the connection closes, the relay probes whether the target still listens.
         server.close();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contents of the release archive, and its commands with a real Java runtime. */
+/** Tests the contents of the release archive, and its commands with a real Java runtime. */
 final class ArchiveIT {
 
     @TempDir
@@ -112,7 +112,7 @@ final class ArchiveIT {
     }
 
     @Test
-    void kvLoadsItsClassesFromTheArchiveAndSurvivesItsCorruption() throws Exception {
+    void kvLoadsItsClassesFromTheCdsArchiveAndSurvivesItsCorruption() throws Exception {
         String script = """
                 export XDG_CACHE_HOME="$PWD/cache" TENURE_KV_JAVA_OPTS="-Xlog:class+load:file=$PWD/loaded"
                 kv --version

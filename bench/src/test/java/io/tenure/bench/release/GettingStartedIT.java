@@ -33,7 +33,7 @@ final class GettingStartedIT {
     private int basePort;
 
     @Test
-    void thePageWorksWithTheArchive() throws Exception {
+    void theGettingStartedCommandsWorkWithTheReleaseArchive() throws Exception {
         directory = Files.createSymbolicLink(
                 scratch.resolve("my link"), Files.createDirectory(scratch.resolve("my downloads")));
         for (Path file : List.of(ReleaseArchive.file(), ReleaseArchive.checksum())) {
@@ -88,7 +88,7 @@ final class GettingStartedIT {
     }
 
     private void run(PageStep step) throws Exception {
-        // A reader types more slowly than a follower catches up, so commands that only look are repeated.
+        // Retry read-only commands: unlike a person who types them, the test can run before a follower has caught up.
         boolean onlyLooks = step.commands().matches("(cat|grep|kv status\\b).*");
         long deadline = System.nanoTime() + Await.TIMEOUT.toNanos();
         Shell ran;

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The decisions of bin/tenure and bin/kv, with a stand-in for java that prints its arguments and counts its class data dumps. */
+/**
+ * Tests how bin/tenure and bin/kv start the JVM, with a fake java that prints its arguments and counts its class data
+ * dumps.
+ */
 final class LauncherTest {
     private static final String JAVA = """
             #!/bin/sh
@@ -61,7 +64,7 @@ final class LauncherTest {
     }
 
     @Test
-    void argumentsArriveUnchangedThroughLinks() throws Exception {
+    void argumentsArriveUnchangedWhenTheLauncherIsASymlink() throws Exception {
         assertThat(run("mkdir a b; ln -s ../app/bin/kv a/kv; ln -s \"$PWD/a/kv\" b/other; b/other set '*' '' 'x y'")
                         .output())
                 .endsWith("><set><*><><x y>\n");
@@ -73,7 +76,7 @@ final class LauncherTest {
     }
 
     @Test
-    void variablesAddOrReplaceOptions() throws Exception {
+    void environmentVariablesAddOrReplaceJvmOptions() throws Exception {
         assertThat(run("TENURE_JAVA_OPTS='-Xms1g -Xmx1g' app/bin/tenure").output())
                 .contains("<-XX:+ExitOnOutOfMemoryError>", "<-Xms1g><-Xmx1g><-Dtenure.command=app/bin/tenure>");
         assertThat(run("TENURE_JVM=-Xmx1g TENURE_JAVA_OPTS=-Dx app/bin/tenure").output())
@@ -92,14 +95,14 @@ final class LauncherTest {
     }
 
     @Test
-    void onlyARunningNodeClaimsItsHeapInAdvance() throws Exception {
+    void onlyARunningNodePreallocatesItsHeap() throws Exception {
         String tenure = "TENURE_NODES_PER_HOST=1 app/bin/tenure --conf node.yaml";
         assertThat(run(tenure).output()).contains("AlwaysPreTouch");
         assertThat(run(tenure + " --check").output()).contains("<--check>").doesNotContain("AlwaysPreTouch");
     }
 
     @Test
-    void concurrentStartsCreateOneArchive() throws Exception {
+    void concurrentStartsCreateOneCdsArchive() throws Exception {
         assertThat(run("for i in 1 2 3 4 5 6; do app/bin/kv get > out$i & done; wait; cat out?")
                         .output())
                 .hasLineCount(6);
@@ -108,12 +111,12 @@ final class LauncherTest {
     }
 
     @Test
-    void theArchiveResolvesNoConstantsInAdvance() throws Exception {
+    void theCdsArchiveResolvesNoConstantsInAdvance() throws Exception {
         assertThat(run("app/bin/kv > /dev/null; cat .cache/tenure/*.jsa")).isEqualTo(new Shell(0, "Kv id: 1\n"));
     }
 
     @Test
-    void aNewJarOrRuntimeGetsANewArchiveAndOldOnesAreRemoved() throws Exception {
+    void aNewJarOrRuntimeGetsANewCdsArchiveAndOldOnesAreRemoved() throws Exception {
         // The new jar has the size and the modification time of the old one, as two builds can.
         run("""
                 app/bin/kv; app/bin/kv
@@ -125,7 +128,7 @@ final class LauncherTest {
     }
 
     @Test
-    void kvRunsQuietlyIfItCannotCreateAnArchive() throws Exception {
+    void kvRunsQuietlyIfItCannotCreateACdsArchive() throws Exception {
         for (String script : List.of(
                 "dump_fails=yes app/bin/kv get",
                 "app/bin/kv get",

@@ -21,7 +21,7 @@ final class AccountTransferTest {
     private final AccountTransfer bank = new AccountTransfer(TENURE.client());
 
     @Test
-    void concurrentTransfersCountOnceThroughAFailover() throws Exception {
+    void concurrentTransfersApplyExactlyOnceDespiteAFailover() throws Exception {
         bank.open("payer", 40);
         bank.open("payee", 0);
         ExecutorService threads = Executors.newFixedThreadPool(4);

@@ -17,7 +17,7 @@ final class FencedReportTest {
     private static final Duration WAIT_TIME = Duration.ofSeconds(30);
 
     @Test
-    void aWriterThatLostTheLockCannotOverwriteTheNextOne(TenureClient client) {
+    void aWriterThatLostTheLockCannotOverwriteTheNextOwnersReport(TenureClient client) {
         try (KeepAlive keepAlive = new KeepAlive(client, Duration.ofMinutes(1))) {
             FencedReport slow = new FencedReport(client, keepAlive, "slow");
             FencedReport next = new FencedReport(client, keepAlive, "next");

@@ -35,7 +35,7 @@ final class BackupTest {
     Path directory;
 
     @Test
-    void aSnapshotThatStopsGrowingEndsTheBackup() {
+    void aBackupTimesOutIfItsSnapshotStopsGrowing() {
         assertThatThrownBy(() -> take(poll -> BackupReply.newBuilder().setTotalBytes(100)))
                 .hasMessageContaining("its snapshot has not grown");
     }

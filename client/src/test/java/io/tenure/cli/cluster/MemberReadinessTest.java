@@ -13,7 +13,7 @@ final class MemberReadinessTest {
     private final MemberReadiness readiness = new MemberReadiness(Set.of());
 
     @Test
-    void theGoalIsTheCommitIndexAtWhichAllMembersFirstFollowedTheLeader() {
+    void membersAreReadyAtTheCommitIndexFromWhenAllFirstFollowedTheLeader() {
         assertThat(readiness.problemsIn(status(5, null))).containsExactly("node 1 at b is unreachable (down)");
         assertThat(readiness.problemsIn(status(7, report(-1, 7, ""))))
                 .containsExactly("node 1 at b does not follow the leader, node 0");
@@ -23,7 +23,7 @@ final class MemberReadinessTest {
     }
 
     @Test
-    void withoutMetricsAnyTroubleCounts() {
+    void aNodeWithoutMetricsIsNotReadyIfItReportsAnyProblem() {
         assertThat(readiness.problemsIn(status(5, report(0, 5, "rejoining"))))
                 .containsExactly("node 1 at b reports a problem (rejoining)");
     }

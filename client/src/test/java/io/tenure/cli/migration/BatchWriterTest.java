@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The order, retries and memory of an import, against a cluster that delays chosen requests. */
+/** Tests the write order, retries and memory use of an import, against a cluster that delays chosen requests. */
 @Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 class BatchWriterTest {
@@ -78,7 +78,7 @@ class BatchWriterTest {
     }
 
     @Test
-    void theLastEntryWinsAlthoughAnEarlierRequestIsRetried() throws InvalidInputException {
+    void theLastValueOfAKeyWinsAlthoughAnEarlierRequestIsRetried() throws InvalidInputException {
         AtomicInteger delays = new AtomicInteger(2);
         respondUnknownWhile(request -> request.getNumber() == 1 && delays.getAndDecrement() > 0);
         add(1000, "old");
@@ -99,7 +99,7 @@ class BatchWriterTest {
     }
 
     @Test
-    void aStalledClusterStopsTheReadingAndThenTheImport() {
+    void aStalledClusterFirstPausesReadingTheInputAndThenFailsTheImport() {
         respondUnknownWhile(request -> true);
         assertThatThrownBy(() -> add(100_000, "v")).isInstanceOf(OutcomeUnknownException.class);
         assertThat(requestNumbers).hasSizeBetween(1, 8);

@@ -22,7 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The files that {@code kv import} reads, and its errors for the others. In the inputs, a backtick stands for a double quote. */
+/**
+ * Tests which files {@code kv import} accepts, and its errors for invalid files. In the inputs, a backtick stands for a
+ * double quote.
+ */
 class JsonSourceTest {
     private static final String FIRST = "{`key`:`a`,`value`:`ü😀`}";
     private static final String SECOND = "{`ttlMillis`:5,`keyBase64`:`Yg==`,`value`:``}";
@@ -113,12 +116,12 @@ class JsonSourceTest {
             {`kvs`:[{`value`:`YQ==`}]}                    | the field 'key' is missing
             {`kvs`:[1]}                                   | it must contain only objects
             """)
-    void aBadLineIsNamedWithItsCause(String line, String cause) {
+    void theErrorForABadLineGivesItsNumberAndTheCause(String line, String cause) {
         assertRefused(bytes(FIRST + "\r\n\r\n" + line, UTF_8), "line 3", cause);
     }
 
     @Test
-    void anUnclosedObjectIsNamedAlthoughTheErrorShowsOnTheNextLine() {
+    void anUnclosedObjectIsReportedAtItsOwnLineAlthoughParsingFailsOnTheNext() {
         assertRefused(bytes("{`key`:`a`\n" + FIRST, UTF_8), "in the object that begins on line 1");
     }
 
@@ -133,7 +136,7 @@ class JsonSourceTest {
     }
 
     @Test
-    void otherKindsOfFilesAreRecognized() {
+    void theErrorForANonJsonFileSaysWhatKindOfFileItIs() {
         assertRefused(HexFormat.of().parseHex("1f8b0800"), "compressed");
         assertRefused(bytes("REDIS0011", UTF_8), "--from-redis");
     }
@@ -177,7 +180,7 @@ class JsonSourceTest {
     }
 
     @Test
-    void aBackupIsRecognized() {
+    void theErrorForABackupFileSaysThatItIsABackup() {
         assertRefused(bytes("tenure-backup 1 production", UTF_8), "'tenure restore' reads");
     }
 
@@ -197,12 +200,12 @@ class JsonSourceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/app/a\n1\n", "a\n{}\n", "7\n1\n", "REDIS_URL\nx\n", "tenure/a\n1\n", "BZh/a\n1\n"})
-    void plainOutputOfEtcdctlIsExplained(String text) {
+    void plainOutputOfEtcdctlIsRefusedWithAdvice(String text) {
         assertRefused(bytes(text, UTF_8), "etcdctl get --prefix '' -w json");
     }
 
     @Test
-    void theFilesOfOtherStoresAreExplained() {
+    void theFilesOfOtherStoresAreRefusedWithAdvice() {
         assertRefused(
                 HexFormat.of().parseHex("00000000000000000400000000000000edda0ced02000000"),
                 "etcdutl snapshot restore");

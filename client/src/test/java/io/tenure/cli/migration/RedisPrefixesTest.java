@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The prefix of an import when nodes differ, and the advice for further databases. */
+/**
+ * Tests which key prefix a Redis import uses when the nodes' settings differ, and its advice for importing other Redis
+ * databases.
+ */
 final class RedisPrefixesTest {
     private static final HelloReply OLD = HelloReply.getDefaultInstance();
 
@@ -25,7 +28,7 @@ final class RedisPrefixesTest {
     }
 
     @Test
-    void oldNodesCauseAWarningUnlessAnotherStatesThePrefix() throws IOException {
+    void oldVersionNodesCauseAWarningUnlessAnotherNodeReportsTheRedisKeyPrefix() throws IOException {
         assertThat(new RedisPrefixes(List.of(OLD)).choose(0, null, notes::add)).isEmpty();
         assertThat(notes).singleElement().asString().contains("too old", "--prefix");
         assertThat(new RedisPrefixes(List.of(OLD, node(""), node("a:"))).choose(0, null, notes::add))
@@ -40,7 +43,7 @@ final class RedisPrefixesTest {
     }
 
     @Test
-    void theAdviceKeepsDatabasesApart() {
+    void theImportAdviceGivesEachRedisDatabaseItsOwnKeyPrefix() {
         RedisPrefixes prefixes = new RedisPrefixes(List.of(node("", "cache:")));
         assertThat(prefixes.adviceFor(1, "")).startsWith("end the URL with /1");
         assertThat(prefixes.adviceFor(2, "")).contains("--prefix db2:");

@@ -109,7 +109,7 @@ class RedisSourceTest {
     }
 
     @Test
-    void stringsAreCopiedWithTheirTtlsAndTheRestIsCounted() throws IOException {
+    void stringsAreCopiedWithTheirTtlsAndOtherTypesAreOnlyCounted() throws IOException {
         replies.put(FIRST_SCAN, page("7", "a", "list", "deleted", "expired", "k".repeat(4097)));
         replies.put("SCAN 7 COUNT 1000", page("9"));
         replies.put("SCAN 9 COUNT 1000", page("0", "b", "huge", "replaced", "distant"));
@@ -153,7 +153,7 @@ class RedisSourceTest {
     }
 
     @Test
-    void aClusterIsRecognizedWithoutHello() {
+    void aRedisClusterIsDetectedWithoutTheHelloCommand() {
         replies.put("HELLO 2", "-ERR unknown command `HELLO`");
         replies.put("INFO cluster", bulk("# Cluster\r\ncluster_enabled:1\r\n"));
         assertThatThrownBy(this::copy).hasMessageContaining("--single-node");
@@ -215,7 +215,7 @@ class RedisSourceTest {
                 .hasNoCause();
     }
 
-    /** redis-cli takes the word before the @ for a password. */
+    /** redis-cli treats a single word before the @ as a password, so the error must not print that word. */
     @Test
     void aUserWithoutAPasswordIsNotEchoed() {
         assertThatThrownBy(() -> copy("secret@", "", null))

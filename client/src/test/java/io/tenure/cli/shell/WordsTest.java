@@ -39,7 +39,7 @@ class WordsTest {
     }
 
     @Test
-    void aLineThatEndsTooEarlyIsRefused() {
+    void aLineWithAnUnfinishedQuoteOrEscapeIsRefused() {
         assertThatThrownBy(() -> Words.of("set a \"b")).hasMessage("a closing \" is missing");
         assertThatThrownBy(() -> Words.of("set a it's")).hasMessage("a closing ' is missing");
         assertThatThrownBy(() -> Words.of("set a b\\"))

@@ -19,7 +19,7 @@ final class ClusterChoiceTest {
 
     @ParameterizedTest
     @CsvSource({"shop, shop-2", "shop@0, shop@7", "shop@7, shop@8", "shop@0:000000000000000a, shop@0:000000000000000b"})
-    void aNewClientSendsNothingToTwoClusters(String first, String second) {
+    void aNewClientSendsNothingIfItsAddressesBelongToTwoClusters(String first, String second) {
         long write = script.set("k", "v");
         reach(1);
         greet(0, first);
@@ -45,7 +45,7 @@ final class ClusterChoiceTest {
     }
 
     @Test
-    void aConflictEndsWhenTheWrongNodeStops() {
+    void aClusterIdConflictEndsWhenTheOtherClustersNodeStops() {
         script.get("k");
         reach(1);
         greet(0, "old");
@@ -59,7 +59,7 @@ final class ClusterChoiceTest {
 
     @ParameterizedTest
     @CsvSource({"0", "1", "2"})
-    void deadAddressesDelayNothing(int alive) {
+    void unreachableAddressesDoNotDelayTheFirstRequest(int alive) {
         script.get("k");
         greet(alive, "shop");
 
@@ -91,7 +91,7 @@ final class ClusterChoiceTest {
     }
 
     @Test
-    void aClusterIsGoneWhenAnotherHasTakenItsAddress() {
+    void aClusterIsReportedAsGoneWhenAnotherClusterAnswersAtItsAddress() {
         serveAtNode0();
         script.disconnect(0);
         script.status(0);
@@ -119,9 +119,9 @@ final class ClusterChoiceTest {
     }
 
     @Test
-    void aPinnedNameThatTwoClustersShareDoesNotChooseOne() {
+    void aClientPinnedToANameThatTwoClustersShareSendsToNeither() {
         script.logic.pinCluster(ClusterIdentity.parse("shop"));
-        aNewClientSendsNothingToTwoClusters("shop@7", "shop@8");
+        aNewClientSendsNothingIfItsAddressesBelongToTwoClusters("shop@7", "shop@8");
     }
 
     @Test

@@ -46,7 +46,7 @@ final class ConfirmationsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {2, 4})
-    void anEntryOfAnotherTermConfirmsNothing(long term) {
+    void aFollowersEntryFromAnotherTermDoesNotConfirmAWrite(long term) {
         appendThreeFrom20();
         applied(nextConfirmation(20), 30, term);
         assertThat(script.results).isEmpty();
@@ -70,7 +70,7 @@ final class ConfirmationsTest {
     }
 
     @Test
-    void aProvisionalWriteIsRetriedOnTimeAndStaysUncertain() {
+    void aWriteWithOnlyAProvisionalResponseIsRetriedOnTimeAndItsOutcomeStaysUnknown() {
         connect(CAPABLE);
         script.logic.confirmAt(follower);
         long write = script.set("k", "v");
@@ -87,7 +87,7 @@ final class ConfirmationsTest {
     }
 
     @Test
-    void anEarlyCompletionFreesItsRequestNumber() {
+    void aWriteConfirmedByAFollowerFreesItsRequestNumber() {
         appendThreeFrom20();
         script.set("beyond", "the window");
         applied(nextConfirmation(20), 22, 3);
@@ -96,7 +96,7 @@ final class ConfirmationsTest {
 
     @ParameterizedTest
     @CsvSource({"true,true,true,true", "false,true,true,false", "true,false,true,false", "true,true,false,false"})
-    void aFollowerIsNamedOnlyIfItIsNearerAndBothNodesAreCapable(
+    void aFollowerIsChosenToConfirmWritesOnlyIfItIsNearerThanTheLeaderAndBothSupportIt(
             boolean isNearer, boolean hasSetting, boolean awaitsApplied, boolean isNamed) {
         connect(CAPABLE.toBuilder()
                 .setEarlyCommit(hasSetting)

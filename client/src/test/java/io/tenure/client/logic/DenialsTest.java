@@ -44,7 +44,7 @@ class DenialsTest {
     }
 
     @Test
-    void aWriteThatIsDeniedAfterALostAttemptIsUnknown() {
+    void aWriteThatIsDeniedAfterALostAttemptHasAnUnknownOutcome() {
         long write = script.set("a", "1");
         script.openSession(10);
         script.disconnect(script.next().node());
@@ -55,7 +55,7 @@ class DenialsTest {
     /** The credentials may have been replaced between the start of the handshake and the start of the operation. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void onlyAHandshakeThatBeganAfterAnOperationDeniesIt(boolean isDeniedAgain) {
+    void aDeniedHandshakeFailsOnlyOperationsThatStartedBeforeIt(boolean isDeniedAgain) {
         script = new LogicScript(1, LogicScript.ADDRESSES.subList(0, 2));
         script.accepting(false);
         script.status(0);
@@ -82,7 +82,7 @@ class DenialsTest {
     }
 
     @Test
-    void aWriteInFlightIsUnknownWhenItsTokenIsRevoked() {
+    void aWriteInFlightHasAnUnknownOutcomeWhenItsTokenIsRevoked() {
         long write = script.set("a", "1");
         script.openSession(10);
         script.denying.addAll(List.of(0, 1, 2));
@@ -92,7 +92,7 @@ class DenialsTest {
     }
 
     @Test
-    void aSessionFromAnotherConnectionIsReplacedOnceBeforeADenialIsBelieved() {
+    void aDeniedWriteWithASessionFromAnotherConnectionIsRetriedOnceWithANewSession() {
         script.set("a", "1");
         script.openSession(10);
         Sent first = script.next();
@@ -129,7 +129,7 @@ class DenialsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void oneNodeThatAcceptsIsEnough(int accepting) {
+    void anOperationSucceedsIfAtLeastOneNodeAcceptsTheCredentials(int accepting) {
         script.denying.addAll(List.of((accepting + 1) % 3, (accepting + 2) % 3));
         long read = script.get("a");
         script.done(script.next());
@@ -137,7 +137,7 @@ class DenialsTest {
     }
 
     @Test
-    void theOnlyKnownNodeHasAMomentToLearnANewToken() {
+    void aDenialByTheOnlyKnownNodeIsRetriedBrieflyInCaseTheTokenIsNew() {
         script = new LogicScript(1, List.of("h0:7200"));
         script.denying.add(0);
         long read = script.get("a");
@@ -158,7 +158,7 @@ class DenialsTest {
     }
 
     @Test
-    void nodesThatAreDownDenyNothing() {
+    void unreachableNodesAreNotReportedAsAnAccessDenial() {
         script.down.addAll(List.of(0, 1, 2));
         long read = script.get("a");
         script.pass(LogicScript.DEADLINE_MILLIS);

@@ -42,7 +42,7 @@ class FollowsMembersTest {
     private long configurationIndex;
     private int nextNodeId = 3;
     private long now;
-    /** The nodes report that their data is too stale until then. */
+    /** The nodes report that their data is too stale until this time. */
     private long staleUntilNanos;
 
     private static RequestLogic newLogic(String... addresses) {
@@ -51,7 +51,7 @@ class FollowsMembersTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LEASE", "FOLLOWER"})
-    void aBusyClientOutlivesMoreMembersThanItCanRemember(ReadMode mode) {
+    void aBusyClientKeepsWorkingThroughMoreMemberReplacementsThanItCanRemember(ReadMode mode) {
         logic.refreshMembers(now);
         for (int id = 100; id < 9999; id += 100) {
             String old = members.firstEntry().getValue();
@@ -65,7 +65,7 @@ class FollowsMembersTest {
     }
 
     @Test
-    void anIdleClientFollowsEvenIfNoRemovedNodeStopsBeforeTheLastChange() {
+    void anIdleClientLearnsAllNewMembersEvenWhileTheRemovedNodesKeepRunning() {
         logic.refreshMembers(now);
         for (int id = 0; id < 3; id++) {
             replace(id, 10 + id, "n" + id + ":1");
@@ -108,7 +108,7 @@ class FollowsMembersTest {
     }
 
     @Test
-    void aGivenAddressOfTheLeaderIsPreferredToTheAdvertisedOne() {
+    void aConfiguredAddressOfTheLeaderIsPreferredToTheAdvertisedOne() {
         running.put("private0:1", 0);
         silent.add("private0:1");
         logic = newLogic("private0:1", "h1:1");
@@ -133,7 +133,7 @@ class FollowsMembersTest {
     }
 
     @Test
-    void anOlderListDoesNotReplaceANewerOne() {
+    void anOlderMemberListDoesNotReplaceANewerOne() {
         replace(0, 3, "n3:1");
         frozen.put(2, status(2).build());
         replace(1, 4, "n4:1");
@@ -145,7 +145,7 @@ class FollowsMembersTest {
     }
 
     @Test
-    void anAddressIsReusedWhileTheRemovedNodeStillRunsThere() {
+    void theClientHandlesANewMemberAtAnAddressWhereARemovedNodeStillRuns() {
         logic.refreshMembers(now);
         read(ReadMode.LEASE);
         replace(0, 3, "h0:1");
@@ -160,7 +160,7 @@ class FollowsMembersTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LEASE", "FOLLOWER"})
-    void aGivenNameIsTheLastResortWhenAllKnownMembersAreGone(ReadMode mode) {
+    void aConfiguredHostNameIsTheLastResortWhenAllKnownMembersAreGone(ReadMode mode) {
         logic.refreshMembers(now);
         for (int id = 0; id < 3; id++) {
             replace(id, 3 + id, "n" + id + ":1");
@@ -177,7 +177,7 @@ class FollowsMembersTest {
     }
 
     @Test
-    void aClientThatIsGivenTheMembersDoesNotPollForThem() {
+    void aClientThatIsSuppliedWithTheMemberListDoesNotPollForIt() {
         read(ReadMode.FOLLOWER);
         for (int id = 0; id < 3; id++) {
             replace(id, 3 + id, "n" + id + ":1");

@@ -30,7 +30,7 @@ final class HistoryRoutingTest {
     private long timeoutMillis = 500;
 
     @Test
-    void oldNodesAndGapsAreSkippedAndTheNextRequestGoesToTheNodeThatHasTheState() {
+    void historyReadsSkipOldVersionsAndNodesWithGapsAndRememberTheNodeThatAnswered() {
         ClientReply.Builder[] replies = {
             old(), gap(10, 60), done(HistoryReply.newBuilder().setProgressPercent(7))
         };
@@ -41,7 +41,7 @@ final class HistoryRoutingTest {
     }
 
     @Test
-    void aStateThatNoNodeHasEndsWithTheNearestStatesOfAllNodes() {
+    void theErrorForARevisionThatNoNodeHasListsTheNearestAvailableRevisions() {
         HistoryGap gap = historyOf(read(STATE, gap(10, 60), gap(20, 70), old())).getGap();
         assertThat(HistoryGaps.explain(STATE, gap))
                 .isEqualTo(
@@ -49,7 +49,7 @@ final class HistoryRoutingTest {
     }
 
     @Test
-    void whileANodeIsDownAMissingStateFailsAsNotDoneAndAChangeListReportsTheGap() {
+    void whileANodeIsDownAReadOfAMissingRevisionFailsAsNotDoneAndAChangeListReportsTheGap() {
         script.down.add(2);
         Result.Failed failed = (Result.Failed) read(STATE, gap(10, 60), gap(10, 60));
         assertThat(failed.failure()).isEqualTo(Result.Failure.NOT_DONE);
@@ -61,7 +61,7 @@ final class HistoryRoutingTest {
     }
 
     @Test
-    void whileANodeIsDownAListThatMustReachARevisionIsNotReportedAsLost() {
+    void whileANodeIsDownAGapInABoundedChangeListFailsAsNotDoneInsteadOfAsLostHistory() {
         script.down.add(2);
         HistoryRequest bounded = HistoryRequest.newBuilder()
                 .setChanges(ChangesRequest.newBuilder().setAfterRevision(20).setUntilRevision(50))
@@ -73,7 +73,7 @@ final class HistoryRoutingTest {
     }
 
     @Test
-    void aNodeThatIsBusyOrLagsMayStillHaveTheHistory() {
+    void historyIsNotReportedAsLostWhileANodeIsBusyOrLagging() {
         ClientReply.Builder lags =
                 done(HistoryReply.newBuilder().setGap(HistoryGap.newBuilder().setCause(HistoryGap.Cause.NOT_REACHED)));
         assertThat(read(STATE, gap(10, 60), lags, old())).isInstanceOf(Result.Failed.class);
@@ -82,7 +82,7 @@ final class HistoryRoutingTest {
     }
 
     @Test
-    void aTimeIsResolvedByTheNodeThatHasSampledItOrElseByTheFirst() {
+    void aTimestampResolvesToTheRevisionOfAnExactMatchOrElseToTheFirstNodesAnswer() {
         HistoryRequest time = HistoryRequest.newBuilder().setTimeMillis(5_400).build();
         assertThat(historyOf(read(time, moment(7, 5_000), gap(1, 9), old()))
                         .getMoment()
@@ -95,7 +95,7 @@ final class HistoryRoutingTest {
     }
 
     @Test
-    void aTimeIsResolvedAlthoughAnotherNodeIsDown() {
+    void aTimestampIsResolvedToARevisionAlthoughAnotherNodeIsDown() {
         script.down.add(2);
         HistoryRequest time = HistoryRequest.newBuilder().setTimeMillis(5_400).build();
         assertThat(historyOf(read(time, moment(7, 5_000), moment(6, 4_900)))
@@ -105,7 +105,7 @@ final class HistoryRoutingTest {
     }
 
     @Test
-    void aTimeIsResolvedWithinTwoSecondsAlthoughTheOtherNodesHang() {
+    void aTimestampIsResolvedToARevisionWithinTwoSecondsAlthoughTheOtherNodesHang() {
         HistoryRequest time = HistoryRequest.newBuilder().setTimeMillis(5_400).build();
         timeoutMillis = 60_000;
         long start = script.now;
@@ -122,7 +122,7 @@ final class HistoryRoutingTest {
     }
 
     @Test
-    void aClusterOfOldNodesRefusesAtOnce() {
+    void aHistoryRequestFailsAtOnceIfAllNodesRunAnOlderVersion() {
         Result.Failed failed = (Result.Failed) read(STATE, old(), old(), old());
         assertThat(failed.failure()).isEqualTo(Result.Failure.INVALID);
         assertThat(failed.reason()).contains("upgrade");
@@ -144,7 +144,7 @@ final class HistoryRoutingTest {
     }
 
     @Test
-    void originQueriesSkipNodesThatDoNotSupportThem() {
+    void queriesForTheOriginOfAWriteSkipNodesThatDoNotSupportThem() {
         HistoryRequest origins = HistoryRequest.newBuilder()
                 .setOrigins(OriginsRequest.newBuilder().addSessions(7))
                 .build();

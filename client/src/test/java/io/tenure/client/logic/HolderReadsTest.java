@@ -24,7 +24,7 @@ final class HolderReadsTest {
 
     @ParameterizedTest
     @CsvSource({"config/a, FOLLOWER", "config, LEASE", "other, LEASE"})
-    void onlyAReadUnderItsPrefixesGoesToAHolder(String key, ReadMode mode) {
+    void aReadLeaseHolderGetsOnlyReadsWithinItsLeasedPrefixes(String key, ReadMode mode) {
         prefixes = List.of(ByteString.copyFromUtf8("config/"));
         learn(Set.of(2), 90, 150, 1);
         script.get(key);
@@ -46,7 +46,7 @@ final class HolderReadsTest {
         "a/, , LEASE",
         "a/, c/x, LEASE"
     })
-    void onlyAScanWithinOnePrefixGoesToAHolder(String start, String end, ReadMode mode) {
+    void aReadLeaseHolderGetsOnlyScansWithinOneLeasedPrefix(String start, String end, ReadMode mode) {
         prefixes = List.of(ByteString.copyFromUtf8("a/"), ByteString.copyFromUtf8("c/"));
         learn(Set.of(2), 90, 150, 1);
         KeySpan.Builder span = KeySpan.newBuilder().setStart(ByteString.copyFromUtf8(start));
@@ -61,7 +61,7 @@ final class HolderReadsTest {
     }
 
     @Test
-    void aDefaultReadGoesToTheNearestHolderAndNotToANearerNodeWithoutAReadLease() {
+    void aDefaultReadGoesToTheNearestReadLeaseHolderEvenIfAnotherNodeIsNearer() {
         learn(Set.of(2), 90, 1, 20);
         script.get("a");
         LogicScript.Sent sent = script.next();
@@ -70,14 +70,14 @@ final class HolderReadsTest {
     }
 
     @Test
-    void aHolderThatIsNoNearerThanTheLeaderIsNotUsed() {
+    void aReadLeaseHolderThatIsNoNearerThanTheLeaderIsNotUsed() {
         learn(Set.of(1, 2), 5, 5, 20);
         script.get("a");
         assertThat(script.next().request().getGet().getMode()).isEqualTo(ReadMode.LEASE);
     }
 
     @Test
-    void aReadThatTheHolderCannotServeGoesToTheNextNode() {
+    void aReadThatTheReadLeaseHolderCannotServeGoesToTheNextNode() {
         learn(Set.of(2), 90, 150, 1);
         long read = script.get("a");
         script.answer(script.next(), LogicScript.reply(2, Outcome.NOT_CURRENT));
@@ -88,7 +88,7 @@ final class HolderReadsTest {
     }
 
     @Test
-    void aQuorumReadNeverGoesToAHolder() {
+    void aQuorumReadNeverGoesToAReadLeaseHolder() {
         learn(Set.of(2), 90, 150, 1);
         script.logic.get(script.now, ByteString.EMPTY, ReadMode.QUORUM, 0, Long.MAX_VALUE);
         script.pass(0);
@@ -108,7 +108,7 @@ final class HolderReadsTest {
         script.logic.status(script.now, LogicScript.ADDRESSES.get(0), Long.MAX_VALUE);
         script.pass(roundTripMillis[0]);
         script.answer(script.next(), status(0, holders));
-        // The first read would otherwise be preceded by a periodic measurement.
+        // Trigger the periodic round-trip measurement now, so that its probes do not precede the test's first read.
         script.logic.get(script.now, ByteString.EMPTY, ReadMode.SESSION, 0, Long.MAX_VALUE);
         script.pass(0);
         List.copyOf(script.sent).stream()

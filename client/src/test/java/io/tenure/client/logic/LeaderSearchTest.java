@@ -14,7 +14,7 @@ class LeaderSearchTest {
     private final LogicScript world = new LogicScript(1);
 
     @Test
-    void followsAHintAtOnceAndRemembersTheLeader() {
+    void followsALeaderHintAtOnceAndRemembersTheLeader() {
         world.get("a");
         Sent first = world.next();
         int leader = (first.node() + 2) % 3;
@@ -27,7 +27,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void cyclicHintsCauseAPauseAndThenAllNodesAreTried() {
+    void cyclicLeaderHintsCauseAPauseAndThenAllNodesAreTried() {
         long get = world.get("a");
         Set<Integer> asked = new TreeSet<>();
         int requests = 0;
@@ -55,7 +55,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void aTimeOutDropsTheLeaderAndItsHintsAreNotFollowedForAWhile() {
+    void afterALeaderTimesOutHintsThatPointToItAreIgnoredForAWhile() {
         world.get("a");
         Sent first = world.next();
         int stopped = first.node();
@@ -74,7 +74,7 @@ class LeaderSearchTest {
 
     /** After a partition, the client still suspects all other nodes when it learns of the next leader. */
     @Test
-    void aHintToALeaderOfALaterTermIsFollowedWhateverHappenedBefore() {
+    void aLeaderHintWithAHigherTermIsFollowedEvenToANodeThatTimedOut() {
         int old = aLeaderAnsweringIn(10).node();
         world.get("b");
         assertThat(world.next().node()).isEqualTo(old);
@@ -111,7 +111,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void aLeaderWithHighLatencyMayBeSilentLonger() {
+    void aLeaderWithHighLatencyGetsMoreTimeBeforeItIsAbandoned() {
         aLeaderAnsweringIn(200);
         world.get("b");
         world.next();
@@ -122,7 +122,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void aLeaderThatAnswersOthersIsNotSilent() {
+    void aLeaderThatAnswersOtherRequestsIsNotTreatedAsUnresponsive() {
         aLeaderAnsweringIn(10);
         world.get("slow");
         world.next();
@@ -231,7 +231,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void aBusyNodeThatDoesNotLeadIsLeftForAnother() {
+    void aBusyResponseFromANonLeaderMakesTheClientTryAnotherNode() {
         world.get("a");
         Sent first = world.next();
         int leader = (first.node() + 2) % 3;
@@ -254,7 +254,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void aNodeOfAnotherClusterStopsAClientThatHasNotBeenServed() {
+    void aNewClientFailsItsRequestIfItReachesNodesOfTwoClusters() {
         world.accepting(false);
         long read = world.get("a");
         int first = world.connects.get(0);

@@ -33,7 +33,7 @@ final class LogicScript {
     final RequestLogic logic;
     final Map<Long, Result> results = new TreeMap<>();
     final Deque<Sent> sent = new ArrayDeque<>();
-    /** Opened connections by node, whether they got through or not. */
+    /** The connection attempts by node, including those that failed. */
     final Map<Integer, Integer> connections = new TreeMap<>();
 
     final List<Integer> connects = new ArrayList<>();
@@ -47,7 +47,7 @@ final class LogicScript {
     /** The nodes that refuse connections. */
     final Set<Integer> down = new TreeSet<>();
 
-    /** Nodes that deny each connection. */
+    /** The nodes that reject the client's credentials on each connection. */
     final Set<Integer> denying = new TreeSet<>();
 
     LogicScript(long seed) {
@@ -125,7 +125,7 @@ final class LogicScript {
         answer(to, reply(to.node(), Outcome.DONE).setIndex(9));
     }
 
-    /** Grants the session that the next request must ask for. */
+    /** Asserts that the next request opens a session, and grants that session. */
     Sent openSession(int window) {
         Sent open = next();
         assertThat(open.request().hasOpenSession()).isTrue();

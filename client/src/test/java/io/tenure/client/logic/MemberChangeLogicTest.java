@@ -37,7 +37,7 @@ class MemberChangeLogicTest {
     }
 
     @Test
-    void aLearnerThatIsDownEndsTheWaitAfterAMinute() {
+    void aMembershipChangeTimesOutAfterAMinuteIfTheLearnerIsDown() {
         for (int second = 0; second < 60; second++) {
             reply(second, 100 + second, 0);
         }
@@ -46,7 +46,7 @@ class MemberChangeLogicTest {
     }
 
     @Test
-    void eachKindOfProgressExtendsTheWait() {
+    void eachKindOfProgressExtendsTheDeadlineOfAMembershipChange() {
         reply(0, 1000, 0);
         reply(50, 2000, 4096);
         assertThat(logic.deadlineNanos()).as("more of the snapshot").isEqualTo(110 * SECOND);
@@ -64,7 +64,7 @@ class MemberChangeLogicTest {
     }
 
     @Test
-    void aFixedLimitIsTheOnlyLimit() {
+    void anExplicitTimeoutIsNeitherShortenedNorExtended() {
         logic = new MemberChangeLogic(0, ADD, OptionalLong.of(600 * SECOND));
         reply(0, 100, 0);
         reply(599, 50, 0);
@@ -72,7 +72,7 @@ class MemberChangeLogicTest {
     }
 
     @Test
-    void pausesGrowWhileTheConfigurationStaysTheSame() {
+    void retryDelaysGrowWhileTheConfigurationStaysTheSame() {
         reply(0, 1, 0);
         assertThat(logic.pauseNanos()).isZero();
         reply(0, 1, 0);

@@ -37,14 +37,14 @@ final class OutboxTest {
     }
 
     @Test
-    void anOldNodeGetsAFrameForEachWrite() {
+    void anOldVersionNodeGetsAFrameForEachWrite() {
         script.capabilities = HelloReply.getDefaultInstance();
         sendSets(3);
         assertThat(frames()).containsExactly("SET 1", "SET 2", "SET 3");
     }
 
     @Test
-    void aFrameEndsAtTheLimitsAndBeforeOtherRequests() {
+    void aBatchOfWritesEndsAtTheFrameLimitsOrAtAnotherKindOfRequest() {
         sendSets(6);
         script.startSet("k", "x".repeat(20_000), 1000);
         script.startSet("k", "x".repeat(20_000), 1000);
@@ -75,7 +75,7 @@ final class OutboxTest {
     }
 
     @Test
-    void anOldNodeGetsSeparateFramesForDifferentCallers() {
+    void anOldVersionNodeGetsSeparateFramesForDifferentCallers() {
         script.logic.forwardFor(ForwardedCaller.newBuilder().setUser("admin").build());
         script.set("k", "v");
         script.logic.forwardFor(ForwardedCaller.newBuilder().setUser("guest").build());
@@ -87,7 +87,7 @@ final class OutboxTest {
     }
 
     @Test
-    void retriesKeepTheirNumbers() {
+    void retriedWritesKeepTheirRequestNumbers() {
         sendSets(4);
         Sent batch = script.next();
         script.answer(batch, 1, reply(batch.node(), Outcome.DONE));
@@ -96,7 +96,7 @@ final class OutboxTest {
     }
 
     @Test
-    void aRefusedFrameLeavesAnUncertainWriteUnknown() {
+    void aWriteWithALostAttemptKeepsItsUnknownOutcomeWhenItsRetryIsRefused() {
         long uncertain = script.set("a", "1");
         script.openSession(100);
         long fresh = script.startSet("b", "2", 1000);

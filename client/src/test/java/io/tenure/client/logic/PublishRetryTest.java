@@ -15,13 +15,16 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Messages are sent again only if the log would recognize the retry, and only to a leader that orders them. */
+/**
+ * A publish request is retried only if the log can deduplicate it, and is sent only to a leader that supports ordered
+ * pub/sub messages.
+ */
 final class PublishRetryTest {
     private final RequestLogic logic = new RequestLogic(1_000_000_000, List.of("a:1"), new SplittableRandom(1));
     private int copies;
 
     @Test
-    void anUncertainMessageIsUnknownAndIsNotSentAgain() {
+    void aPublishThatMayHaveArrivedHasAnUnknownOutcomeAndIsNotRetried() {
         assertThat(publishWithoutResponse(PublishRequest.getDefaultInstance(), true)
                         .failure())
                 .isEqualTo(Result.Failure.UNKNOWN);
@@ -29,19 +32,19 @@ final class PublishRetryTest {
     }
 
     @Test
-    void aTransactionThatOnlyReadsIsNotSentAgain() {
+    void aPublishingTransactionThatOnlyReadsIsNotSentAgain() {
         assertThat(publishWithoutResponse(with(StepKind.GET), true).failure()).isEqualTo(Result.Failure.UNKNOWN);
         assertThat(copies).isOne();
     }
 
     @Test
-    void aTransactionThatWritesIsSentAgain() {
+    void aPublishingTransactionThatWritesIsSentAgain() {
         publishWithoutResponse(with(StepKind.SET), true);
         assertThat(copies).isGreaterThan(1);
     }
 
     @Test
-    void noMessageIsSentToALeaderThatCannotOrderMessages() {
+    void noPubSubMessageIsSentToALeaderThatCannotOrderMessages() {
         assertThat(publishWithoutResponse(with(StepKind.SET), false).reason()).isEqualTo(FixedReasons.NOT_ORDERED);
         assertThat(copies).isZero();
     }

@@ -63,7 +63,7 @@ final class RangeDeletionTest {
     }
 
     @Test
-    void aConsumerOfTheFirstKeyDoesNotHoldUpADeletionThatGuardsEachKey() {
+    void aRangeDeletionWithPerKeyGuardsFinishesWhileAnotherClientKeepsDeletingTheFirstKey() {
         IntStream.range(0, 600).forEach(key -> revisions.put("job" + key, ++index));
         RangeDeletion deletion = new RangeDeletion(
                 KeySpan.getDefaultInstance(), ReadMode.LEASE, RangeDeletion.Guard.EACH_KEY, Limits.KEY_BYTES_MAX);

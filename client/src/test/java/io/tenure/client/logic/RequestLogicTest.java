@@ -80,7 +80,7 @@ class RequestLogicTest {
 
     @ParameterizedTest
     @EnumSource(names = {"NOT_LEADER", "NO_LEASE", "BUSY", "DISK_FULL"})
-    void refusedUntilTheDeadlineIsCertainlyNotDone(Outcome refusal) {
+    void aWriteThatIsRefusedUntilItsDeadlineFailsAsNotDone(Outcome refusal) {
         long set = world.set("a", "1");
         world.openSession(8);
         refuseAll(refusal, set);
@@ -116,7 +116,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void anAttemptRefusedLateCountsAsRefused() {
+    void aWriteFailsAsNotDoneIfItsTimedOutAttemptIsLaterRefused() {
         long set = world.set("a", "1");
         world.openSession(8);
         Sent first = world.next();
@@ -137,7 +137,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void anUnknownReplyIsRetriedWithTheSameRequestId() {
+    void aWriteWithAnUnknownOutcomeIsRetriedWithTheSameRequestId() {
         long set = world.set("a", "1");
         world.openSession(8);
         Sent first = world.next();
@@ -170,7 +170,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void invalidEndsAtOnceWithTheServersReason() {
+    void anInvalidRequestFailsAtOnceWithTheServersReason() {
         long set = world.set("a", "1");
         world.openSession(8);
         world.answer(world.next(), reply(2, Outcome.INVALID).setReason("value too long"));
@@ -180,7 +180,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void invalidAfterAnUnansweredAttemptIsUnknown() {
+    void aWriteRejectedAsInvalidAfterAnUnansweredAttemptHasAnUnknownOutcome() {
         long set = world.set("a", "1");
         world.openSession(8);
         world.next();
@@ -223,7 +223,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void writesQueueWhileTheWindowIsFull() {
+    void writesQueueWhileTheInFlightWindowIsFull() {
         List<Long> sets = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             sets.add(world.set("k" + i, "v"));
@@ -311,7 +311,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void statusIsTriedOnceAtTheNodeAsked() {
+    void aStatusRequestGoesOnlyToItsTargetNodeAndIsNotRetried() {
         long status = world.status(2);
         Sent sent = world.next();
         assertThat(sent.node()).isEqualTo(2);
@@ -325,9 +325,9 @@ class RequestLogicTest {
         assertThat(world.failed(refused).reason()).isEqualTo("connection refused");
     }
 
-    /** The search must neither prolong an outage much nor flood the nodes. */
+    /** The search for a leader must neither prolong an outage much nor flood the nodes. */
     @Test
-    void pausesGrowWithTheLengthOfTheLeaderSearch() {
+    void retryDelaysGrowWithTheLengthOfTheLeaderSearch() {
         world.get("a");
         long from = world.now;
         long last = from;
@@ -362,7 +362,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void aRetriedTransactionAcceptsOnlyAResultThatIsLogged() {
+    void aRetriedTransactionIgnoresAResultThatWasNotCommittedToTheLog() {
         long lock = world.logic.transact(
                 world.now, TransactionRequest.getDefaultInstance(), null, RequestLogic.NEVER, null);
         world.runActions();

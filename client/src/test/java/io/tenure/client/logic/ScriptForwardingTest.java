@@ -45,13 +45,13 @@ final class ScriptForwardingTest {
     }
 
     @Test
-    void aNodeThatDoesNotAnnounceScriptsIsSentNone() {
+    void noScriptIsSentToANodeThatDoesNotAnnounceScriptSupport() {
         connect(false);
         assertThat(failure()).isEqualTo(Result.Failure.INVALID);
     }
 
     @Test
-    void aLostScriptIsUnknownAndIsNotSentAgain() {
+    void aScriptWithoutAResponseHasAnUnknownOutcomeAndIsNotRetried() {
         logic.disconnected(1, sent(connect(true)).connection(), "reset");
         assertThat(failure()).isEqualTo(Result.Failure.UNKNOWN);
     }
@@ -109,7 +109,7 @@ final class ScriptForwardingTest {
     }
 
     @Test
-    void aFormerLeaderThatFinishesAScriptIsSentNoMore() {
+    void aFormerLeaderThatFinishesAScriptIsSentNoMoreScripts() {
         logic.useMembers(0, Map.of(0, "a:1"));
         Action.Send first = sent(connect(true));
         logic.useMembers(1, Map.of(0, "a:1", 1, "b:1"));

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A bulk writer whose commits cross one link with a fixed rate and round trip. */
+/** Tests the send window with a simulated bulk writer whose commits cross one link with a fixed rate and round trip. */
 class SendWindowTest {
     private static final int RUN_MILLIS = 20_000;
 

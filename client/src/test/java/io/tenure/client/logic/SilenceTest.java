@@ -8,7 +8,7 @@ import io.tenure.protocol.proto.Outcome;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Missing replies, caused by a node, its connection or a paused client. */
+/** Tests how the client handles missing replies, caused by a node, its connection or a paused client. */
 class SilenceTest {
     /** Shorter than the interval at which idle connections are tested. */
     private static final long IDLE_MILLIS = 20_000;
@@ -138,7 +138,7 @@ class SilenceTest {
     }
 
     @Test
-    void aNodesReasonCannotContradictTheReportedOutcome() {
+    void aNodesErrorTextCannotContradictTheReportedOutcome() {
         for (Outcome refusal : List.of(Outcome.SESSION_EXPIRED, Outcome.NUMBER_TOO_OLD)) {
             LogicScript client = new LogicScript(1);
             long write = client.set("a", "1");

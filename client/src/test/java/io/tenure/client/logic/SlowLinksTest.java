@@ -46,7 +46,7 @@ class SlowLinksTest {
     }
 
     @Test
-    void aWriteThatNeverLeftItsQueueIsNotDone() {
+    void aWriteThatNeverLeftItsQueueFailsAsNotDone() {
         List<Long> writes = set(4, LARGE, 500);
         script.pass(500);
         assertThat(takeWrites()).hasSize(3);
@@ -57,7 +57,7 @@ class SlowLinksTest {
     }
 
     @Test
-    void readsStayWithALeaderWhoseWritesAreSlowUntilOneOfThemIsSlowToo() {
+    void readsStayWithALeaderWhoseWritesAreSlowUntilAReadIsSlowToo() {
         script.set("a", "2");
         script.pass(300);
         assertThat(takeWrites()).as("the write tries another node").anyMatch(sent -> sent.node() != leader);
@@ -72,7 +72,7 @@ class SlowLinksTest {
     }
 
     @Test
-    void theWindowOfADistantClientCountsOlderCompletions() {
+    void theSendWindowOfAHighLatencyClientIsSizedFromALongerPeriodOfCompletedWrites() {
         script.status(leader);
         script.pass(300);
         answerStatus(script.next(), leader, TERM);
@@ -84,7 +84,7 @@ class SlowLinksTest {
     }
 
     @Test
-    void theWindowSurvivesAPauseOfTheCommits() {
+    void theSendWindowDoesNotDropToItsMinimumWhenCommitsPauseBriefly() {
         for (int i = 0; i < 20; i++) {
             script.set("a", LARGE);
             script.done(script.next());
@@ -110,7 +110,7 @@ class SlowLinksTest {
     }
 
     @Test
-    void aFreeRequestIdGoesToARenewalAndThenToTheOldestWrite() {
+    void aFreeRequestIdGoesToATtlRenewalAndThenToTheOldestWrite() {
         set(REQUEST_IDS, "1", 10_000);
         List<Sent> inFlight = takeWrites();
         script.set("large", LARGE);
@@ -123,7 +123,7 @@ class SlowLinksTest {
     }
 
     @Test
-    void abandonedWritesFillTheWindowUntilAnsweredOrForThirtySeconds() {
+    void abandonedWritesFillTheSendWindowUntilAnsweredOrForThirtySeconds() {
         set(3, LARGE, 100);
         List<Sent> abandoned = takeWrites();
         set(2, LARGE, 60_000);
@@ -148,7 +148,7 @@ class SlowLinksTest {
     }
 
     @Test
-    void retriesGoFirstAndFitTheWindowOfTheNewLeader() {
+    void retriesGoFirstAndFitTheSendWindowOfTheNewLeader() {
         set(20, LARGE, 10_000);
         takeWrites().forEach(script::done);
         List<Sent> lost = takeWrites();
@@ -161,7 +161,7 @@ class SlowLinksTest {
     }
 
     @Test
-    void aLargeMessageIsNotRepeatedAtANewLeader() {
+    void aLargePubSubMessageIsNotRepeatedAtANewLeader() {
         TransactionRequest.Builder reads = TransactionRequest.newBuilder();
         for (int i = 0; i < 2; i++) {
             reads.addSteps(KeyStep.newBuilder().setKind(StepKind.GET).setKey(utf8("k".repeat(4000))));
@@ -174,7 +174,7 @@ class SlowLinksTest {
     }
 
     @Test
-    void afterALostConnectionALargeWriteWaitsUntilALeaderIsNamed() {
+    void afterALostConnectionALargeWriteWaitsUntilTheLeaderIsKnown() {
         script.set("a", LARGE);
         script.next();
         script.down.add(leader);
@@ -243,7 +243,7 @@ class SlowLinksTest {
     }
 
     @Test
-    void largeScriptsAndMessagesWaitInOrderAndWritesPassThem() {
+    void largeScriptsAndPublishesQueueInOrderWithoutBlockingWrites() {
         for (int i = 0; i < 3; i++) {
             sendScript(LARGE);
             publish(LARGE);
@@ -276,7 +276,7 @@ class SlowLinksTest {
     }
 
     @Test
-    void aLowerTermDoesNotReplaceALeaderThatIsStillConnecting() {
+    void aLeaderHintWithALowerTermDoesNotReplaceALeaderThatIsStillConnecting() {
         nameLeaderThatIsConnecting();
         assertThat(passWithLeader(100, leader, TERM)).isEmpty();
         script.welcome(follower);
@@ -284,7 +284,7 @@ class SlowLinksTest {
     }
 
     @Test
-    void theLowerTermOfARestoredClusterCountsOnceTheNamedLeaderHasFailed() {
+    void aRestoredClustersLowerTermIsAcceptedOnceTheHigherTermLeaderIsUnreachable() {
         nameLeaderThatIsConnecting();
         script.disconnect(follower);
         assertThat(passWithLeader(500, leader, 1)).extracting(Sent::node).containsExactly(leader);

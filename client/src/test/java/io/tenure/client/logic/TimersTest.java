@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 final class TimersTest {
     @Test
-    void theFirstTimerIsTheEarliestAndThenTheOldest() {
+    void timersAreOrderedByDeadlineAndThenByAge() {
         Random random = new Random(1);
         List<Operation> operations = LongStream.range(0, 12)
                 .mapToObj(id -> new Operation(

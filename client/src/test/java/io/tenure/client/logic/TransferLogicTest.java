@@ -12,7 +12,7 @@ final class TransferLogicTest {
     private final LogicScript world = new LogicScript(1);
 
     @Test
-    void aTransferGoesToTheLeaderAndMayTakeAsLongAsTheCall() {
+    void aLeadershipTransferGoesToTheLeaderAndMayUseTheWholeCallTimeout() {
         long transfer = world.transfer(2);
         LogicScript.Sent first = world.next();
         world.notLeader(first, (first.node() + 1) % 3);
@@ -37,7 +37,7 @@ final class TransferLogicTest {
     }
 
     @Test
-    void aRefusedTransferIsCertainlyNotDone() {
+    void aRefusedLeadershipTransferFailsAsNotDone() {
         long transfer = world.transfer(2);
         LogicScript.Sent sent = world.next();
         world.answer(
@@ -47,7 +47,7 @@ final class TransferLogicTest {
     }
 
     @Test
-    void aTransferToANonMemberIsInvalid() {
+    void aLeadershipTransferToANonMemberIsInvalid() {
         long transfer = world.transfer(9);
         LogicScript.Sent sent = world.next();
         world.answer(sent, LogicScript.reply(sent.node(), Outcome.INVALID).setReason("no such member"));
@@ -56,7 +56,7 @@ final class TransferLogicTest {
 
     /** A retry would make the next leader transfer leadership too. */
     @Test
-    void aTransferWithoutATargetIsNotRetriedAfterALostReply() {
+    void aLeadershipTransferWithoutATargetIsNotRetriedAfterALostReply() {
         long transfer = world.transfer(Operation.ANY);
         LogicScript.Sent sent = world.next();
         assertThat(sent.request().getTransfer().hasTarget()).isFalse();
@@ -67,7 +67,7 @@ final class TransferLogicTest {
     }
 
     @Test
-    void aTransferWithATargetIsRetriedAfterALostReply() {
+    void aLeadershipTransferWithATargetIsRetriedAfterALostReply() {
         long transfer = world.transfer(2);
         LogicScript.Sent sent = world.next();
         world.disconnect(sent.node());

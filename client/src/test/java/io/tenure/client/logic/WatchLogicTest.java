@@ -16,7 +16,7 @@ final class WatchLogicTest {
     private final WatchLogic watch = new WatchLogic(KeySpan.getDefaultInstance(), WatchLogic.UNLISTED, true, 1, 1000);
 
     @Test
-    void aNewerPageWaitsForTheChangesToTheKeysBeforeIt() {
+    void aListingPageFromANewerRevisionIsHeldUntilTheEarlierKeysHaveCaughtUp() {
         assertThat(watch.onReply(page(5, 2, key("a", 3))).changes()).containsExactly(key("a", 3));
 
         assertThat(watch.onReply(page(8, 1, key("b", 8)))).isNull();

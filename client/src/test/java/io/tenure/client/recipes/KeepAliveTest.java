@@ -25,7 +25,7 @@ final class KeepAliveTest {
     private static final Duration TIME_TO_LIVE = Duration.ofMillis(100);
 
     @Test
-    void aClaimThatIsAcknowledgedAfterItsTtlIsDeletedAndFails() {
+    void aKeyWhoseCreationIsAcknowledgedAfterItsTtlIsDeletedAndTheCallFails() {
         List<StepKind> asked = new CopyOnWriteArrayList<>();
         try (FakeCluster cluster = new FakeCluster(1);
                 TenureClient client = TenureClient.connect(cluster.addresses());
@@ -44,7 +44,7 @@ final class KeepAliveTest {
     }
 
     @Test
-    void aClaimWithAnUnknownOutcomeIsSettledAndThenDeletedByItsRevision() throws Exception {
+    void aKeyCreationWithAnUnknownOutcomeIsRetriedAndTheKeyIsThenDeletedByRevision() throws Exception {
         Thread caller = Thread.currentThread();
         CompletableFuture<Long> claimNumber = new CompletableFuture<>();
         CompletableFuture<KeyStep> deletion = new CompletableFuture<>();

@@ -29,7 +29,7 @@ final class RecipeErrorsTest {
     }
 
     @Test
-    void aNonNumericCounterFailsWithItsKey() {
+    void aNonNumericCounterFailsWithItsKeyInTheError() {
         client.set("visits", "many");
         cluster.script = (node, request) -> request.hasTransaction()
                 ? done().setTransaction(TransactionReply.newBuilder().setSettled(true))
@@ -45,7 +45,7 @@ final class RecipeErrorsTest {
     }
 
     @Test
-    void aRegistryValueThatIsNotUtf8FailsWithItsKey() {
+    void aRegistryValueThatIsNotUtf8FailsWithItsKeyInTheError() {
         KeyState.Builder instance = KeyState.newBuilder()
                 .setKey(ByteString.copyFromUtf8("up/a"))
                 .setVersion(KeyVersion.newBuilder().setValue(ByteString.fromHex("ff")));

@@ -124,7 +124,7 @@ class CredentialsTest {
     }
 
     @Test
-    void theEnvironmentNamesTheFiles() {
+    void credentialFilesCanBeSetByEnvironmentVariables() {
         assertThat(Credentials.fromEnvironment(Map.of("TENURE_CA", ""))).isEqualTo(Credentials.NONE);
         assertThat(Credentials.fromEnvironment(
                         Map.of("TENURE_CA", "a", "TENURE_CERT", "b", "TENURE_KEY", "c", "TENURE_TOKEN_FILE", "d")))
@@ -146,7 +146,7 @@ class CredentialsTest {
     }
 
     @Test
-    void eachFailedVerificationSaysWhatToDo() throws Exception {
+    void eachFailedCertificateVerificationSaysWhatToDo() throws Exception {
         Path otherCa = new TestCertificates(directory.resolve("other"), "test").ca();
         assertDenied(Credentials.trusting(otherCa), "not from a CA that this client trusts", "TENURE_CA");
 
@@ -181,7 +181,7 @@ class CredentialsTest {
     }
 
     @Test
-    void tlsToANodeWithoutItSaysWhatToDo() {
+    void theErrorForUsingTlsWithAPlaintextNodeSaysWhatToDo() {
         cluster.tls = null;
         try (TenureClient client = connect(withToken)) {
             assertThat(client.status().nodes())
@@ -218,7 +218,7 @@ class CredentialsTest {
         return Credentials.trusting(files.ca()).withCertificate(files.certificate(), files.key());
     }
 
-    /** The timeout is so long that only a denial can end a call in time. */
+    /** The timeout is so long that the test finishes in time only if a denied call fails at once. */
     private TenureClient connect(Credentials credentials) {
         return TenureClient.connect(
                 ClientOptions.of(cluster.addresses()).withTimeout(Duration.ofMinutes(10)), credentials);

@@ -48,7 +48,7 @@ final class OneNodeIT {
     }
 
     @Test
-    void mistakesAreExplained() {
+    void misuseOfTheTestClusterGetsAClearError() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TenureCluster.start(2))
                 .withMessageContaining("1 or 3 nodes, not 2");

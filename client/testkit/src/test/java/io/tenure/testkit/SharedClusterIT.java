@@ -25,7 +25,7 @@ final class SharedClusterIT {
     @Nested
     final class Later {
         @Test
-        void theNodeIsBackWithItsKeys(TenureClient client) {
+        void aNodeThatAnEarlierTestLeftDownIsRestartedWithItsKeys(TenureClient client) {
             assertThat(client.get("name")).hasValue("Sam");
         }
     }

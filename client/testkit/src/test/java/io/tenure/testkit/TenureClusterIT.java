@@ -39,7 +39,7 @@ final class TenureClusterIT {
     }
 
     @Test
-    void anInterruptedThreadClosesTheCluster() {
+    void anInterruptedThreadCanStillCloseTheCluster() {
         TenureCluster cluster = TenureCluster.start(1);
         TenureClient client = cluster.client();
         ClusterNode node = cluster.node(0);

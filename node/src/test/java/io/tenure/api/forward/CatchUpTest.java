@@ -19,9 +19,12 @@ final class CatchUpTest {
         network.close();
     }
 
-    /** A scan at the leader waits only for the offered writes in its range, and a follower may have confirmed any of them. */
+    /**
+     * The scan must cover all keys. A scan at the leader waits only for pending writes in its range, and a follower may
+     * already have confirmed a write to any key.
+     */
     @Test
-    void aLeaderWithALeaseWaitsForALinearizableCountOfAllKeys() throws Exception {
+    void evenALeaderWithALeaseCatchesUpByALinearizableScanOfTheWholeKeyspace() throws Exception {
         node.lead(4);
         node.lease();
 

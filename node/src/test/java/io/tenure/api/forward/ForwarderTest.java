@@ -85,7 +85,7 @@ final class ForwarderTest {
     }
 
     @Test
-    void askingANodeThatIsNoLongerAMemberIsNotDone() throws Exception {
+    void aRequestToARemovedMemberFailsAsNotDone() throws Exception {
         assertThat(failure(submit(() -> forwarder.status(9999, Await.TIMEOUT_MILLIS)))
                         .reason())
                 .isEqualTo("node 9999 is not a member");
@@ -121,14 +121,14 @@ final class ForwarderTest {
     }
 
     @Test
-    void aWriteThatNoNodeAcceptedIsNotDone() throws Exception {
+    void aWriteThatNoNodeAcceptedFailsAsNotDone() throws Exception {
         local.follow(0, -1);
         assertThat(failure(submit(() -> forwarder.set(KEY, KEY, 100))).failure())
                 .isEqualTo(Result.Failure.NOT_DONE);
     }
 
     @Test
-    void aWriteInFlightAtShutdownIsUnknownAndALaterOneIsNotDone() throws Exception {
+    void aWriteInFlightAtShutdownHasAnUnknownOutcomeAndALaterWriteFailsAsNotDone() throws Exception {
         local.lead(4);
         CompletableFuture<Result> inFlight = submit(() -> forwarder.set(KEY, KEY, Await.TIMEOUT_MILLIS));
         awaitRequest("OPEN");
@@ -168,7 +168,7 @@ final class ForwarderTest {
     }
 
     @Test
-    void readsAndReservedCommitsDoNotWaitBehindBulkWrites() throws Exception {
+    void readsAndCommitsOfReservedKeysDoNotWaitBehindBulkWrites() throws Exception {
         ByteString large = ByteString.copyFromUtf8("v".repeat(128 << 10));
         List<CompletableFuture<Result>> bulk = Stream.generate(
                         () -> submit(() -> forwarder.set(KEY, large, Await.TIMEOUT_MILLIS)))
@@ -178,7 +178,8 @@ final class ForwarderTest {
                 .addSteps(KeyStep.newBuilder().setKind(StepKind.SET).setKey(KEY).setValue(large))
                 .setReservation(Reservation.newBuilder().setAction(Reservation.Action.END))
                 .build();
-        // Only a request that has started can time out.
+        // Only a request that has started can time out, so a timeout proves that it did not queue behind the bulk
+        // writes.
         for (CompletableFuture<Result> result : List.of(
                 submit(() -> forwarder.transact(commit, 1)),
                 submit(() -> forwarder.read(Collections.nCopies(100, KEY), 1)))) {

@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Many connections with large values, and a budget of 32 MiB, as in a node with a heap of 256 MiB. */
+/** Tests many connections with large values under a memory budget of 32 MiB, as in a node with a heap of 256 MiB. */
 final class BackPressureTest {
     private static final int CONNECTIONS = 40;
     private static final int VALUE_BYTES = 1 << 20;
@@ -76,7 +76,7 @@ final class BackPressureTest {
     }
 
     @Test
-    void resultsThatDoNotFitAreDroppedAndReadAgain() throws Exception {
+    void readResultsThatExceedTheMemoryQuotaAreDroppedAndReadAgain() throws Exception {
         AtomicInteger reads = new AtomicInteger();
         List<CompletableFuture<Result>> results = new ArrayList<>();
         onHttpThread(() -> {
@@ -150,7 +150,7 @@ final class BackPressureTest {
     }
 
     @Test
-    void aFailedConditionComesWithoutItsKeyIfThatDoesNotFit() throws Exception {
+    void aFailedConditionOmitsTheKeysStateIfItExceedsTheMemoryQuota() throws Exception {
         Result failed = new Result.Evaluated(
                 0, 1, 1, TransactionReply.newBuilder().setFailedKey(VERSION).build());
         quotas.results(VALUE_BYTES).take(4L * VALUE_BYTES);
@@ -164,7 +164,7 @@ final class BackPressureTest {
     }
 
     @Test
-    void aStalledDownloadGivesUpItsQuotaAndCountsAgainstTheBudget() throws Exception {
+    void aStalledDownloadReleasesItsQuotaAndIsClosedIfItExceedsTheMemoryBudget() throws Exception {
         ConnectionMemory stalled = onHttpThread(this::connect);
         CompletableFuture<Quota.Reservation> next = onHttpThread(() -> {
             stalled.beginTransfer(quotas.downloads().take(VALUE_BYTES));

@@ -70,7 +70,7 @@ final class ConsoleRouteTest {
         "/ui/styles/base.css, text/css; charset=utf-8",
         "/ui/logo.svg, image/svg+xml"
     })
-    void aFileHasItsTypeAndAStrictPolicy(String path, String type) throws IOException {
+    void aFileIsServedWithItsContentTypeAndAStrictContentSecurityPolicy(String path, String type) throws IOException {
         assertThat(ask("HEAD " + path, ""))
                 .contains("content-type: " + type + "\r\n", "x-content-type-options: nosniff\r\n")
                 .contains("content-security-policy: default-src 'none'; script-src 'self';", "frame-ancestors 'none'")
@@ -81,7 +81,8 @@ final class ConsoleRouteTest {
     void anUnchangedFileIsNotSentAgain() throws IOException {
         String known =
                 "If-None-Match: " + found("etag: (\\S+)", ask("HEAD /ui/", "")).get(0) + "\r\n";
-        // A browser copies the headers of a 304 to its stored page, so the policy must be the page's.
+        // A browser copies the headers of a 304 to its stored page, so the 304 must carry the page's
+        // Content-Security-Policy.
         assertThat(ask("GET /ui/", known))
                 .startsWith("HTTP/1.1 304 ")
                 .contains("script-src 'self'")
@@ -102,7 +103,7 @@ final class ConsoleRouteTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"missing.js", "views", "views/", "/app.js", "views/../app.js", "ConsoleFile.class", "%00"})
-    void otherNamesAreNotFound(String name) throws IOException {
+    void unknownConsolePathsReturn404(String name) throws IOException {
         assertThat(ask("GET /ui/" + name, "")).startsWith("HTTP/1.1 404 ").contains("the console is at /ui/");
     }
 }

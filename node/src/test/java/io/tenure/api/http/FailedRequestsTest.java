@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The series {@code failed} of {@code /cluster/traffic}. */
+/** Tests which requests the time series {@code failed} of {@code /cluster/traffic} counts. */
 @Tag("full")
 final class FailedRequestsTest {
     private int httpPort;
 
     @Test
-    void withoutAQuorumEachRequestCountsOnceHoweverOftenItWasRetried(@TempDir Path directory) throws Exception {
+    void withoutAQuorumEachRequestCountsAsOneFailureHoweverOftenItWasRetried(@TempDir Path directory) throws Exception {
         try (ClusterWithPorts cluster = new ClusterWithPorts(directory, 2, "")) {
             int survivor = cluster.follower();
             httpPort = cluster.httpPort(survivor);

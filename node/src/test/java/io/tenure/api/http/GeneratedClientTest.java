@@ -29,7 +29,7 @@ final class GeneratedClientTest {
     @TempDir
     private Path directory;
 
-    /** Generators give 32 bits to an integer without a format. */
+    /** Each integer must declare a 64-bit format, because code generators default to 32 bits. */
     @Test
     void everyIntegerHas64Bits() throws IOException {
         assertThat(integersIn(new OpenApi().document))

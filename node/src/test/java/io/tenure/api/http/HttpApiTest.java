@@ -74,7 +74,7 @@ final class HttpApiTest {
     }
 
     @Test
-    void theDescriptionHasExactlyTheRoutesAndValidExamples() throws IOException {
+    void theOpenApiSpecHasExactlyTheRoutesAndValidExamples() throws IOException {
         assertThat(ask(200, "GET /openapi.json")).isEqualTo(api.document);
         List<String> described = new ArrayList<>();
         api.document
@@ -166,7 +166,7 @@ final class HttpApiTest {
     }
 
     @Test
-    void aTtlChangesWithoutTheRevision() throws IOException {
+    void changingATtlDoesNotChangeTheKeysRevision() throws IOException {
         long revision = ask(200, "PUT /keys/ttl", "", "abc").get("revision").asLong();
         ask(412, "PUT /ttl?key=ttl&ttlMillis=1", "If-Match: 1\r\n", "");
         assertThat(ask(200, "PUT /ttl?key=ttl&ttlMillis=99000").get("revision").asLong())
@@ -193,7 +193,7 @@ final class HttpApiTest {
     }
 
     @Test
-    void aFolderIsOneEntryOfAPage() throws IOException {
+    void aListingGroupsAllKeysOfAFolderIntoOneEntry() throws IOException {
         for (String key : List.of("", "a", "a/", "a/1", "a/2:x", "a0", "a:1", "b/1", "b/2", "%FF/1")) {
             ask(200, "PUT /keys/f/" + key, "", "v");
         }
@@ -224,7 +224,7 @@ final class HttpApiTest {
     }
 
     @Test
-    void theKeysOfANodeThatCannotSkipFoldersAreGroupedToo() {
+    void keysAreGroupedIntoFoldersEvenIfTheServingNodeCannotGroupThem() {
         Request request =
                 new Request(HttpMethod.GET, "localhost", "/keys", Map.of(), Map.of(), false, true, ByteString.EMPTY);
         ScanRequest.Builder scan = ScanRequest.newBuilder();
@@ -287,7 +287,7 @@ final class HttpApiTest {
     }
 
     @Test
-    void otherSitesCannotWriteOrShowValues() throws IOException {
+    void crossSiteRequestsCannotWriteOrDisplayValues() throws IOException {
         String body = "{'steps':[{'op':'set','key':'site','value':'v'}]}";
         for (String headers : List.of(
                 "Sec-Fetch-Site: cross-site\r\n",
@@ -307,7 +307,7 @@ final class HttpApiTest {
     }
 
     @Test
-    void aHealthyClusterIsDescribed() throws Exception {
+    void theClusterOverviewDescribesAHealthyCluster() throws Exception {
         Await.until(
                 "health", () -> ask(200, "GET /cluster").get("health").asText().equals("healthy"));
         Await.until(

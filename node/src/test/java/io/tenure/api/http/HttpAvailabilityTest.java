@@ -95,7 +95,7 @@ public final class HttpAvailabilityTest {
     }
 
     @Test
-    void aFullPortSaysSoAndServesMonitoring() throws Exception {
+    void aPortAtItsConnectionLimitReportsTheLimitAndStillServesMonitoring() throws Exception {
         RawHttp first = connect();
         connect();
 
@@ -116,7 +116,8 @@ public final class HttpAvailabilityTest {
             connect().send(i % 2 == 0 ? "" : "GET /livez HTTP/1.1\r\n");
         }
         RawHttp check;
-        // The check is sent before the port can accept it, so a pause of this thread cannot make it look silent.
+        // Block the event loop until the health check is sent. Otherwise, a pause of this thread could make the port
+        // close the connection as idle.
         CompletableFuture<Void> sent = new CompletableFuture<>();
         network.loop().execute(sent::join);
         try {

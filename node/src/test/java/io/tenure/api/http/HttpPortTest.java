@@ -50,7 +50,7 @@ final class HttpPortTest {
     @BeforeAll
     static void start() throws Exception {
         cluster = new ClusterWithPorts(folder, 3, "limits: {valueBytesMax: 64 KiB}");
-        // Reads never upgrade the format, and the first write does.
+        // Reads never upgrade the storage format, and the first write does.
         assertThat(ask("GET", "/keys/first", "")).startsWith("404 ");
         assertThat(ask("GET", "/keys", "")).startsWith("200 ");
         assertThat(cluster.log(cluster.leader())).noneMatch(entry -> entry.startsWith("FORMAT"));
@@ -106,7 +106,7 @@ final class HttpPortTest {
     }
 
     @Test
-    void revisionsAreEntityTags() throws Exception {
+    void keyRevisionsAreUsedAsEtags() throws Exception {
         assertThat(ask("GET", "/keys/tag", "")).isEqualTo("404 {'error':'no such key','key':'tag'}");
         assertThat(ask("PUT", "/keys/tag", "0", "If-Match", "*")).startsWith("412 ");
         String tag = send(cluster.follower(), "PUT", "/keys/tag", "1", "If-None-Match", "*")
@@ -190,7 +190,7 @@ final class HttpPortTest {
     }
 
     @Test
-    void requestsOfOneConnectionAreTakenInOrder() throws Exception {
+    void requestsOfOneConnectionAreProcessedInOrder() throws Exception {
         assertThat(raw("PUT /keys/order HTTP/1.1\r\nContent-Length: 5\r\n\r\nfirst"
                         + "GET / HTTP/1.1\r\n\r\n"
                         + "GET /keys/order HTTP/1.1\r\nConnection: close\r\n\r\n"))
@@ -234,7 +234,7 @@ final class HttpPortTest {
     }
 
     @Test
-    void onlyTheLastEventOfAListingIsComplete() throws Exception {
+    void onlyTheLastEventOfAnInitialWatchListingIsMarkedComplete() throws Exception {
         assertThat(completeFlags("/watch?prefix=listed/&list", 1)).containsExactly("true");
         String steps = IntStream.range(0, 1000)
                 .mapToObj(i -> "{\"op\":\"set\",\"key\":\"listed/" + i + "\",\"value\":\"\"}")
@@ -334,7 +334,7 @@ final class HttpPortTest {
     }
 
     @Test
-    void aNodeReportsItsLinks() {
+    void aNodeReportsTheStateOfItsPeerLinks() {
         Await.until(
                 "a good link in the metrics",
                 () -> get(0, "/metrics").contains("\ntenure_network_peer_link_state{To=\"1\",state=\"good\"} 1\n"));

@@ -77,7 +77,7 @@ final class HttpProtocolTest {
 
     @ParameterizedTest(name = "{index}: {0}")
     @MethodSource("refusedUploads")
-    void aRefusedUploadIsAnsweredInOrderAndNothingBehindItRuns(int status, String rest) throws IOException {
+    void aRefusedUploadIsAnsweredInOrderAndNoLaterPipelinedRequestRuns(int status, String rest) throws IOException {
         cluster.client().delete("refused");
         cluster.client().delete("inside");
         String responses =
@@ -95,7 +95,7 @@ final class HttpProtocolTest {
     }
 
     @Test
-    void anOversizedTransactionIsToldTheLimitOfItsBody() throws IOException {
+    void theErrorForAnOversizedTransactionStatesTheBodyLimit() throws IOException {
         assertThat(ask("POST", "/txn", "Content-Length: 103766\r\n"))
                 .startsWith("HTTP/1.1 413 ")
                 .contains("the body is larger than the limit of 103765 bytes");
@@ -116,7 +116,7 @@ final class HttpProtocolTest {
     }
 
     @Test
-    void nothingRunsBehindARequestThatClosesTheConnection() throws IOException {
+    void noPipelinedRequestRunsAfterARequestThatClosesTheConnection() throws IOException {
         assertThat(statuses(ask(LAST + put("behind", "v")))).containsExactly(200);
         assertThat(statuses(ask("GET / HTTP/1.0\r\n\r\n" + put("behind", "v")))).containsExactly(200);
         assertThat(ask("GET / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n" + LAST))
@@ -135,7 +135,7 @@ final class HttpProtocolTest {
     }
 
     @Test
-    void aHalfClosedConnectionGetsMoreThanFitsIntoItsSocket() throws IOException {
+    void aHalfClosedConnectionGetsResponsesLargerThanItsSocketBuffer() throws IOException {
         cluster.client().set("escaped", "\1".repeat(60_000));
         String responses = RawHttp.exchange(cluster.httpPort(0), "GET /keys/escaped HTTP/1.1\r\n\r\n".repeat(40));
 
@@ -144,7 +144,7 @@ final class HttpProtocolTest {
     }
 
     @Test
-    void continueIsSentAfterEarlierResponses() throws IOException {
+    void status100ContinueIsSentAfterEarlierResponses() throws IOException {
         String value = "v".repeat(60_000);
         try (RawHttp http = new RawHttp(cluster.httpPort(0))) {
             http.send("HEAD /keys/absent HTTP/1.1\r\n\r\n" + "PUT /keys/awaited HTTP/1.1\r\nExpect: 100-Continue\r\n"
@@ -190,7 +190,7 @@ final class HttpProtocolTest {
     }
 
     @Test
-    void otherVersionsAreRefused() throws IOException {
+    void unsupportedHttpVersionsAreRefused() throws IOException {
         assertThat(ask("GET / HTTP/2.0\r\nConnection: close\r\n\r\n")).startsWith("HTTP/1.1 505 ");
         assertThat(ask("PUT /keys/old HTTP/1.0\r\n" + CHUNKED + "0\r\n\r\n")).startsWith("HTTP/1.1 400 ");
     }
@@ -232,7 +232,7 @@ final class HttpProtocolTest {
     }
 
     @Test
-    void aPutSucceedsOnceWhileTheFormatUpgradeIsHeldBack(@TempDir Path other) throws IOException {
+    void aPutIsAppliedExactlyOnceInAClusterLimitedToStorageFormat1(@TempDir Path other) throws IOException {
         try (ClusterWithPorts old = new ClusterWithPorts(other, 1, "formatMax: 1")) {
             assertThat(RawHttp.exchange(old.httpPort(0), put("held", "one") + put("held", "two")))
                     .containsSubsequence("200 OK", "\"revision\":-1}", "200 OK", "\"revision\":-1}");

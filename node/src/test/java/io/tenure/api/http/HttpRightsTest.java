@@ -205,7 +205,7 @@ final class HttpRightsTest {
     }
 
     @Test
-    void aTokenCountsOnlyForItsOwnRequest() throws IOException {
+    void aTokenAuthenticatesOnlyTheRequestThatCarriesIt() throws IOException {
         try (RawHttp http = connect(Visitor.NOBODY)) {
             http.send(head("GET /keys/app/k", secured.token(Visitor.READER), "Host: db1\r\n")
                     + head("GET /keys/app/k", secured.token(Visitor.OTHER_WRITER), "")
@@ -229,7 +229,7 @@ final class HttpRightsTest {
     }
 
     @Test
-    void aMisplacedTokenIsRefusedAndNotRepeated() throws IOException {
+    void aMisplacedTokenIsRefusedAndNotEchoed() throws IOException {
         String token = secured.token(Visitor.ADMIN);
         for (String headers : List.of(
                 "Authorization: %s\r\n",
@@ -246,7 +246,7 @@ final class HttpRightsTest {
     }
 
     @Test
-    void aRefusedBodyIsNeitherAwaitedNorTakenForARequest() throws IOException {
+    void theBodyOfARefusedRequestIsNeitherAwaitedNorParsedAsANewRequest() throws IOException {
         String body = head("DELETE /keys/app/k", secured.token(Visitor.ADMIN), "");
         String headers = "Expect: 100-continue\r\nContent-Length: 500000\r\n";
         Map<String, Integer> statuses = Map.of(
@@ -275,7 +275,7 @@ final class HttpRightsTest {
     }
 
     @Test
-    void theLastResponseIsFollowedByACloseNotify() throws IOException {
+    void theLastResponseIsFollowedByATlsCloseNotify() throws IOException {
         AtomicBoolean isCutOff = new AtomicBoolean();
         Socket tcp = new Socket(InetAddress.getLoopbackAddress(), followerPort()) {
             @Override
@@ -313,7 +313,7 @@ final class HttpRightsTest {
     }
 
     @Test
-    void connectionsAndStreamsEndWithTheirTokenOrTheirRights() throws Exception {
+    void connectionsAndStreamsCloseWhenTheirTokenOrRightsAreRevoked() throws Exception {
         String token = secured.addUser("leaver", "app/", "other/");
         try (RawHttp idle = connect(Visitor.NOBODY);
                 RawHttp ofApp = connect(Visitor.NOBODY);

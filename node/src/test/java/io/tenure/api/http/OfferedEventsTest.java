@@ -37,7 +37,7 @@ final class OfferedEventsTest {
     }
 
     @Test
-    void aSlowReaderGetsWholeEventsAndHoldsAtMostOne() throws Exception {
+    void aSlowReaderGetsWholeEventsAndAtMostOneEventIsBuffered() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Channel channel = network.channels()
                     .connect(

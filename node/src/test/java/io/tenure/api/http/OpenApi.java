@@ -68,7 +68,8 @@ final class OpenApi {
         if (value.isArray()) {
             value.forEach(element -> check(schema.required("items"), element, where + "[]"));
         } else if (value.isObject() && (schema.has("properties") || schema.has("additionalProperties"))) {
-            // OpenAPI Generator 7.14 fails on a required enum or object that is null, so those are listed apart.
+            // OpenAPI Generator 7.14 fails on a required enum or object that is null, so such fields are listed under
+            // x-always-present.
             Stream.of("required", "x-always-present")
                     .flatMap(list -> schema.path(list).valueStream())
                     .forEach(name -> assertThat(value.has(name.asText()))

@@ -53,7 +53,7 @@ final class PortLoginsTest {
     }
 
     @Test
-    void openMetricsOpensNothingElse() throws Exception {
+    void theOpenMetricsSettingAllowsAnonymousAccessOnlyToMetrics() throws Exception {
         try (SecuredPorts secured = new SecuredPorts(directory, 1, "openMetrics: true")) {
             assertThat(RawHttp.exchange(secured.cluster().httpPort(0), "GET /metrics HTTP/1.1\r\n\r\n"))
                     .startsWith("HTTP/1.1 200");
@@ -65,7 +65,7 @@ final class PortLoginsTest {
     }
 
     @Test
-    void failedLoginsAreAuditedAndNoTokenIsRepeated() throws Exception {
+    void failedLoginsAreAuditedAndNoTokenIsEchoed() throws Exception {
         try (SecuredPorts secured = new SecuredPorts(directory, 1, "");
                 RespClient redis = new RespClient(
                         secured.connect(Visitor.NOBODY, secured.cluster().redisPort(0)))) {
@@ -88,7 +88,7 @@ final class PortLoginsTest {
     }
 
     @Test
-    void aNodeThatHasMissedANewUserNeverCallsItsTokenWrong() throws Exception {
+    void aNodeThatHasNotAppliedANewUserNeverReportsItsTokenAsInvalid() throws Exception {
         try (SecuredPorts secured = new SecuredPorts(directory, 3, "")) {
             int late = secured.cluster().follower();
             int other = (late + 1) % 3;

@@ -27,13 +27,13 @@ final class ProblemsTest {
     }
 
     @Test
-    void aNodeThatHasDifferedStaysAProblemAfterAnEqualCheck() {
+    void aFailedConsistencyCheckIsStillReportedAfterALaterCheckPasses() {
         assertThat(problemsWith("checkDifferedAtIndex").summary())
                 .endsWith("but node 0 has failed a consistency check.");
     }
 
     @Test
-    void aDifferenceWithoutAMajorityIsAProblemOfTheCluster() {
+    void aDataMismatchWithoutAMajorityIsReportedForTheWholeCluster() {
         assertThat(problemsWith("checkDifferent").summary()).endsWith("but its members have different data.");
     }
 

@@ -74,7 +74,7 @@ final class BatchTest {
     }
 
     @Test
-    void aLeaderThatLacksACommandIsNamedAsTheCause() throws Exception {
+    void theErrorSaysWhenTheLeaderDoesNotSupportACommand() throws Exception {
         Result refused = new Result.Failed(
                 Result.Failure.INVALID, 0, 1, "step 2: a step of kind 14 is not known", null, Outcome.INVALID);
         assertThat(answers(refused, "RENAME a b").get(0)).startsWith("-ERR the leader's version lacks this command");

@@ -135,7 +135,7 @@ final class LuaScriptsTest {
     }
 
     @Test
-    void aMultiWithScriptsIsOneTransactionThatOnlyWatchAborts() throws IOException {
+    void aMultiBlockWithScriptsIsOneTransactionThatOnlyWatchAborts() throws IOException {
         String multi = """
                 MULTI | +OK
                 INCR n | +QUEUED
@@ -243,7 +243,7 @@ final class LuaScriptsTest {
     }
 
     @Test
-    void aLeaderThatStopsFinishesTheScriptsOfItsFollowers() throws Exception {
+    void aLeaderThatShutsDownFinishesTheScriptsThatFollowersForwarded() throws Exception {
         int leader = cluster.leader();
         AtomicBoolean hasStopped = new AtomicBoolean();
         ExecutorService threads = Executors.newCachedThreadPool();
@@ -270,7 +270,7 @@ final class LuaScriptsTest {
     }
 
     @Test
-    void scriptsGetTheirTurnAmongWritersOnAllNodesAndPorts() throws Exception {
+    void scriptsAreNotStarvedByWritersOnAllNodesAndPorts() throws Exception {
         // The loop makes the script so slow that a write always arrives between its read and its commit.
         String script = "redis.call('get', 'sdk') redis.call('get', 'http') local n = redis.call('get', KEYS[1]) or 0 "
                 + "for i = 1, 3e6 do end return redis.call('set', KEYS[1], n + 1)";
@@ -372,7 +372,7 @@ final class LuaScriptsTest {
     }
 
     @Test
-    void scriptsOnOneHotKeyAtAllNodesCountExactly() throws Exception {
+    void scriptsOnOneHotKeyAtAllNodesApplyEachIncrementExactlyOnce() throws Exception {
         int clients = 12;
         int calls = 20;
         List<Callable<List<String>>> jobs = IntStream.range(0, clients)

@@ -96,7 +96,7 @@ final class Planning {
     private static final class NoBuffers implements Session.Memory {
         @Override
         public void recount() {
-            // There is no budget.
+            // This stub has no memory budget to update.
         }
 
         @Override

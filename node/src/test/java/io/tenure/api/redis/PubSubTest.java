@@ -54,7 +54,10 @@ final class PubSubTest {
         return subscriber;
     }
 
-    /** A node may disconnect subscribers when it first hears from the leader, so this waits until a message has come from each. */
+    /**
+     * A node may disconnect subscribers when it first hears from the leader, so this waits until a message has come
+     * from each node.
+     */
     private RespClient subscribeOnceConnected(int node, int nodes, String channel) throws Exception {
         RespClient[] subscriber = {null};
         Await.until("a message from each node", () -> {
@@ -138,13 +141,13 @@ final class PubSubTest {
     }
 
     @Test
-    void countsCoverAllMembersAndARemovedNodeRefuses() throws Exception {
+    void subscriptionCountsCoverAllMembersAndARemovedNodeRefusesPubSub() throws Exception {
         cluster = new ClusterWithPorts(directory, 4, "");
         int follower = cluster.follower();
         RespClient client = connect(follower);
         for (int node = 0; node < 4; node++) {
             RespClient subscriber = subscribeOnceConnected(node, 4, "own" + node);
-            // These overlap with the channels of the next node, and need several pages.
+            // These channels overlap with those of the next node, and are too many for one page of a listing.
             subscriber.send(IntStream.range(500 * node, 500 * node + 1000)
                     .mapToObj(i -> " c" + i)
                     .collect(Collectors.joining("", "SUBSCRIBE all", "\r\nPSUBSCRIBE a* p" + node + "\r\n")));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class RecreatedUserTest {
     @Test
-    void scriptsAndCursorsAreNotInherited(@TempDir Path directory) throws IOException {
+    void aRecreatedUserInheritsNoScriptsOrScanCursors(@TempDir Path directory) throws IOException {
         try (SecuredPorts secured = new SecuredPorts(directory, 1, "")) {
             secured.storeSecrets();
             String digest;

@@ -105,7 +105,7 @@ final class RedisConnectionTest {
 
     @ParameterizedTest
     @MethodSource("longWork")
-    void longWorkLetsOtherClientsRun(Input work) {
+    void aLongRunningCommandYieldsToOtherClients(Input work) {
         EmbeddedChannel busy = connect();
         EmbeddedChannel other = connect();
         send(busy, work.bytes + "ECHO end\r\n");
@@ -133,7 +133,7 @@ final class RedisConnectionTest {
     }
 
     @Test
-    void clientListIsBuiltInSeveralSlices() {
+    void clientListIsBuiltInSeveralTimeSlices() {
         IntStream.range(0, 1000).forEach(i -> connect());
         send(channels.get(0), "CLIENT LIST\r\n");
 
@@ -143,7 +143,7 @@ final class RedisConnectionTest {
     }
 
     @Test
-    void aConnectionThatWaitsForItsTurnIsNotReadFrom() {
+    void aConnectionThatWaitsForItsTimeSliceIsNotReadFrom() {
         EmbeddedChannel waiting = connect();
         send(connect(), "PING\r\n".repeat(1000));
         send(waiting, "PING\r\n".repeat(1000));
@@ -156,7 +156,7 @@ final class RedisConnectionTest {
     static Stream<Input> megabytes() {
         return Stream.of(
                 new Input("channels", "*1001\r\n$9\r\nSUBSCRIBE\r\n" + longNames(1000)),
-                // A pattern is held three times.
+                // Fewer patterns suffice, because each takes three times its size in memory.
                 new Input("patterns", "*301\r\n$10\r\nPSUBSCRIBE\r\n" + longNames(300)),
                 new Input("queued commands", "MULTI\r\n*1001\r\n$3\r\nDEL\r\n" + longNames(1000)),
                 new Input("a partial command", "*2000\r\n$3\r\nDEL\r\n" + longNames(1000)),
@@ -165,7 +165,7 @@ final class RedisConnectionTest {
 
     @ParameterizedTest
     @MethodSource("megabytes")
-    void theBudgetClosesConnectionsThatHoldMemory(Input megabyte) {
+    void connectionsThatExceedTheMemoryBudgetAreClosed(Input megabyte) {
         EmbeddedChannel modest = connect();
         for (int i = 0; i < 20; i++) {
             EmbeddedChannel channel = connect();

@@ -191,7 +191,7 @@ final class RedisPortTest {
     }
 
     @Test
-    void commandsInATransactionAreOneLineOfTheLog() throws IOException {
+    void commandsInATransactionAreOneLogEntry() throws IOException {
         RespClient client = atFollower();
         int linesBefore = cluster.log(cluster.leader()).size();
         assertReplies(client, "MULTI | +OK\n" + STRINGS.replaceAll(" \\| .*", " | +QUEUED"));
@@ -254,14 +254,14 @@ final class RedisPortTest {
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"UNKNOWN_OUTCOME_IS_REPORTED", "SHUTDOWN_LOSES_NO_REPLY"})
-    void ruleHolds(RedisRule rule, @TempDir Path other) throws Exception {
+    void eachDataSafetyGuaranteeHolds(RedisRule rule, @TempDir Path other) throws Exception {
         rule.check(cluster, other);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"UNKNOWN_OUTCOME_IS_REPORTED", "SHUTDOWN_LOSES_NO_REPLY"})
     @Tag("full")
-    void aStoppedNodeDoesNotBreakTheRule(RedisRule rule, @TempDir Path other) throws Exception {
+    void dataSafetyGuaranteesHoldWhenNodesStop(RedisRule rule, @TempDir Path other) throws Exception {
         rule.check(cluster, other);
     }
 
@@ -305,7 +305,7 @@ final class RedisPortTest {
     }
 
     @Test
-    void scansFindEveryKeyOnceAndOneDelTakesThemAll() throws IOException {
+    void scansFindEveryKeyOnceAndOneDelDeletesThemAll() throws IOException {
         RespClient client = atFollower();
         List<String> keys =
                 IntStream.range(0, 2500).mapToObj(i -> "user:" + i).sorted().toList();
@@ -405,7 +405,7 @@ final class RedisPortTest {
     }
 
     @Test
-    void aSelectInATransactionCountsOnceItIsExecuted() throws IOException {
+    void aSelectInATransactionTakesEffectOnlyWhenItIsExecuted() throws IOException {
         assertPipelinedReplies(atFollower(), """
                 MULTI | +OK
                 SELECT 1 | +QUEUED
@@ -459,7 +459,7 @@ final class RedisPortTest {
     }
 
     @Test
-    void optionsAreObeyedOrRefused() throws IOException {
+    void commandOptionsTakeEffectOrAreRefused() throws IOException {
         RespClient subscriber = connect(cluster.clusterPort(cluster.leader()));
         String id = subscriber.call("CLIENT", "ID").substring(1);
         subscriber.call("SUBSCRIBE", "news");
@@ -549,7 +549,7 @@ final class RedisPortTest {
     }
 
     @Test
-    void theResultOfKeysCountsTowardClientMemory() throws Exception {
+    void theResultOfTheKeysCommandCountsTowardClientMemory() throws Exception {
         RespClient client = connect(cluster.redisPort(cluster.leader()));
         assertPipelinedReplies(
                 client,
@@ -559,7 +559,8 @@ final class RedisPortTest {
         String id = client.call("CLIENT", "ID").substring(1);
         RespClient other = connect(cluster.redisPort(cluster.leader()));
 
-        // A page has 1 MiB, so only keys that were gathered from several pages come to more than 2 MB.
+        // One page of a scan has 1 MiB, so a total above 2 MB proves that the keys gathered from earlier pages are
+        // counted.
         Await.until("the keys are counted", () -> {
             client.send("KEYS *aaaaa[0-9]*\n");
             boolean isCounted = false;
@@ -601,7 +602,7 @@ final class RedisPortTest {
     }
 
     @Test
-    void textSetsNeedNoFormatUpgrade(@TempDir Path other) throws Exception {
+    void settingTextValuesNeedsNoStorageFormatUpgrade(@TempDir Path other) throws Exception {
         try (ClusterWithPorts old = new ClusterWithPorts(other, 1, "formatMax: 1");
                 RespClient client = new RespClient(old.redisPort(0))) {
             assertPipelinedReplies(client, """
@@ -617,7 +618,7 @@ final class RedisPortTest {
     }
 
     @Test
-    void aPlainSetCanPublishInAClusterThatIsHeldAtFormat1(@TempDir Path other) throws IOException {
+    void aPlainSetCanPublishInAClusterThatIsLimitedToStorageFormat1(@TempDir Path other) throws IOException {
         try (ClusterWithPorts old = new ClusterWithPorts(other, 1, "formatMax: 1");
                 RespClient subscriber = new RespClient(old.redisPort(0));
                 RespClient client = new RespClient(old.redisPort(0))) {

@@ -44,7 +44,10 @@ final class RedisRightsTest {
     private static final String RELEASE =
             "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end";
 
-    /** At least one use of every command, by what it needs. A command with several keys has a forbidden one last. */
+    /**
+     * At least one use of every command, grouped by the access right that it requires. A command with several keys has
+     * a forbidden one last.
+     */
     private static final Map<Need, String> USES = Map.of(
             Need.NOTHING,
             "auth alice wrong; hello 3 auth alice wrong; reset; quit",
@@ -220,7 +223,7 @@ final class RedisRightsTest {
     }
 
     @Test
-    void aTokenWorksWithItsUserNameWithDefaultAndAlone() throws IOException {
+    void authAcceptsATokenWithItsUserNameWithTheNameDefaultOrWithNoName() throws IOException {
         for (String login :
                 List.of("auth reader", "auth default", "auth", "hello 3 auth reader", "hello 2 auth default")) {
             try (RespClient client = connect(Visitor.NOBODY)) {
@@ -296,7 +299,7 @@ final class RedisRightsTest {
     }
 
     @Test
-    void aTransactionFailsWholeIfARightEndsAfterItWasQueued() throws Exception {
+    void aTransactionFailsWholeIfARightIsRevokedAfterItWasQueued() throws Exception {
         String token = secured.addUser("queuer", "app/", "other/");
         try (RespClient client = connect(Visitor.NOBODY)) {
             Dialogue.assertReplies(client, """
@@ -313,7 +316,7 @@ final class RedisRightsTest {
     }
 
     @Test
-    void staleReadsAreCheckedAndWaitCountsTheFollowers() throws IOException {
+    void readonlyReadsAreAuthorizedAndWaitWorksForAnOrdinaryUser() throws IOException {
         try (RespClient client = connect(Visitor.OTHER_WRITER)) {
             Dialogue.assertReplies(client, """
                     set other/s 1 | +OK
@@ -335,7 +338,7 @@ final class RedisRightsTest {
     }
 
     @Test
-    void aDeleteInBatchesIsRefusedBeforeItsFirstBatch() throws IOException {
+    void anUnauthorizedBatchedDeleteIsRefusedBeforeItsFirstBatch() throws IOException {
         List<String> words = new ArrayList<>(List.of("del", "app/k"));
         IntStream.range(0, 2500).forEach(number -> words.add("app/" + number));
         try (RespClient client = connect(Visitor.WRITER)) {
@@ -373,7 +376,7 @@ final class RedisRightsTest {
     }
 
     @Test
-    void theSourceOfACopyOrMoveIsCheckedWhereTheTransactionIsServed() throws IOException {
+    void aCopyOrRenameInATransactionNeedsRightsToItsSourceKey() throws IOException {
         try (RespClient client = connect(Visitor.OTHER_WRITER)) {
             // After a queued SELECT, only the transaction as a whole is checked.
             for (String command : List.of("copy", "rename")) {
@@ -485,7 +488,7 @@ final class RedisRightsTest {
     }
 
     @Test
-    void anEndlessScriptOfAReadOnlyUserLeavesTheWorkerOfWritersAlone() throws IOException {
+    void anEndlessScriptOfAReadOnlyUserDoesNotBlockTheLuaWorkerForWriters() throws IOException {
         String token = secured.addUser("analyst");
         secured.root().users().setRights("analyst", Rights.NONE.withRead("app/").withScripts());
         int port = secured.cluster().redisPort(leader);

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 
 /** The data safety guarantees of the Redis port. {@link RedisPortTest} checks each one. */
 enum RedisRule {
-    /** EXEC does nothing if a watched key has changed or got a deadline, or if the WATCH has failed. */
+    /** EXEC does nothing if a watched key has changed or was given a TTL, or if the WATCH has failed. */
     WATCH_GUARDS {
         @Override
         void check(ClusterWithPorts cluster, Path scratch) throws IOException {

@@ -103,7 +103,7 @@ final class RedisSizesTest {
                     .startsWith("-ERR the transaction copies more than");
             assertThat(execute(client, "SETRANGE c 1048575 x\nDEL c\n".repeat(9)))
                     .startsWith("-ERR the transaction copies more than");
-            // With the results of so many keys, the values would not fit a frame.
+            // The large values and the results for 5,000 more keys together exceed the size limit of a response.
             assertThat(call(client, "MGET" + " large".repeat(8) + each(5000, " k#")))
                     .startsWith("-ERR the response would exceed");
 

@@ -14,7 +14,10 @@ import java.nio.charset.StandardCharsets;
 public final class ImportTargets {
     private ImportTargets() {}
 
-    /** A file is refused as invalid input, and each key before the error is the same after it has been exported again. */
+    /**
+     * Fuzzes an import file. It may fail only as invalid input, and each key read before the error must survive an
+     * export unchanged.
+     */
     public static void file(byte[] input) {
         try {
             Source source = new JsonSource(new ByteArrayInputStream(input));

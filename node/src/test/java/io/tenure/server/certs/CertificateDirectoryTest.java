@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each test starts with a copy of one directory, because each certificate costs a JVM. */
+/** Each test starts with a copy of one directory, because creating a certificate starts a JVM for keytool. */
 @Tag("full")
 final class CertificateDirectoryTest {
     private static final CertsRequest FIRST = new CertsRequest(
@@ -58,7 +58,7 @@ final class CertificateDirectoryTest {
     }
 
     @Test
-    void nodesAndClientsGetTheirNamesAndUsages() throws Exception {
+    void nodeAndClientCertificatesHaveTheRightNamesAndKeyUsages() throws Exception {
         assertThat(contents(directory).keySet())
                 .containsExactlyElementsOf(
                         Stream.of("__1", "_wildcard.db.example.com", "ca", "monitor", "root", "user-alice")
@@ -93,7 +93,7 @@ final class CertificateDirectoryTest {
     }
 
     @Test
-    void repeatingChangesNothingAndNeedsNoKeytool() throws IOException {
+    void requestingExistingCertificatesAgainChangesNothingAndNeedsNoKeytool() throws IOException {
         Files.delete(directory.resolve("user-alice.key")); // As if it had been moved to Alice's machine.
         Map<String, String> before = contents(directory);
         assertThat(new CertificateDirectory(directory, directory).update(FIRST))
@@ -120,7 +120,7 @@ final class CertificateDirectoryTest {
     }
 
     @Test
-    void aNewNameNeedsARenewalWhichKeepsTheOldNames() throws Exception {
+    void addingAHostNameRequiresACertificateRenewalWhichKeepsTheOldNames() throws Exception {
         assertRefused(
                 CertsRequest.forNodes("", List.of("new", "::1"), List.of("localhost")),
                 "not valid for localhost",
@@ -160,7 +160,7 @@ final class CertificateDirectoryTest {
     }
 
     @Test
-    void filesThatDoNotFitAreNeverReplacedSilently(@TempDir Path other) throws IOException {
+    void mismatchedKeysAndCertificatesAreNeverReplacedSilently(@TempDir Path other) throws IOException {
         TlsFiles foreign = new TestCertificates(other, "prod").root();
         Files.copy(foreign.key(), directory.resolve("root.key"), StandardCopyOption.REPLACE_EXISTING);
         assertRefused(FIRST, "root.key is not the key of");
@@ -202,7 +202,7 @@ final class CertificateDirectoryTest {
     }
 
     @Test
-    void anUnreadableCaKeyIsNoReasonForANewCa() throws IOException {
+    void anUnreadableCaKeyDoesNotCauseTheCreationOfANewCa() throws IOException {
         Path key = directory.resolve("ca.key");
         Files.writeString(key, Files.readString(key).replace("PRIVATE", "ENCRYPTED PRIVATE"));
         assertThatThrownBy(() -> update(FIRST))

@@ -125,9 +125,9 @@ final class BackupRestoreTest {
     }
 
     @Test
-    void aWatcherListsAgainAndABackupOfFormatOneKeepsItsKeys() throws Exception {
+    void restoringABackupInStorageFormat1KeepsItsKeysAndMakesWatchersResync() throws Exception {
         TenureClient old = startOld(1, "formatMax: 1").client();
-        // Format 1 orders these two keys the other way round.
+        // Storage format 1 sorts these two keys in the opposite order to later formats.
         old.set("\uE000", "a");
         old.set("\uD83D\uDE00", "b");
         WatchPosition position = old.watch(KeyRange.all()).position();
@@ -138,9 +138,12 @@ final class BackupRestoreTest {
         assertThat(changes.entries()).extracting(KeyEntry::value).containsExactly("a", "b");
     }
 
-    /** The new cluster issues the same session IDs again, also after a snapshot and a restart. */
+    /**
+     * The restored cluster reuses the old cluster's session IDs, so it must recognize old request IDs, even after a
+     * snapshot and a restart.
+     */
     @Test
-    void anOldRequestIdEndsAsUnknown() throws Exception {
+    void retryingARequestIdFromBeforeTheRestoreGivesAnUnknownOutcome() throws Exception {
         takeBackup(startOld(1, "").client());
         TenureClient restored = restore("restored");
         WriteResult strangers = restored.set("stranger", "1");
@@ -184,7 +187,7 @@ final class BackupRestoreTest {
     }
 
     @Test
-    void restoreRefusesTheOldIdSeveralMembersAndExistingData() throws Exception {
+    void restoreRefusesTheOldClusterIdSeveralMembersAndExistingData() throws Exception {
         takeBackup(startOld(1, "").client());
         assertRefused("it is the ID of the old cluster", "restore", "--conf", settings("ports"), backup.toString());
         String twoMembers = ClusterWithPorts.yaml(0, "two", directory.resolve("two"), FreePorts.find(4), "");
@@ -217,7 +220,7 @@ final class BackupRestoreTest {
     }
 
     @Test
-    void recoverBuildsOnASurvivorOnceTheOldClusterHasNoLeader() throws Exception {
+    void recoverUsesASurvivingNodesDataOnceTheOldClusterHasNoLeader() throws Exception {
         ClusterWithPorts cluster = startOld(3, "");
         TenureClient old = cluster.client();
         old.setExpiring("deleted", "1", Duration.ofHours(1));
@@ -290,7 +293,7 @@ final class BackupRestoreTest {
     }
 
     @Test
-    void aRejoiningSurvivorIsRefusedUnlessItIsAllowed() throws Exception {
+    void recoverRefusesASurvivorThatIsRejoiningUnlessExplicitlyAllowed() throws Exception {
         ClusterWithPorts cluster = startOld(1, "");
         cluster.client().set("key", "value");
         cluster.stop(0);

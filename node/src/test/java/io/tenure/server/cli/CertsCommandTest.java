@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class CertsCommandTest {
     @Test
-    void aMissingKeyIsNotReportedAsKept(@TempDir Path directory) throws IOException {
+    void aMissingPrivateKeyFileIsNotReportedAsKept(@TempDir Path directory) throws IOException {
         TestCertificates certificates = new TestCertificates(directory, "test");
         Files.writeString(directory.resolve("ca.key"), certificates.caKey());
         certificates.monitor();

@@ -12,23 +12,26 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The JVM reports a syntax error only in its response, and ignores a name that matches nothing. */
+/**
+ * Checks the JIT compiler directives, whose mistakes are easy to miss: the JVM reports a syntax error only in its
+ * response text, and ignores a method name that matches nothing.
+ */
 final class CompilerDirectivesTest {
     private static final Pattern METHOD_OF_ONE_CLASS = Pattern.compile("\"-((?:io|com|org)/[\\w/]+)\\.([\\w*]+)\"");
 
     @Test
-    void theJvmAcceptsThem() throws Exception {
+    void theJvmAcceptsTheCompilerDirectives() throws Exception {
         assertThat(CompilerDirectives.add()).isEqualTo("2 compiler directives added");
     }
 
     @Test
-    void aRejectionIsAnError() {
+    void directivesThatTheJvmRejectsCauseAnError() {
         assertThatThrownBy(() -> CompilerDirectives.add("[{ unknownKey: 1 }]".getBytes(UTF_8)))
                 .hasMessageStartingWith("the JVM rejected the compiler directives");
     }
 
     @Test
-    void eachNamedMethodExists() throws IOException, ClassNotFoundException {
+    void eachMethodInTheCompilerDirectivesExists() throws IOException, ClassNotFoundException {
         List<MatchResult> named;
         try (InputStream text = CompilerDirectives.class.getResourceAsStream(CompilerDirectives.RESOURCE)) {
             named = METHOD_OF_ONE_CLASS

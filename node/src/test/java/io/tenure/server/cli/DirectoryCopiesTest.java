@@ -57,7 +57,7 @@ final class DirectoryCopiesTest {
     }
 
     @Test
-    void clonesOfTwoMembersExitAndTheOriginalsKeepTheirPlaces() throws Exception {
+    void clonesOfTwoMembersExitAndTheOriginalsRemainMembers() throws Exception {
         startCluster(3);
         for (int id = 1; id < 3; id++) {
             int cloned = id;
@@ -77,7 +77,7 @@ final class DirectoryCopiesTest {
     }
 
     @Test
-    void aRefusedCopyStaysOutAfterARestartUntilItRejoins() throws IOException {
+    void aNodeWithACopiedDataDirectoryStaysRefusedAfterARestartUntilItRejoins() throws IOException {
         startCluster(3);
         stop("data", 2);
         putBackOldCopy(1);
@@ -132,7 +132,7 @@ final class DirectoryCopiesTest {
     }
 
     @Test
-    void recoverWorksWhileARefusedMajorityIsRunning() throws IOException {
+    void recoverWorksWhileAMajorityRunsWithRefusedDataDirectories() throws IOException {
         startCluster(3);
         putBackOldCopy(1);
         putBackOldCopy(2);
@@ -290,7 +290,10 @@ final class DirectoryCopiesTest {
         return root.resolve(dataDir).resolve("logs_node_" + id);
     }
 
-    /** In this order, a copy of a running node is no worse than its directory after a power failure. */
+    /**
+     * Copies a data directory. The order of the files makes a copy of a running node as consistent as its directory
+     * after a power failure.
+     */
     private void copy(String from, String to, int id) throws IOException {
         Files.createDirectories(directory(to, id));
         for (String name : List.of("members.txt", "metadata.txt", "metadata.copy.txt", "logs.idx", "logs.txt")) {

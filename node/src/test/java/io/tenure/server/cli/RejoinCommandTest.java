@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** {@code node.jar rejoin} while no other member is running. */
+/** Tests {@code node.jar rejoin} while no other member is running. */
 final class RejoinCommandTest {
     private static final String THREE = """
             nodeId: 0

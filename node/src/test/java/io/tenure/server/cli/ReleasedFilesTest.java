@@ -59,7 +59,7 @@ final class ReleasedFilesTest {
     }
 
     @Test
-    void aDataDirectoryOpensWhole() throws IOException {
+    void aDataDirectoryOfAnEarlierReleaseOpensWithAllItsData() throws IOException {
         Path data = open(RELEASED);
 
         assertKeys("early=before the upgrade at 3", "hits=43 at 11", "lock=holder at 5");
@@ -78,7 +78,7 @@ final class ReleasedFilesTest {
     }
 
     @Test
-    void aBackupIsRestoredWhole() throws IOException {
+    void aBackupOfAnEarlierReleaseIsRestoredWithAllItsData() throws IOException {
         restore(RELEASED);
 
         assertKeys("early=before the upgrade at 3", "gone=x at 7", "hits=42 at 4", "lock=holder at 5");
@@ -107,7 +107,7 @@ final class ReleasedFilesTest {
                     .contains(new byte[] {-1, -2, -3, -4, -5, -6});
         }
         assertThat(client.storageFormat()).isEqualTo(4);
-        // This is what keeps version 0.2.0 out of the directory.
+        // This storage format marker makes version 0.2.0 refuse to open the directory.
         assertThat(directory.resolve("logs_node_0/metadata.txt")).content().contains("reads\\sformat\\s4,");
     }
 

@@ -111,7 +111,7 @@ final class RestoreInputsTest {
     }
 
     @Test
-    void anEtcdSnapshotIsExplained() throws IOException {
+    void anEtcdSnapshotIsRefusedWithAdvice() throws IOException {
         Path file = Files.write(
                 directory.resolve("etcd.db"), HexFormat.of().parseHex("00000000000000000400000000000000edda0ced"));
         assertThat(tenure("restore", "--conf", settings("").toString(), file.toString()))

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The start of a node on a machine that lacks something. Each needs its own JVM, because Netty loads its library only once. */
+/**
+ * Tests the start of a node without a temporary directory, epoll, enough memory or a JDK module. Each test needs its
+ * own JVM, because Netty loads its library only once.
+ */
 @Tag("full")
 @EnabledOnOs(OS.LINUX)
 final class RestrictedMachineTest {
@@ -39,7 +42,7 @@ final class RestrictedMachineTest {
     }
 
     @Test
-    void aMissingModuleIsNamed() throws Exception {
+    void theErrorForAMissingJdkModuleNamesTheModule() throws Exception {
         assertThat(start("--limit-modules=java.se,jdk.unsupported"))
                 .contains("lacks the module jdk.management")
                 .doesNotContain("NoClassDefFoundError");

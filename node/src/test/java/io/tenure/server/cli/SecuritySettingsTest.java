@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The {@code security} settings as an operator meets them: in {@code --check}, at a start, and in a restore. */
+/** Tests how the {@code security} settings are handled in {@code --check}, at a start, and in a restore. */
 @Timeout(120)
 @Tag("full")
 final class SecuritySettingsTest {
@@ -51,7 +51,7 @@ final class SecuritySettingsTest {
     }
 
     @Test
-    void checkLoadsTheFilesNextToTheSettings() throws IOException {
+    void checkLoadsTlsFilesRelativeToTheSettingsFile() throws IOException {
         assertThat(tenure("--conf", settings("prod", "security: {" + FILES + "}"), "--check"))
                 .as(printed)
                 .isZero();
@@ -65,7 +65,7 @@ final class SecuritySettingsTest {
     }
 
     @Test
-    void namesTheFileTheCauseAndTheRemedyForACertificate() throws IOException {
+    void theErrorForABadCertificateGivesTheFileCauseAndRemedy() throws IOException {
         Instant now = Instant.now();
         String file = node.certificate().toString();
 
@@ -107,7 +107,7 @@ final class SecuritySettingsTest {
     }
 
     @Test
-    void namesTheFileTheCauseAndTheRemedyForAKeyOrCa() throws IOException {
+    void theErrorForABadKeyOrCaGivesTheFileCauseAndRemedy() throws IOException {
         String key = Files.readString(node.key());
 
         Files.writeString(node.key(), key.replace("PRIVATE KEY", "ENCRYPTED PRIVATE KEY"));

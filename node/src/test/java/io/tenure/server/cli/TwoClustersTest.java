@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One backup is restored on two hosts, under one name. */
+/** Tests two separate clusters with the same name, created by restoring one backup on two hosts. */
 @Tag("full")
 @Timeout(120)
 final class TwoClustersTest {
@@ -63,7 +63,7 @@ final class TwoClustersTest {
     }
 
     @Test
-    void commandsStopUnlessTheClusterIsPinned() throws IOException {
+    void commandsRefuseAddressesOfTwoClustersUnlessOneClusterIsPinned() throws IOException {
         String second = restore(1);
         try (TenureClient both = TenureClient.connect(options(address(0) + "," + address(1)))) {
             for (String command : List.of("status", "health", "slow", "placement")) {
@@ -110,7 +110,7 @@ final class TwoClustersTest {
             nodes.remove(0).close();
             restore(0);
 
-            // The background client has never connected, and must still keep the cluster of its parent.
+            // The background client has never connected, and must still stay pinned to its parent client's cluster.
             CompletableFuture<?> inBackground = client.backgroundClient()
                     .watch(KeyRange.all(), watch.position())
                     .nextAsync();

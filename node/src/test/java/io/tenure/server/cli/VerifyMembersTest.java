@@ -35,7 +35,7 @@ final class VerifyMembersTest {
     }
 
     @Test
-    void learnersAreNamedAndACorruptListIsNotReplacedByTheFoundingOne() throws IOException {
+    void learnersAreListedAndACorruptMemberListDoesNotFallBackToTheInitialList() throws IOException {
         Files.copy(RELEASES.resolve("7bc9805b/members.txt"), data.resolve("members.txt"));
         Path file = copyChanged(
                 "7bc9805b/configuration.txt",
@@ -48,7 +48,7 @@ final class VerifyMembersTest {
     }
 
     @Test
-    void peersCountOnlyAfterACommitAndOutsideARejoin() throws IOException {
+    void knownPeersAreListedOnlyIfTheNodeHasCommittedEntriesAndIsNotRejoining() throws IOException {
         Path file = copyChanged("3c7dadc/metadata.txt", "write", "peer 2 5 1 5\nwrite");
         assertThat(verify(0, "--members", data)).isEqualTo("seen\t0 2\t" + file + "\n");
         copyChanged("3c7dadc/metadata.txt", "committed 35", "committed 0");

@@ -81,7 +81,7 @@ final class JoinerTest {
     }
 
     @Test
-    void anOrchestratedClusterIsFoundedOnceAndReplacesALostDisk() throws Exception {
+    void anOrchestratedClusterIsBootstrappedOnceAndReplacesALostDisk() throws Exception {
         startAutomatically(0, 1, 2);
         client.set("kept", "yes");
         assertThat(voters()).containsExactly(0, 1, 2);
@@ -96,7 +96,7 @@ final class JoinerTest {
     }
 
     @Test
-    void anOrchestratedClusterIsFoundedOverTls() throws Exception {
+    void anOrchestratedClusterIsBootstrappedOverTls() throws Exception {
         TestCertificates certificates = new TestCertificates(directory, "test");
         certificates.node();
         TlsFiles root = certificates.root();
@@ -112,7 +112,7 @@ final class JoinerTest {
     }
 
     @Test
-    void theFirstNodeFoundsNothingWhileAnotherIsSilentOrMayHaveJoined() throws Exception {
+    void theFirstNodeBootstrapsNoClusterWhileAnotherNodeIsSilentOrMayHaveJoined() throws Exception {
         Settings second = settings(1, "test").provisional();
         try (LeaderCalls calls = new LeaderCalls("test", List.of(second.self().client()), Dialer.PLAINTEXT)) {
             assertThat(calls.call(MembersRequest.getDefaultInstance())).isEmpty();
@@ -130,7 +130,7 @@ final class JoinerTest {
     }
 
     @Test
-    void aWaitingNodeIsLiveButNotReady() throws Exception {
+    void aNodeWaitingToJoinIsLiveButNotReady() throws Exception {
         int httpPort = ports.get(2 * MACHINES - 1);
         moreSettings = "http: {port: " + httpPort + "}\n";
         Joiner joiner =
@@ -152,9 +152,12 @@ final class JoinerTest {
         Await.until("the node to be ready", () -> httpStatus(httpPort, "/readyz") == 200);
     }
 
-    /** The old process listens at another address than its own, as it does once its name resolves to a new machine. */
+    /**
+     * Simulates a host name that now resolves to a new machine: the old leader still runs, but a replacement node
+     * answers at its configured address.
+     */
     @Test
-    void aLeaderWhoseAddressIsTakenTransfersLeadership() throws Exception {
+    void aLeaderWhoseAddressIsTakenByAReplacementNodeTransfersLeadership() throws Exception {
         startAutomatically(0, 1, 2);
         Member leader = leader();
         int machine = clients(3).indexOf(HostPort.parse(leader.clientAddress()));
@@ -179,7 +182,7 @@ final class JoinerTest {
 
     /** The name is too long for a DNS query, so none is sent. The second lookup fails from the JDK's cache. */
     @Test
-    void theReasonForWaitingStaysTheSameWhileANameDoesNotResolve() {
+    void theReasonForWaitingToJoinStaysTheSameWhileANameDoesNotResolve() {
         HostPort unknown = new HostPort("x".repeat(64) + ".invalid", 7200);
         try (LeaderCalls calls = new LeaderCalls("test", List.of(unknown), Dialer.PLAINTEXT)) {
             for (int attempt = 0; attempt < 2; attempt++) {
@@ -190,9 +193,9 @@ final class JoinerTest {
         }
     }
 
-    /** A waiting node logs the reason whenever it changes, and then also shortens its pause. */
+    /** The reason must be stable, because a waiting node logs it and shortens its retry delay whenever it changes. */
     @Test
-    void theReasonForWaitingStaysTheSameWhileNothingChanges() throws Exception {
+    void theReasonForWaitingToJoinStaysTheSameWhileNothingChanges() throws Exception {
         found();
         Settings learner = new Joiner(
                         new FileDisk(), settings(1, "test"), new Joiner.Options(clients(1), List.of(), false))
@@ -267,12 +270,12 @@ final class JoinerTest {
     }
 
     /**
-     * The founder's settings list only itself. If it trusted them, it would start normally although it has lost its
-     * votes.
+     * The bootstrap node's settings list only itself. If it trusted them, it would start normally although it has lost
+     * its votes.
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aFounderThatLosesItsMetadataRejoins(boolean losesConfigurationFile) throws Exception {
+    void aBootstrapNodeThatLosesItsMetadataRejoins(boolean losesConfigurationFile) throws Exception {
         startAutomatically(0, 1, 2);
         running.remove(0).close();
         Settings founder = settings(0, "test").as(0);
@@ -289,7 +292,7 @@ final class JoinerTest {
     }
 
     @Test
-    void aFounderThatStartsEmptyStopsInsteadOfServingAsASecondCluster() throws Exception {
+    void aBootstrapNodeThatStartsEmptyStopsInsteadOfServingAsASecondCluster() throws Exception {
         startAutomatically(0, 1, 2);
         running.remove(0).close();
         Files.move(dataDir(0), directory.resolve("unmounted"));
@@ -298,7 +301,7 @@ final class JoinerTest {
     }
 
     @Test
-    void theFirstNodeOfAnOrchestratorDoesNotFoundAListOfMembers() throws Exception {
+    void automaticBootstrapRefusesSettingsThatListOtherMembers() throws Exception {
         Path file = Files.writeString(
                 directory.resolve("listed.yaml"),
                 "nodeId: 0\nclusterId: test\ndataDir: '" + dataDir(0) + "'\nmembers: [{id: 0, peer: '127.0.0.1:"
@@ -312,7 +315,7 @@ final class JoinerTest {
     }
 
     @Test
-    void aNodeThatCouldNotStartIsNotRegistered() throws Exception {
+    void aNodeThatCouldNotStartIsNotAddedAsAMember() throws Exception {
         found();
         settings(1, "test");
         Path file = Files.writeString(

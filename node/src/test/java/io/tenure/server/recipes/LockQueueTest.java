@@ -49,7 +49,7 @@ final class LockQueueTest extends SingleNode {
     }
 
     @Test
-    void waitersAreServedInOrderAndAReleaseWakesOne() throws Exception {
+    void lockWaitersAreServedInOrderAndAReleaseWakesOnlyOneWaiter() throws Exception {
         int count = 40;
         HeldKey first = alive.claim("lock", "first").orElseThrow();
         List<Future<HeldKey>> waiters = new ArrayList<>();
@@ -71,7 +71,7 @@ final class LockQueueTest extends SingleNode {
     }
 
     @Test
-    void aHolderThatAcquiresAgainGoesToTheEndOfTheQueue() throws Exception {
+    void aLockHolderThatAcquiresAgainGoesToTheEndOfTheQueue() throws Exception {
         FencedLock lock = new FencedLock(alive, "lock", "first");
         HeldKey first = lock.acquire(LONG).orElseThrow();
         Future<HeldKey> waiter = enqueue(alive, "lock");
@@ -160,7 +160,7 @@ final class LockQueueTest extends SingleNode {
     }
 
     @Test
-    void aRegistryWaitsForANameWithoutQueueing() throws Exception {
+    void aServiceRegistrationWaitsForATakenNameWithoutJoiningAQueue() throws Exception {
         client.setExpiring("up/a", "earlier process", Duration.ofMillis(300));
         var watch = client.watch(QUEUES);
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Closing or interrupting a recipe leaves no key behind, and keeps the thread's interrupt flag. */
 final class RecipeCleanupTest extends SingleNode {
     @Test
-    void anInterruptedThreadReleasesWhatItCloses() {
+    void closingARecipeOnAnInterruptedThreadStillReleasesItsKey() {
         KeepAlive alive = keepAlive(client, LONG);
         for (int i = 0; i < 10; i++) {
             HeldKey lock = new FencedLock(alive, "lock", "me").acquire(LONG).orElseThrow();

@@ -34,7 +34,7 @@ final class RecipeIsolationTest extends SingleNode {
     }
 
     @Test
-    void aLockIsRenewedAndReleasedWhileItsClientIsFullAndBlocked() throws Exception {
+    void aLockIsRenewedAndReleasedWhileItsClientIsBlockedAndAtItsRequestLimit() throws Exception {
         Duration timeToLive = Duration.ofSeconds(3);
         TenureClient busy = connect(options().withOutstanding(4, 1 << 20));
         HeldKey held = keepAlive(busy, timeToLive).claim("lock", "me").orElseThrow();
@@ -79,7 +79,7 @@ final class RecipeIsolationTest extends SingleNode {
     }
 
     @Test
-    void blockedEndedCallbacksDelayNoOthers() throws Exception {
+    void aBlockingCallbackForAnEndedRecipeDelaysNoOtherCallback() throws Exception {
         KeepAlive alive = keepAlive(client, LONG);
         int count = Runtime.getRuntime().availableProcessors() + 2;
         CountDownLatch called = new CountDownLatch(count);

@@ -31,7 +31,7 @@ final class RecipeOutagesTest extends SingleNode {
     }
 
     @Test
-    void aRegistrationAndAQueuePositionSurviveWhileAnEndedLockStaysEnded() throws Exception {
+    void aRegistrationAndAQueuePositionSurviveAnOutageButALostLockStaysLost() throws Exception {
         KeepAlive alive = keepAlive(client, TIME_TO_LIVE);
         Registry.Registration listed = new Registry(alive, "up/").register("a", "here");
         long registered = revision("up/a");
@@ -49,7 +49,7 @@ final class RecipeOutagesTest extends SingleNode {
         lock.ended().get();
         startNode();
 
-        // The lock's key expires no sooner than any other key that was not renewed after the outage.
+        // Wait for the lost lock's key to expire. By then, any other key that was not renewed would have expired too.
         assertThat(waiter.get().token()).isGreaterThan(lock.token());
         assertThat(lock.isHeld()).isFalse();
         assertThat(revision("up/a")).isEqualTo(registered);
@@ -80,7 +80,7 @@ final class RecipeOutagesTest extends SingleNode {
 
         stopNode();
         Await.until("the loop has resigned or failed", () -> resigned.getCount() == 0 || loop.isDone());
-        // The first request of the next campaign has timed out by the time these have.
+        // Let two requests time out, so that the election loop's next campaign request has timed out as well.
         assertThatThrownBy(election::leader).isInstanceOf(NotDoneException.class);
         assertThatThrownBy(election::leader).isInstanceOf(NotDoneException.class);
         startNode();
@@ -91,7 +91,7 @@ final class RecipeOutagesTest extends SingleNode {
     }
 
     @Test
-    void aReleaseDuringAnOutageIsCompletedAfterwards() throws Exception {
+    void aLockReleaseDuringAnOutageIsCompletedAfterwards() throws Exception {
         KeepAlive alive = keepAlive(impatientClient(), LONG);
         HeldKey held = new FencedLock(alive, "lock", "me").acquire(LONG).orElseThrow();
 

@@ -68,7 +68,7 @@ final class SdkFormsTest extends SingleNode {
     }
 
     @Test
-    void aStepReturnsThePreviousValueOnlyIfAsked() {
+    void aTransactionStepReturnsThePreviousValueOnlyIfAsked() {
         client.set("k", "1");
         assertThat(previous(Step.set("k", "2"))).isEmpty();
         assertThat(previous(Step.set("k", "3").returningPrevious())).contains("2");

@@ -11,9 +11,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class Base64FrameTest {
-    /** A repair can ask for an entry without the upgrade that precedes it. */
+    /**
+     * The entry itself must be recognized as too new, because a repair can request it without the earlier entry that
+     * upgraded the storage format.
+     */
     @Test
-    void aValueInBase64IsTooNewForAPeerThatReadsFormat3() {
+    void aValueInBase64IsTooNewForAPeerThatReadsStorageFormat3() {
         assertThat(FrameFormat.exceeds(repairOfBinaryValue(Format.THIRD), Format.THIRD))
                 .isFalse();
         assertThat(FrameFormat.exceeds(repairOfBinaryValue(Format.FOURTH), Format.THIRD))

@@ -23,14 +23,14 @@ import org.junit.jupiter.api.Test;
 final class CapabilitiesTest {
 
     @Test
-    void aNodeThatAnnouncesNothingKnowsTheFirstTwelveMessages() {
+    void aPeerThatAnnouncesNoCapabilitiesIsAssumedToSupportTheFirstTwelveMessageTypes() {
         assertThat(Capabilities.of(HelloReply.getDefaultInstance()).messages()).isEqualTo((1 << 13) - 2);
         assertThat(Capabilities.OWN.messages() & Capabilities.BASELINE.messages())
                 .isEqualTo(Capabilities.BASELINE.messages());
     }
 
     @Test
-    void aPeerIsSentOnlyTheMessagesThatItAnnounced() throws IOException {
+    void aPeerIsSentOnlyTheMessageTypesThatItAnnounced() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 PeerNode node = new PeerNode(
                         PeerNode.identity(1),
@@ -57,7 +57,8 @@ final class CapabilitiesTest {
                 node.loop
                         .submit(() -> node.links.publications().send(Publication.getDefaultInstance()))
                         .syncUninterruptibly();
-                // A publication would be written by a timer that was set before this one.
+                // Wait for earlier timers to fire, so that a wrongly queued pub/sub message would be sent before the
+                // messages below.
                 node.loop.schedule(() -> {}, 1, TimeUnit.MILLISECONDS).syncUninterruptibly();
                 node.links.send(2, new Message.ReadIndex(3, 1));
                 node.links.send(2, new Message.ReadIndexReply(3, 1, 7));

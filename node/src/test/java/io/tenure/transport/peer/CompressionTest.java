@@ -59,7 +59,7 @@ final class CompressionTest {
     }
 
     @Test
-    void randomBytesSurviveAtEverySizeAroundABlock() throws MalformedFrameException {
+    void randomBytesRoundTripAtEverySizeNearTheCompressionBlockSize() throws MalformedFrameException {
         for (int size = BLOCK_BYTES - 16; size <= BLOCK_BYTES; size++) {
             byte[] data = new byte[size];
             new Random(size).nextBytes(data);
@@ -76,7 +76,7 @@ final class CompressionTest {
     }
 
     @Test
-    void blocksAreNeitherNestedNorInterrupted() {
+    void nestedOrInterruptedCompressedBlocksAreRefused() {
         assertThatThrownBy(() -> join(CompressedFrames.compress(block(1, true))))
                 .hasMessageContaining("neither entries");
         assertThatThrownBy(() -> join(List.of(block(BLOCK_BYTES, false), chunk(new byte[1]))))
@@ -100,7 +100,7 @@ final class CompressionTest {
     }
 
     @Test
-    void oneTurnInflatesAtMostAMebibyte() {
+    void oneEventLoopIterationDecompressesAtMostAMebibyte() {
         FrameDecoder decoder = new FrameDecoder(PeerFrame.parser(), Limits.PEER_FRAME_BYTES_MAX);
         EmbeddedChannel channel = new EmbeddedChannel(decoder, new FrameInflater(decoder));
         channel.freezeTime();

@@ -66,7 +66,7 @@ final class ControlConnectionTest {
     }
 
     @Test
-    void onlyTheProcessOfTheMainConnectionIsAccepted() throws IOException {
+    void aControlConnectionIsAcceptedOnlyFromTheProcessThatOwnsTheMainConnection() throws IOException {
         assertThat(connect().hello(controlHello().build()).getReason())
                 .contains("needs an established main connection");
         accepted(PeerServerTest.helloOfTwo());
@@ -93,7 +93,7 @@ final class ControlConnectionTest {
     }
 
     @Test
-    void aPulseOvertakesAnUnfinishedFrameAndReportsItsSize() throws Exception {
+    void aHeartbeatOvertakesAPartlyReceivedFrameAndReportsThatFramesSize() throws Exception {
         List<Integer> progressing = new CopyOnWriteArrayList<>();
         node.links.publications().deliverTo(new PeerPublications.Listener() {
             @Override
@@ -118,7 +118,7 @@ final class ControlConnectionTest {
 
     @Test
     @Tag("full")
-    void pulsesUseTheControlConnectionWhichReconnectsSeparatelyWhenSilent() throws IOException {
+    void heartbeatsUseTheControlConnectionWhichReconnectsSeparatelyWhenSilent() throws IOException {
         assumeThat(Transport.best())
                 .as("Java's own sockets open further connections to test the path")
                 .isNotEqualTo(Transport.NIO);

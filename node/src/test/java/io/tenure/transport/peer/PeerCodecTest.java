@@ -37,7 +37,7 @@ class PeerCodecTest {
     private final PeerCodec receiver = new PeerCodec(1);
 
     @Test
-    void votesSurviveTheWire() throws Exception {
+    void votesRoundTripThroughTheCodec() throws Exception {
         List<PeerMessage> messages = List.of(
                 new Message.RequestVote(0, true, EntryId.NONE),
                 new Message.RequestVote(7, false, new EntryId(9, 6)),
@@ -55,7 +55,7 @@ class PeerCodecTest {
     }
 
     @Test
-    void releasesSurviveTheWire() throws Exception {
+    void leaseReleasesRoundTripThroughTheCodec() throws Exception {
         Release stopped = new Release(SENDER, 7, Release.ALL_EPOCHS);
         List<PeerMessage> messages = List.of(
                 new Message.RequestVote(8, false, new EntryId(9, 6), new Release(2, 7, 3)),
@@ -95,7 +95,7 @@ class PeerCodecTest {
     }
 
     @Test
-    void repliesSurviveTheWire() throws Exception {
+    void repliesRoundTripThroughTheCodec() throws Exception {
         List<PeerMessage> messages = List.of(
                 new Message.AppendEntryReply(4, 11, true, true, 5, 9, EntryId.NONE, false),
                 new Message.AppendEntryReply(
@@ -160,7 +160,7 @@ class PeerCodecTest {
     }
 
     @Test
-    void aHeartbeatSurvivesTheWire() throws Exception {
+    void aHeartbeatRoundTripsThroughTheCodec() throws Exception {
         Message heartbeat = new Message.AppendEntry(4, new EntryId(9, 3), List.of(), 8, 350, 2, 77);
         assertThat(overTheWire(heartbeat)).isEqualTo(heartbeat);
 
@@ -170,7 +170,7 @@ class PeerCodecTest {
     }
 
     @Property(tries = 300)
-    void entriesSurviveTheWire(@ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int count) throws Exception {
+    void entriesRoundTripThroughTheCodec(@ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int count) throws Exception {
         List<Entry> entries = Batches.random(new Random(seed), count);
         long term = entries.get(count - 1).term();
 

@@ -37,7 +37,7 @@ class PeerLinkLogTest {
 
     /** A rejoining node is refused briefly, until its peers have recorded its new data directory. */
     @Test
-    void aRefusalIsAnErrorOnlyIfItLasts() throws Exception {
+    void aPeersRefusalIsLoggedAsAnErrorOnlyIfItPersists() throws Exception {
         Levels levels = new Levels("can't connect to node 8842");
         Logger logger = (Logger) LoggerFactory.getLogger(PeerLink.class);
         levels.start();

@@ -145,7 +145,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void nothingIsSentToAPeerThatIsShutOutEvenWhileTheLinkIsUp() throws Exception {
+    void nothingIsSentToAPeerThatIsBannedEvenWhileTheLinkIsUp() throws Exception {
         try (PeerNode two = node(2, members(), PeerNode.ANY_PORT);
                 PeerNode one = node(1, peers(2, two), PeerNode.ANY_PORT)) {
             one.links.open();
@@ -298,7 +298,7 @@ class PeerLinksTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"cluster", "node", "version", "members"})
-    void theWrongNodeAtTheRightAddressIsNotTalkedTo(String wrong) throws Exception {
+    void nothingIsSentIfADifferentNodeAnswersAtAPeersAddress(String wrong) throws Exception {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 PeerNode one = node(1, peers(2, new HostPort("127.0.0.1", other.getLocalPort())), PeerNode.ANY_PORT)) {
             one.links.open();

@@ -84,7 +84,7 @@ public final class PeerNode implements AutoCloseable {
         inbox = new PeerInbox(List.copyOf(peers.keySet()), 16, this::takeAll);
         server = new PeerServer(network, membership, inbox, links::reconnectNow);
         server.deliverTo(links);
-        // Node 2 knows no address of node 1 in these tests.
+        // Node 2 cannot dial node 1 to verify its process in these tests, so register that process directly.
         confirm(new KnownPeer(1, 101, 5, 9), false);
         server.open(bind);
     }

@@ -13,7 +13,7 @@ final class HandshakeQueueTest {
     private final List<String> ran = new ArrayList<>();
 
     @Test
-    void aHandshakeThatHasBegunGoesFirstAndAClosedOneNotAtAll() {
+    void handshakesInProgressRunBeforeNewOnesAndClosedConnectionsAreSkipped() {
         Executor begun = queue.of(new EmbeddedChannel());
         begun.execute(() -> ran.add("first step"));
         runAll();

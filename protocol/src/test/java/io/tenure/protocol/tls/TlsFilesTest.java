@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Certificate and key files as other tools write them. Each is either read, or refused with its real cause. */
+/** Tests certificate and key files as other tools write them. Each is either read, or refused with its real cause. */
 @Tag("full")
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class TlsFilesTest {
@@ -101,7 +101,7 @@ final class TlsFilesTest {
     }
 
     @Test
-    void anExpiredIntermediateIsNamed() throws Exception {
+    void anExpiredIntermediateCertificateIsNamedInTheError() throws Exception {
         X509Bundle old = named("intermediate")
                 .setIsCertificateAuthority(true)
                 .notAfter(Instant.now().minusSeconds(60))
@@ -150,7 +150,7 @@ final class TlsFilesTest {
     }
 
     @Test
-    void aKeyThatTlsCannotUseIsNamed() throws Exception {
+    void aKeyThatTlsCannotUseGetsAClearError() throws Exception {
         certify(KeyPairGenerator.getInstance("DSA"));
         assertRefused(files.certificate() + " has a key of the type DSA", "P-256");
 
@@ -161,7 +161,7 @@ final class TlsFilesTest {
     }
 
     @Test
-    void aFileOfAnotherKindIsNamed() throws Exception {
+    void theErrorForAWrongFileTypeSaysWhatTheFileContains() throws Exception {
         for (Path file : List.of(files.key(), files.certificate(), files.ca())) {
             assertRefused(file, keyStore("PKCS12"), "is a PKCS#12 key store", "openssl pkcs12");
             assertRefused(file, keyStore("JKS"), "is a Java key store", "keytool -importkeystore");
@@ -180,7 +180,7 @@ final class TlsFilesTest {
     }
 
     @Test
-    void swappedAndEncryptedFilesAreNamed() throws Exception {
+    void theErrorSaysWhenFilesAreSwappedOrEncrypted() throws Exception {
         String encrypted = leaf.getPrivateKeyPEM()
                 .replace("PRIVATE", "EC PRIVATE")
                 .replaceFirst("KEY-----", "KEY-----\nProc-Type: 4,ENCRYPTED\n");
@@ -207,7 +207,7 @@ final class TlsFilesTest {
     }
 
     @Test
-    void randomCorruptionIsReportedWithTheFile() throws Exception {
+    void randomCorruptionIsReportedWithTheFileName() throws Exception {
         Random random = new Random(1);
         for (int i = 0; i < 400; i++) {
             boolean isKey = random.nextBoolean();

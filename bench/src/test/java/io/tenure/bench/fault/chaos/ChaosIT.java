@@ -27,7 +27,7 @@ final class ChaosIT {
     Path folder;
 
     @Test
-    void nothingAcknowledgedIsLost() throws Exception {
+    void noAcknowledgedWriteIsLostUnderInjectedFaults() throws Exception {
         ClusterPlan cluster = ClassArchive.plan(
                 3,
                 folder,

@@ -81,7 +81,7 @@ final class FileCorrupterTest {
     }
 
     @Test
-    void aRecordOfACommittedEntryIsNotTornOff() throws Exception {
+    void aSimulatedTornWriteNeverRemovesTheRecordOfACommittedEntry() throws Exception {
         Files.writeString(folder.resolve("metadata.txt"), "committed 15\n");
         FileCorrupter corrupter = new FileCorrupter(folder, new Random(1), file -> {});
         for (int i = 0; i < 30; i++) {

@@ -26,7 +26,7 @@ final class MembersIT {
     }
 
     @Test
-    void aChangeIsCompletedAfterACrash() throws Exception {
+    void aMembershipChangeIsCompletedAfterACrash() throws Exception {
         List<Case> cases = List.of(
                 new Case(Step.FORMAT_UPGRADE, Victim.LEADER, Replaced.FOLLOWER),
                 new Case(Step.JOINT_LINE, Victim.ALL, Replaced.LEADER));
@@ -34,7 +34,7 @@ final class MembersIT {
         assertThat(Crashes.run(plan(3, Crashes.SETTINGS), cases, line -> {})).isEmpty();
     }
 
-    /** With {@code formatMax: 2}, a node holds off format 3 as an older release does. */
+    /** With {@code formatMax: 2}, a node simulates an older release by blocking the upgrade to storage format 3. */
     @Test
     void aMemberThatDiedBeforeTheUpgradeIsReplaced() throws Exception {
         ClusterPlan older = plan(3, List.of("profile: lan", "formatMax: 2"));

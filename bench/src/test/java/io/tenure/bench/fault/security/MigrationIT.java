@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A short run of {@code bench.jar security migrate}, which begins with this build. */
+/** Runs {@code bench.jar security migrate} briefly, with this build as both the old and the new version. */
 final class MigrationIT {
     @Test
     void noOperationFailsWhileTheClusterMovesToTlsAndChangesItsCa(@TempDir Path folder) throws Exception {

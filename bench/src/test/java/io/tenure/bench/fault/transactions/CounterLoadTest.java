@@ -13,12 +13,12 @@ final class CounterLoadTest {
     private static final Version TWO = new Version(5, "2");
 
     @Test
-    void anExactSumPasses() {
+    void aCounterThatEqualsTheSumOfItsIncrementsPassesTheCheck() {
         assertThat(check(List.of(ONE, TWO), TWO, ONE)).isEmpty();
     }
 
     @Test
-    void aSumReturnedTwiceIsReported() {
+    void twoIncrementsThatReturnTheSameValueAreReported() {
         assertThat(check(List.of(ONE, TWO), ONE, ONE))
                 .singleElement()
                 .asString()

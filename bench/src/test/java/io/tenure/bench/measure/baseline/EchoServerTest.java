@@ -36,7 +36,7 @@ final class EchoServerTest {
     }
 
     @Test
-    void aSyncingEchoAcknowledgesAWriteOnlyOnceTwoFilesHaveIt() throws Exception {
+    void anEchoServerWithFsyncAcknowledgesAWriteOnlyOnceTwoFilesHaveIt() throws Exception {
         try (EchoServer server = EchoServer.openSyncing(0, directory);
                 TenureTarget target = TenureTarget.connect("127.0.0.1:" + server.port())) {
             for (long writes = 1; writes <= 200; writes++) {
@@ -49,7 +49,7 @@ final class EchoServerTest {
     }
 
     @Test
-    void aSyncingEchoFsyncsTwoFilesForEachSequentialWrite(@TempDir Path recorded) throws Exception {
+    void anEchoServerWithFsyncSyncsTwoFilesForEachSequentialWrite(@TempDir Path recorded) throws Exception {
         Path events = recorded.resolve("forces.jfr");
         try (Recording recording = new Recording();
                 EchoServer server = EchoServer.openSyncing(0, directory);
@@ -67,7 +67,7 @@ final class EchoServerTest {
     }
 
     @Test
-    void aSyncingEchoFailsWithTheCauseIfItCannotWrite() {
+    void anEchoServerWithFsyncFailsWithTheCauseIfItCannotWrite() {
         try (EchoServer server = EchoServer.openSyncing(0, directory.resolve("missing"))) {
             assertThatThrownBy(server::await).hasMessageContaining("missing");
         }

@@ -10,7 +10,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A small run of {@code bench.jar bigdata}, with enough data for a snapshot on each node; its times mean nothing. */
+/**
+ * A small run of {@code bench.jar bigdata}, with enough data for a snapshot on each node; its timings are not checked.
+ */
 final class BigDataIT {
     @Test
     void nodesAreFilledOverwrittenRestartedAndWiped(@TempDir Path scratch) throws Exception {
@@ -29,7 +31,7 @@ final class BigDataIT {
                 .containsPattern("restart with a snapshot of [1-9]\\d* MiB")
                 .contains("a wiped node has caught up")
                 .contains("20000 keys deleted", "20000 other keys set")
-                // 41 MB are left, and a node with memory to spare may hold as much again.
+                // 41 MB of data remain after the deletions, and a node with spare memory may hold up to twice that.
                 .containsPattern("heldBytes .* [4-8]\\d{7} after the deletions, .*; 0 elections, 0 keys were missing");
     }
 

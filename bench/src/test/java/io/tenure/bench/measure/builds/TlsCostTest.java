@@ -18,7 +18,7 @@ final class TlsCostTest {
         "LATENCY, 115, 0",
         "LATENCY, 116, 1"
     })
-    void theMediansDecideWhetherAGoalIsMissed(Figure figure, double withTls, int missed) {
+    void tlsOverheadIsComparedWithItsGoalByMedians(Figure figure, double withTls, int missed) {
         List<Round> rounds = List.of(new Round(100, 1), new Round(100, withTls), new Round(100, 1_000));
 
         assertThat(TlsCost.evaluate(figure, rounds, line -> {})).hasSize(missed);

@@ -118,7 +118,7 @@ final class DriverTest {
         JsonNode report = responses.get(5);
         double operations = report.get("ops").asDouble();
         assertThat(operations).isPositive();
-        // The window was open for 0.3 s, or longer if the machine is busy.
+        // The measurement window was open for 0.3 s, or longer if the machine is busy.
         assertThat(report.get("ops_s").asDouble()).isBetween(operations / secondsMax / 1.5, operations / 0.3 * 1.5);
         assertThat(report.get("errors").asLong()).isZero();
         assertThat(map.values).containsKeys("key-000000000000", "key-000000000199");
@@ -159,14 +159,14 @@ final class DriverTest {
     }
 
     @Test
-    void theWarmUpCommandWritesWithoutOpeningAWindow() throws Exception {
+    void theWarmUpCommandWritesWithoutStartingAMeasurement() throws Exception {
         List<JsonNode> responses = serve("settle 0.1");
         assertThat(responses).hasSize(1);
         assertThat(responses.get(0).get("ops").asLong()).isGreaterThanOrEqualTo(LoadSpec.W1024.outstanding());
     }
 
     @Test
-    void revisionsAreLearntFromConflictsBeforeTheWindow() throws Exception {
+    void aCompareAndSetLoadLearnsAllRevisionsBeforeTheMeasurementStarts() throws Exception {
         JsonNode report = serve("load CAS 1 0 0.3").get(2);
         assertThat(map.conflicts).hasValue(Driver.KEYS);
         assertThat(report.get("conflicts").asLong()).isZero();

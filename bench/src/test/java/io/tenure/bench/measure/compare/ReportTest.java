@@ -95,7 +95,7 @@ final class ReportTest {
     }
 
     @Test
-    void fixedRateLoadsUseTheirOwnWindowLength() throws Exception {
+    void fixedRateLoadsUseTheirOwnMeasurementWindowLength() throws Exception {
         assertThat(plan.windowSeconds(LoadSpec.W1)).isEqualTo(10);
         assertThat(plan.windowSeconds(LoadSpec.COLD)).isEqualTo(20);
         assertThat(plan.withRounds(1).windowSeconds(LoadSpec.O12000)).isEqualTo(45);

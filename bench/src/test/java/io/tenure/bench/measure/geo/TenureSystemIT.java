@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class TenureSystemIT {
-    /** From b, a quorum read takes 80 ms. At the leader's advertised address, which has the route from c, it takes 240 ms. */
+    /**
+     * A quorum read from region b takes 80 ms by b's own route. It would take 240 ms through the leader's advertised
+     * address, which emulates the route from region c.
+     */
     @Test
     void clientsReachTheLeaderByTheRouteOfTheirOwnRegion(@TempDir Path directory) throws Exception {
         Path matrix = Files.writeString(
@@ -28,8 +31,8 @@ final class TenureSystemIT {
                         false)) {
             system.configure();
             system.lead("a");
-            // A client that began its search for the leader at a random address would take the detour in one of three
-            // cases.
+            // A client that began its search for the leader at a random address would use the slow route in one of
+            // three cases.
             for (int i = 0; i < 12; i++) {
                 try (Target client = system.connect("b", GeoLoadSpec.QUORUM_GET)) {
                     Await.until(

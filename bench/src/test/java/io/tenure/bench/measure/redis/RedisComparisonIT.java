@@ -39,7 +39,7 @@ final class RedisComparisonIT {
                 .contains(hasRedis ? "**Redis " + results.redisVersion() + "**" : "- Redis is left out: ");
         JsonNode rows = new ObjectMapper().readTree(report.json()).get("rows");
         assertThat(rows).hasSize(5).allMatch(row -> row.has("follower") && row.has("redis") == hasRedis);
-        // On a busy machine, some of these short windows may get no reply.
+        // On a busy machine, some of these short measurement windows may get no reply.
         assertThat(rows).anyMatch(row -> row.get("leader").get("perSecond").asDouble() > 0);
         if (Files.exists(Path.of("/proc/self/schedstat"))) {
             assertThat(report.markdown()).containsPattern("at the leader's Redis port \\| \\d");

@@ -14,7 +14,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** A generator that counted wrong answers would make any server look fast. */
+/**
+ * Tests that the Redis load generator validates replies. If it counted wrong replies as successes, any server would
+ * look fast.
+ */
 final class RespLoadTest {
     private static final RedisTraffic SETS = new RedisTraffic(Verb.SET, 2, Wait.AFTER_PIPELINE);
 

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A slice of {@code bench.jar stalls}: the two loads that have the most work to split. */
+/** Runs the two loads of {@code bench.jar stalls} that put the most work on the network thread. */
 final class StallsIT {
     /**
      * This is four times the usual limit, because the test runs briefly, without the optimizing compiler, and next to
@@ -22,7 +22,7 @@ final class StallsIT {
     Path directory;
 
     @Test
-    void largeBinaryValuesAndCostlyPatternsDoNotHoldTheNetworkThread() throws Exception {
+    void largeBinaryValuesAndCostlyPatternsDoNotBlockTheNetworkThread() throws Exception {
         List<String> options = List.of(
                 "-XX:+UseSerialGC",
                 "-Xms384m",

@@ -32,7 +32,7 @@ final class CrossSiteTest {
     }
 
     @Test
-    void aPageBehindAnHttpsProxyMayWriteUnderAnyName() {
+    void aPageBehindAnHttpsProxyMayWriteUnderAnyHostName() {
         assertThatCode(() -> write("kv.example", "https://kv.example", "same-origin"))
                 .doesNotThrowAnyException();
         assertThatThrownBy(() -> write("kv.example", "https://other.example", "cross-site"))
@@ -40,7 +40,7 @@ final class CrossSiteTest {
     }
 
     @Test
-    void aPageWithoutHttpsMayWriteOnlyUnderANameThatNoOtherSiteCanOwn() {
+    void aPageWithoutHttpsMayWriteOnlyUnderAHostNameThatNoOtherSiteCanOwn() {
         for (String host : new String[] {"db1.example:7280", "db2:7280", "192.0.2.1:7280", "[2001:db8::1]:7280"}) {
             assertThatCode(() -> write(host, "http://" + host, null)).as(host).doesNotThrowAnyException();
         }

@@ -66,7 +66,7 @@ final class IdleStreamsTest {
     }
 
     @Test
-    void aChangeArrivesAtOnceAndNoOlderProgressFollowsIt() {
+    void aChangeArrivesAtOnceAndNoOlderProgressEventFollowsIt() {
         CompletableFuture<Result> result = watch(10);
         passASecond();
         networkTasks.remove().run();
@@ -79,7 +79,7 @@ final class IdleStreamsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {9, 11})
-    void aStreamBehindOrAheadOfTheRecentEntriesGetsNoProgress(long afterIndex) {
+    void aWatchStreamOutsideTheRangeOfRecentEntriesGetsNoProgressEvents(long afterIndex) {
         CompletableFuture<Result> result = watch(afterIndex);
         passASecond();
         assertReturnsToOrdinaryPolls(result);
@@ -87,7 +87,7 @@ final class IdleStreamsTest {
     }
 
     @Test
-    void aPartitionedNodeReportsNoProgress() {
+    void aPartitionedNodeSendsNoWatchProgressEvents() {
         CompletableFuture<Result> result = watch(10);
         node.nowNanos += TimeUnit.SECONDS.toNanos(2);
         passASecond();
@@ -96,7 +96,7 @@ final class IdleStreamsTest {
     }
 
     @Test
-    void theWaitEndsIfTheNetworkThreadHangs() {
+    void anIdleWatchStreamStopsWaitingIfTheNetworkThreadHangs() {
         CompletableFuture<Result> result = watch(10);
         passASecond();
         passASecond();

@@ -9,7 +9,10 @@ import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
 import org.junit.jupiter.api.Test;
 
-/** After a retry, the leader knows that a transaction has succeeded, but not the results of its steps. */
+/**
+ * Tests the HTTP status for lost results: after a retry, the leader knows that a transaction has succeeded, but not the
+ * results of its steps.
+ */
 final class LostResultsTest {
     private static final TransactionReply LOST =
             TransactionReply.newBuilder().setHeld(true).setForgotten(true).build();
@@ -23,13 +26,13 @@ final class LostResultsTest {
     }
 
     @Test
-    void aReadWithoutItsResultIsToBeSentAgain() {
+    void aReadWhoseResultWasLostTellsTheClientToRetry() {
         assertThat(statusOfTransaction(StepKind.GET)).isEqualTo(503);
         assertThat(Ttls.result(ByteString.EMPTY, LOST, true).status().code()).isEqualTo(503);
     }
 
     @Test
-    void aWriteOrATestOfConditionsIsNeverReportedAsNotDone() {
+    void aWriteOrConditionCheckWhoseResultsWereLostIsNeverReportedAsNotDone() {
         assertThat(statusOfTransaction(StepKind.GET, StepKind.ADD)).isEqualTo(200);
         assertThat(statusOfTransaction()).isEqualTo(200);
         assertThat(Ttls.result(ByteString.EMPTY, LOST, false).status().code()).isEqualTo(504);

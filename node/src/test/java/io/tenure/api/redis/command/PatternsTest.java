@@ -49,7 +49,7 @@ final class PatternsTest {
     }
 
     @Test
-    void aPatternCannotHoldUpTheNode() {
+    void aCostlyGlobPatternCannotBlockTheNode() {
         List<ByteString> keys = Collections.nCopies(1000, ByteString.copyFromUtf8("a".repeat(4096)));
         assertThat(glob("*b").filter(keys)).isEmpty();
         assertThatThrownBy(() -> glob("*" + "a".repeat(2000) + "b").filter(keys))
@@ -57,7 +57,7 @@ final class PatternsTest {
     }
 
     @Test
-    void matchingPausesWithinOneCostlyKey() {
+    void globMatchingCanYieldInTheMiddleOfOneCostlyKey() {
         ByteString key = ByteString.copyFromUtf8("a".repeat(4095) + "b");
         Glob glob = glob("*" + "a".repeat(2000) + "b");
         glob.begin(List.of(key));
@@ -72,7 +72,7 @@ final class PatternsTest {
     /** The expected slots come from {@code CLUSTER KEYSLOT} of Redis 7.0. */
     @ParameterizedTest
     @CsvSource({"123456789, 12739", "a, 15495", "x{a}y{b}, 15495", "{}a, 10875", "'', 0"})
-    void slotsAreThoseOfRedis(String key, int slot) {
+    void hashSlotsMatchRedisCluster(String key, int slot) {
         assertThat(Slots.of(key.getBytes(StandardCharsets.UTF_8))).isEqualTo(slot);
     }
 

@@ -55,7 +55,7 @@ final class BrokerTest {
 
             @Override
             public void flush() {
-                // Nothing is buffered.
+                // This stub buffers nothing, so there is nothing to flush.
             }
 
             @Override
@@ -121,7 +121,7 @@ final class BrokerTest {
     }
 
     @Test
-    void aUserReceivesNothingFromANodeThatKnowsNewerRights() {
+    void aSubscribedUserIsDisconnectedIfAMessageComesFromANodeWithNewerAccessRights() {
         Client user = subscribe("news", true, 0);
         Client root = subscribe("news", false, 0);
         broker.onPublication(news().setUsersVersion(5).build());
@@ -136,7 +136,7 @@ final class BrokerTest {
     }
 
     @Test
-    void withoutTheLeaderOnlyACommitPublishesAndAnUnknownOutcomeDisconnects() {
+    void localPublishingRequiresACommitAndAnUnknownOutcomeDisconnectsSubscribers() {
         Client client = subscribe("news", false, 0);
         List<Message> messages = List.of(new Message(
                 ChannelMessage.newBuilder().setChannel(news().getChannel()).build()));
@@ -154,7 +154,7 @@ final class BrokerTest {
     }
 
     @Test
-    void anEventThatIsNeverSentGetsAWarningThatNamesTheOneToUse() {
+    void subscribingToAnUnsupportedKeyspaceEventWarnsAndSuggestsTheAlternative() {
         assertThat(warningFor("__keyevent@0__:incrby", false)).contains("__keyevent@0__:incrby", "the event \"set\",");
         assertThat(warningFor("__keyevent@*__:rename_from", true)).contains("the event \"del\"");
         assertThat(warningFor("__keyevent@0__:h*", true)).contains("\"set\", \"del\" or \"expired\"");
@@ -167,7 +167,7 @@ final class BrokerTest {
     }
 
     @Test
-    void aBacklogBeyondItsShareDisconnectsSubscribers() {
+    void aBacklogBeyondItsMemoryLimitDisconnectsSubscribers() {
         Client client = subscribe("news", false, 0);
         for (int i = 0; i < 10; i++) {
             broker.onPublication(news().setMessage(ByteString.copyFrom(new byte[BUDGET_BYTES / 10]))
@@ -180,12 +180,12 @@ final class BrokerTest {
     }
 
     @Test
-    void aSubscriptionToAChannelDoesNotRestartTheNotifications() {
+    void aSubscriptionToAChannelDoesNotRestartKeyspaceNotifications() {
         subscribe(EVENTS, false, 10);
         replies.accept(ClientReply.newBuilder()
                 .setWatch(WatchReply.newBuilder().setCompacted(true))
                 .build());
-        // This comes after the gap, and before its subscriber is disconnected.
+        // This subscription arrives after the gap in the changes, but before the affected subscriber is disconnected.
         network.turns().runLater(() -> subscribe("news", false, 0));
         runAll();
 
@@ -207,7 +207,7 @@ final class BrokerTest {
     }
 
     @Test
-    void aGapInTheChangesDisconnectsOnlySubscribersToNotifications() {
+    void aGapInTheChangesDisconnectsOnlySubscribersToKeyspaceNotifications() {
         Client ofNews = subscribe("news", false, 0);
         Client behind = subscribe(EVENTS, false, 10);
         reply(Outcome.DONE, WatchReply.newBuilder().setCompacted(true));

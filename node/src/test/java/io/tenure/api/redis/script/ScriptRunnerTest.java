@@ -120,7 +120,7 @@ final class ScriptRunnerTest {
     }
 
     @Test
-    void aReadOnlyScriptReservesNothingUntilItStarves() throws Exception {
+    void aReadOnlyScriptReservesKeysOnlyAfterRepeatedConflicts() throws Exception {
         CompletableFuture<ScriptReply> reply = submit(Identity.ROOT, "k readonly");
         for (int conflict = 0; conflict < ScriptRunner.CONFLICTS_MAX; conflict++) {
             assertThat(List.of(serveRead(), serveRead())).noneMatch(TransactionRequest::hasReservation);
@@ -143,7 +143,7 @@ final class ScriptRunnerTest {
     }
 
     @Test
-    void aKilledBatchHasNoEffectAndDoesNotRunAgain() throws Exception {
+    void aKilledScriptBatchHasNoEffectAndDoesNotRunAgain() throws Exception {
         predicts = true;
         List<CompletableFuture<ScriptReply>> replies = Stream.of("k", "kill", "+k")
                 .map(script -> submit(Identity.ROOT, script))
@@ -187,7 +187,7 @@ final class ScriptRunnerTest {
 
     @ParameterizedTest
     @CsvSource({"+k, 13, 1", "k, 12, 4"})
-    void aBatchIsUndoneIfAPredictionIsWrong(String secondScript, int sum, int singleRuns) throws Exception {
+    void aScriptBatchIsRolledBackIfItsPredictedCallsAreWrong(String secondScript, int sum, int singleRuns) throws Exception {
         predicts = true;
         List<CompletableFuture<ScriptReply>> replies = Stream.of("k", "+k", secondScript, "+k")
                 .map(script -> submit(Identity.ROOT, script))
@@ -219,7 +219,7 @@ final class ScriptRunnerTest {
     }
 
     @Test
-    void aScriptNeverRunsAgainAfterAnUnknownCommit() throws Exception {
+    void aScriptNeverRunsAgainAfterACommitWithAnUnknownOutcome() throws Exception {
         CompletableFuture<ScriptReply> reply = submit(Identity.ROOT, "+k");
         serveRead();
         answer(next(), UNKNOWN);
@@ -228,7 +228,7 @@ final class ScriptRunnerTest {
     }
 
     @Test
-    void aScriptNeverRunsAgainAfterAnUnknownHandOver() throws Exception {
+    void aScriptForwardedToTheLeaderNeverRunsAgainIfItsOutcomeIsUnknown() throws Exception {
         CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_MAX);
         answer(next(), UNKNOWN);
         assertThat(outcomeOf(reply)).isEqualTo(Outcome.UNKNOWN);
@@ -249,7 +249,7 @@ final class ScriptRunnerTest {
     }
 
     @Test
-    void aHandOverThatIsRefusedAfterTheDeadlineIsReportedAsATimeout() throws Exception {
+    void aForwardedScriptThatIsRefusedAfterTheDeadlineIsReportedAsATimeout() throws Exception {
         CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_MAX);
         Sent handOver = next();
         nowNanos.set(TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS));
@@ -258,7 +258,7 @@ final class ScriptRunnerTest {
     }
 
     @Test
-    void aFollowerCommitsUnderItsOwnRequestIdUnlessItsScriptIsStarving() throws Exception {
+    void aFollowerRunsAndCommitsAScriptItselfBelowTheConflictLimit() throws Exception {
         for (int script = 0; script < 2; script++) {
             CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_MAX - 1);
             serveRead();
@@ -268,7 +268,7 @@ final class ScriptRunnerTest {
     }
 
     @Test
-    void oneStarvingScriptDoesNotMakeItsKeyHot() throws Exception {
+    void forwardingOneConflictingScriptToTheLeaderDoesNotForwardOtherScriptsOnItsKey() throws Exception {
         CompletableFuture<ScriptReply> starving = conflictAtFollower(ScriptRunner.CONFLICTS_MAX);
         assertThat(next().transaction).isNull();
         CompletableFuture<ScriptReply> reader = submit(Identity.ROOT, "k");
@@ -278,7 +278,7 @@ final class ScriptRunnerTest {
     }
 
     @Test
-    void aScriptThatIsShortOfTimeIsHandedOverAfterOneConflict() throws Exception {
+    void aScriptNearItsDeadlineIsForwardedToTheLeaderAfterOneConflict() throws Exception {
         CompletableFuture<ScriptReply> reply = conflictAtFollower(0);
         serveRead();
         Sent commit = next();
@@ -289,7 +289,7 @@ final class ScriptRunnerTest {
     }
 
     @Test
-    void aKeyIsHotOnlyWhileScriptsShareCommitsAtTheLeader() throws Exception {
+    void scriptsOnAKeyAreForwardedOnlyWhileTheyShareCommitsAtTheLeader() throws Exception {
         CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_MAX);
         for (boolean shares : List.of(true, true, false)) {
             Sent handOver = next();
@@ -350,7 +350,7 @@ final class ScriptRunnerTest {
     }
 
     @Test
-    void usersWithAnyWriteRightDoNotWaitAmongTheReaders() {
+    void scriptsOfUsersWithAnyWriteRightDoNotQueueBehindReadOnlyUsers() {
         for (UserRecord user : List.of(
                 TestUsers.READER.toBuilder().addWritePrefixes(KEY).build(),
                 TestUsers.READER.toBuilder().setAdmin(true).build())) {
@@ -517,7 +517,7 @@ final class ScriptRunnerTest {
             }
         }
 
-        /** The prediction is always one increment. */
+        /** Predicts that every script increments the key "k" once, if predictions are enabled. */
         @Override
         public List<Request> predictCalls(String owner, ScriptCall script) {
             return predicts ? List.of(new Request(new byte[][] {{'+', 'k'}})) : null;

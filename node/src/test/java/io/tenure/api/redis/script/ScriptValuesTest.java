@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The decoder gets its input from a process that runs the code of clients. */
+/**
+ * Tests the decoder with corrupt input, because its input comes from the worker process, which runs untrusted scripts.
+ */
 final class ScriptValuesTest {
     @Test
     void corruptValuesAreDecodedOrRefusedWithoutAnException() throws IOException {

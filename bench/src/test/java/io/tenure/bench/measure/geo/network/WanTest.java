@@ -35,7 +35,10 @@ final class WanTest {
                     "c > b delay=9",
                     "b > c cut"));
 
-    /** No trip is ever too short. A busy machine makes trips longer, so the test measures until each route has had a precise one. */
+    /**
+     * No round trip may be shorter than configured. A busy machine makes round trips longer, so the test repeats until
+     * each route has had an accurate measurement.
+     */
     @Test
     void roundTripsAreThoseOfTheMatrix() throws Exception {
         try (Wan wan = new Wan(matrix, 1)) {

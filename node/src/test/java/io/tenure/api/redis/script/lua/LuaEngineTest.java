@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The life cycle of the worker process. */
+/** Tests the life cycle of the Lua worker process. */
 @Tag("full")
 final class LuaEngineTest {
     private static final String ENDLESS = "redis.call('started') while true do end";
@@ -93,7 +93,7 @@ final class LuaEngineTest {
     }
 
     @Test
-    void aBatchCountsOnlyIfEveryScriptMakesExactlyItsPredictedCalls() throws Exception {
+    void aBatchSucceedsOnlyIfEveryScriptMakesExactlyItsPredictedCalls() throws Exception {
         String script = """
                 local a = ARGV[1]
                 if a == 'fewer' then return 0 end
@@ -144,7 +144,9 @@ final class LuaEngineTest {
                 .toList();
     }
 
-    /** The indexes are harmless even without the guard, because Lua cuts them to their low 32 bits. */
+    /**
+     * These indexes cannot crash the worker even if the range check is missing, because Lua truncates them to 32 bits.
+     */
     @Test
     void unpackChecksItsRangeBeforeLuaDoes() throws Exception {
         try (LuaEngine engine = engine(folder)) {
@@ -161,8 +163,8 @@ final class LuaEngineTest {
     }
 
     /**
-     * The body of a rewritten function runs in a tail call, so it does not know the line of its caller. Each call here passes all its
-     * arguments, which is harmless even without the guard.
+     * The body of a rewritten function runs in a tail call, so it does not know the line of its caller. Each call here
+     * passes all its arguments, so it cannot crash the worker even if the rewrite is missing.
      */
     @Test
     void randomFunctionsWithNamedAndVariableArgumentsAreRewrittenAndKeepTheirResults() throws Exception {
